@@ -1,12 +1,12 @@
 package io.covey.wire;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelPipeline;
 import io.netty.channel.MaxMessagesRecvByteBufAllocator;
-import io.netty.util.AttributeKey;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.net.InetSocketAddress;
@@ -22,9 +22,6 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 @Sharable
 final class AcceptedSockets extends ChannelInboundHandlerAdapter {
-    private static final AttributeKey<Boolean> COUNTED = AttributeKey.valueOf("covey.counted");
-    private static final AttributeKey<Boolean> ADMITTED = AttributeKey.valueOf("covey.admitted");
-
     /** So many connections a listening socket accepts in one turn of its thread. Netty by itself accepts one, and then looks at all sockets again. */
     private static final int PER_TURN = 256;
 
@@ -35,6 +32,7 @@ final class AcceptedSockets extends ChannelInboundHandlerAdapter {
 
     private final ConnectionGate gate;
     private final Entrance entrance;
+    private final ChannelFutureListener onClose = this::closed;
 
     /** The listening sockets that this handler watches. */
     private final Set<Channel> listening = ConcurrentHashMap.newKeySet();
@@ -50,27 +48,14 @@ final class AcceptedSockets extends ChannelInboundHandlerAdapter {
         this.gate = gate;
     }
 
-    /** Adds this handler to the listening socket when the first connection comes. Vert.x does not show that socket, but each connection leads to it. */
-    void watch(Channel connection) {
-        if (connection.attr(COUNTED).get() != null) {
-            return;
-        }
-        gate.socketOpened();
-        counted(connection);
-        TcpKeepAlive.begin(connection);
-        ChannelPipeline accepting = connection.parent().pipeline();
-        if (accepting.get(AcceptedSockets.class) == null) {
-            accepting.channel().eventLoop().execute(() -> {
-                if (accepting.get(AcceptedSockets.class) == null) {
-                    accepting.addFirst(this);
-                    listening.add(accepting.channel());
-                    handsOn = TcpKeepAlive.handOn(accepting.channel());
-                    MaxMessagesRecvByteBufAllocator turns =
-                            accepting.channel().config().getRecvByteBufAllocator();
-                    turns.maxMessagesPerRead(PER_TURN);
-                }
-            });
-        }
+    /** Netty calls this method before it binds the listening socket. */
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        Channel socket = context.channel();
+        listening.add(socket);
+        handsOn = TcpKeepAlive.handOn(socket);
+        MaxMessagesRecvByteBufAllocator turns = socket.config().getRecvByteBufAllocator();
+        turns.maxMessagesPerRead(PER_TURN);
     }
 
     /**
@@ -90,12 +75,14 @@ final class AcceptedSockets extends ChannelInboundHandlerAdapter {
         return Future.join(closed).mapEmpty();
     }
 
-    private void counted(Channel connection) {
-        connection.attr(COUNTED).set(true);
-        connection.closeFuture().addListener(closed -> {
-            gate.socketClosed();
-            entrance.left(connection);
-        });
+    private void closed(ChannelFuture connection) {
+        gate.socketClosed();
+        entrance.left(connection.channel());
+    }
+
+    /** Whether a connection that a loop takes over has waited too long for others to send their CONNECT. */
+    boolean isLate(Channel connection) {
+        return entrance.isLate(connection);
     }
 
     /** A loop takes the connection over in this turn. */
@@ -112,7 +99,7 @@ final class AcceptedSockets extends ChannelInboundHandlerAdapter {
         } else if (direct && !admits(connection)) {
             refuse(connection);
         } else {
-            counted(connection);
+            connection.closeFuture().addListener(onClose);
             if (!handsOn) {
                 TcpKeepAlive.begin(connection);
             }
@@ -127,19 +114,7 @@ final class AcceptedSockets extends ChannelInboundHandlerAdapter {
 
     /** Whether the connection's address may have one more; asked once for each connection. */
     private boolean admits(Channel connection) {
-        return connection.remoteAddress() instanceof InetSocketAddress client && admits(connection, client);
-    }
-
-    /**
-     * Whether the client's address may have one more connection.
-     *
-     * @param client where the connection comes from, or what its proxy says
-     */
-    boolean admits(Channel connection, InetSocketAddress client) {
-        if (connection.attr(ADMITTED).get() != null) {
-            return true;
-        }
-        connection.attr(ADMITTED).set(true);
-        return gate.enter(listener, client, connection);
+        return connection.remoteAddress() instanceof InetSocketAddress client
+                && gate.enter(listener, client, connection);
     }
 }

@@ -1,20 +1,30 @@
 package io.covey.wire;
 
+import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
+import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.ssl.SslHandler;
 import io.vertx.core.Future;
 import io.vertx.core.internal.net.NetSocketInternal;
+import io.vertx.core.net.impl.ConnectionGroup;
 import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the connections of one listener over from vertx-mqtt, and counts them. The WebSocket handlers of vertx-mqtt stay in a connection's pipeline. Its packet
- * codec, timers and endpoint go, and {@link MqttChannel} gets the bytes instead. The PROXY protocol header and TLS come first.
+ * Takes the connections of one listener over from vertx-mqtt, and counts them. vertx-mqtt sets up only those of WebSocket, and its handlers for WebSocket stay in
+ * their pipelines. {@link MqttChannel} gets the bytes of MQTT. The PROXY protocol header and TLS come first.
  */
 final class ChannelTakeover {
     /** The largest body of an HTTP request. A request to upgrade needs none. */
@@ -31,13 +41,20 @@ final class ChannelTakeover {
     private final @Nullable TlsHandlers tls;
     private final AtomicInteger connections = new AtomicInteger();
     private final AtomicLong refused = new AtomicLong();
+    private final Map<EventLoop, VertxEventLoop> loops;
 
-    /** @param loops how many event loops take connections over */
-    ChannelTakeover(ListenerSettings settings, ConnectionAcceptor acceptor, ConnectionGate gate, int loops) {
+    /** The open connections that Vert.x does not know: all but those of WebSocket. */
+    private final ConnectionGroup ownConnections;
+
+    /** @param loops the event loops that take connections over */
+    ChannelTakeover(
+            ListenerSettings settings, ConnectionAcceptor acceptor, ConnectionGate gate, List<VertxEventLoop> loops) {
         this.settings = settings;
         this.acceptor = acceptor;
         this.gate = gate;
-        sockets = new AcceptedSockets(settings, gate, loops);
+        this.loops = loops.stream().collect(Collectors.toUnmodifiableMap(VertxEventLoop::eventLoop, loop -> loop));
+        ownConnections = new ConnectionGroup(loops.get(0).eventLoop());
+        sockets = new AcceptedSockets(settings, gate, loops.size());
         TlsSettings secured = settings.tls();
         tls = secured == null ? null : new TlsHandlers(secured, settings);
         waterMark = new WriteBufferWaterMark(
@@ -61,18 +78,46 @@ final class ChannelTakeover {
         return sockets.close();
     }
 
-    /** Runs on the connection's loop, after vertx-mqtt's handlers were added and before a byte was read. */
-    void take(VertxEventLoop loop, NetSocketInternal socket) {
+    /** Waits until the connections that Vert.x does not know have ended, and closes those that are left after this time. */
+    Future<Void> closeConnections(Duration patience) {
+        return ownConnections.shutdown(patience);
+    }
+
+    /** Changes what Vert.x has set up for a listening socket that is not bound yet. */
+    void prepare(ServerBootstrap listening) {
+        listening.handler(sockets);
+        // Each option would be a system call for each connection. Netty sets the first one by itself, TcpKeepAlive the
+        // second.
+        listening.childOption(ChannelOption.TCP_NODELAY, null);
+        listening.childOption(ChannelOption.SO_KEEPALIVE, null);
+        if (settings.type() == ListenerSettings.Type.TCP) {
+            listening.childHandler(new ChannelInitializer<>() {
+                @Override
+                protected void initChannel(Channel channel) {
+                    take(channel);
+                    ownConnections.add(channel);
+                }
+            });
+        }
+    }
+
+    /** Takes a connection to which vertx-mqtt has added its handlers. */
+    void takeFromVertx(NetSocketInternal socket) {
         Channel channel = socket.channelHandlerContext().channel();
-        assert channel.eventLoop() == loop.eventLoop() : "the connection is on another loop than its shard";
-        sockets.watch(channel);
-        sockets.taken(loop, channel);
         ChannelPipeline pipeline = channel.pipeline();
         pipeline.remove("mqttEncoder");
         pipeline.remove("mqttDecoder");
         pipeline.remove("idle");
         pipeline.remove("timeoutOnConnect");
         pipeline.remove("handler");
+        take(channel);
+    }
+
+    /** Runs on the connection's loop, before a byte was read. */
+    private void take(Channel channel) {
+        VertxEventLoop loop = Objects.requireNonNull(loops.get(channel.eventLoop()), "the loop is of no shard");
+        ChannelPipeline pipeline = channel.pipeline();
+        sockets.taken(loop, channel);
         if (!isTaken(channel)) {
             refused.incrementAndGet();
             MqttChannel.closeNow(channel);
@@ -85,27 +130,24 @@ final class ChannelTakeover {
             gate.left(mqtt.isHalfOpen());
         });
         if (settings.proxies().isEmpty()) {
-            if (channel.remoteAddress() instanceof InetSocketAddress client) {
-                secure(pipeline, mqtt, client);
-            }
+            secure(pipeline, mqtt);
         } else {
-            ProxyHeader.readFirst(pipeline, settings, gate, origin -> {
-                mqtt.cameFrom(origin);
-                secure(pipeline, mqtt, origin.address());
-            });
+            ProxyHeader.readFirst(pipeline, settings, gate, origin -> proxied(mqtt, origin));
         }
     }
 
-    /**
-     * Begins TLS where the listener has it, and MQTT or WebSocket after that.
-     *
-     * @param client where the client comes from; null for a proxy that speaks for itself
-     */
-    private void secure(ChannelPipeline pipeline, MqttChannel mqtt, @Nullable InetSocketAddress client) {
-        if (client != null && !sockets.admits(pipeline.channel(), client)) {
-            MqttChannel.closeNow(pipeline.channel());
-            return;
+    private void proxied(MqttChannel mqtt, ProxyHeader.Origin origin) {
+        mqtt.cameFrom(origin);
+        InetSocketAddress client = origin.address(); // null for a proxy that speaks for itself
+        if (client == null || gate.enter(settings.name(), client, mqtt.channel())) {
+            secure(mqtt.channel().pipeline(), mqtt);
+        } else {
+            MqttChannel.closeNow(mqtt.channel());
         }
+    }
+
+    /** Begins TLS where the listener has it, and MQTT or WebSocket after that. */
+    private void secure(ChannelPipeline pipeline, MqttChannel mqtt) {
         if (tls == null) {
             serve(pipeline, mqtt);
             return;
@@ -129,7 +171,7 @@ final class ChannelTakeover {
     }
 
     private boolean isTaken(Channel channel) {
-        if (Entrance.isLate(channel)) {
+        if (sockets.isLate(channel)) {
             gate.refused(settings.name(), ConnectionGate.Refusal.HALF_OPEN);
             return false;
         }

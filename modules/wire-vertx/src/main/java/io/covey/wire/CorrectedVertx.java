@@ -1,13 +1,12 @@
 package io.covey.wire;
 
 import io.netty.channel.EventLoopGroup;
-import io.vertx.core.Handler;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.VertxWrapper;
 import io.vertx.core.internal.net.NetServerInternal;
-import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.impl.tcp.NetServerBuilder;
+import io.vertx.core.spi.transport.Transport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,21 +14,28 @@ import org.jspecify.annotations.Nullable;
  */
 final class CorrectedVertx extends VertxWrapper {
     private final EventLoopGroup accepting;
-    private final Handler<NetSocketInternal> takeover;
+    private final ChannelTakeover takeover;
+    private final Transport transport;
     private @Nullable NetServerInternal server;
 
     /** @param accepting has the thread that accepts connections */
-    CorrectedVertx(VertxInternal vertx, EventLoopGroup accepting, Handler<NetSocketInternal> takeover) {
+    CorrectedVertx(VertxInternal vertx, EventLoopGroup accepting, ChannelTakeover takeover) {
         super(vertx);
         this.accepting = accepting;
         this.takeover = takeover;
+        transport = new CorrectedTransport(vertx.transport(), takeover::prepare);
+    }
+
+    @Override
+    public Transport transport() {
+        return transport;
     }
 
     @Override
     public NetServerInternal createNetServer(NetServerOptions options) {
         NetServerInternal created = new NetServerBuilder(this, options.copy()).build();
         server = created;
-        return new CorrectedNetServer(created, takeover);
+        return new CorrectedNetServer(created, takeover::takeFromVertx);
     }
 
     /** Vert.x's server sockets ask for the thread that accepts. */

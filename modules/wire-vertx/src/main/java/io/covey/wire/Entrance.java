@@ -2,10 +2,11 @@ package io.covey.wire;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.util.AttributeKey;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -17,7 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>A connection also waits while too many others have not sent their CONNECT. In a crowd these send it soon, and nobody is refused. Where somebody opens connections and
  * says nothing, those that have waited for long are closed.
  *
- * <p>The thread that accepts owns this; {@link #left} may be called from any thread.
+ * <p>The thread that accepts owns this; {@link #left} and {@link #isLate} may be called from any thread.
  */
 final class Entrance {
     /** So many connections may be on their way to each loop. */
@@ -29,12 +30,13 @@ final class Entrance {
     /** How soon the connections that wait for others' CONNECT look again. */
     private static final int LOOK_MILLIS = 10;
 
-    private static final AttributeKey<Boolean> LATE = AttributeKey.valueOf("covey.late");
-    private static final AttributeKey<Boolean> UNDER_WAY = AttributeKey.valueOf("covey.under-way");
-
     private final ConnectionGate gate;
     private final int underWayMax;
     private final AtomicInteger underWay = new AtomicInteger();
+
+    /** For each connection that {@link #underWay} counts, whether it is late. An attribute of the channel would take memory for the connection's whole life. */
+    private final Map<Channel, Boolean> lateness = new ConcurrentHashMap<>();
+
     private final ArrayDeque<Arrival> waiting = new ArrayDeque<>();
 
     /**
@@ -64,16 +66,14 @@ final class Entrance {
         someWait = true;
         while (!waiting.isEmpty() && underWay.get() < underWayMax) {
             Arrival next = waiting.element();
-            if (!gate.takesSilent(underWay.get())) {
-                if (gate.nanos() - next.sinceNanos < PATIENCE_NANOS) {
-                    lookAgain(next.accepting);
-                    break;
-                }
-                next.connection.attr(LATE).set(true);
+            boolean mustWait = !gate.takesSilent(underWay.get());
+            if (mustWait && gate.nanos() - next.sinceNanos < PATIENCE_NANOS) {
+                lookAgain(next.accepting);
+                break;
             }
             waiting.remove();
             underWay.incrementAndGet();
-            next.connection.attr(UNDER_WAY).set(true);
+            lateness.put(next.connection, mustWait);
             next.accepting.fireChannelRead(next.connection);
         }
         someWait = !waiting.isEmpty();
@@ -95,13 +95,13 @@ final class Entrance {
     }
 
     /** Whether a connection has waited too long for others to send their CONNECT, and is to be closed. */
-    static boolean isLate(Channel connection) {
-        return connection.attr(LATE).get() != null;
+    boolean isLate(Channel connection) {
+        return lateness.getOrDefault(connection, false);
     }
 
     /** A connection's loop has ended the turn in which it took the connection over, or the connection is closed. Only the first call counts. */
     void left(Channel connection) {
-        if (connection.attr(UNDER_WAY).getAndSet(null) == null) {
+        if (lateness.remove(connection) == null) {
             return;
         }
         underWay.decrementAndGet();

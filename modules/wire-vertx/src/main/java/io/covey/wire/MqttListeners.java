@@ -43,9 +43,8 @@ public final class MqttListeners {
      */
     public static Future<MqttListeners> open(
             VertxEventLoops loops, List<ListenerSettings> settings, ConnectionAcceptor acceptor, ConnectionGate gate) {
-        int count = loops.eventLoops().size();
         List<ChannelTakeover> takeovers = settings.stream()
-                .map(each -> new ChannelTakeover(each, acceptor, gate, count))
+                .map(each -> new ChannelTakeover(each, acceptor, gate, loops.eventLoops()))
                 .toList();
         Promise<MqttListeners> done = Promise.promise();
         openNext(loops, takeovers.iterator(), new LinkedHashMap<>(), done);
@@ -127,7 +126,7 @@ public final class MqttListeners {
         EventLoopGroup accepting = loops.eventLoops().size() == 1 ? loop.eventLoop() : vertx.acceptorEventLoopGroup();
         Promise<NetServerInternal> done = Promise.promise();
         loop.context().runOnContext(ignored -> {
-            CorrectedVertx corrected = new CorrectedVertx(vertx, accepting, socket -> takeover.take(loop, socket));
+            CorrectedVertx corrected = new CorrectedVertx(vertx, accepting, takeover);
             MqttServer.create(corrected, options(takeover.settings()))
                     .endpointHandler(endpoint -> {
                         throw new IllegalStateException("vertx-mqtt saw a packet");
@@ -148,8 +147,6 @@ public final class MqttListeners {
         options.setPerFrameWebSocketCompressionSupported(false);
         options.setPerMessageWebSocketCompressionSupported(false);
         options.setTimeoutOnConnect(0); // Covey's own connection waits for CONNECT
-        options.setTcpNoDelay(true);
-        options.setTcpKeepAlive(true); // see TcpKeepAlive
         return options;
     }
 
@@ -185,6 +182,7 @@ public final class MqttListeners {
         List<Future<Void>> closed = new ArrayList<>();
         for (Listener listener : listeners.values()) {
             Future<Void> entrance = listener.takeover().closeEntrance();
+            closed.add(entrance.transform(done -> listener.takeover().closeConnections(patience)));
             for (NetServerInternal server : listener.servers()) {
                 closed.add(entrance.transform(done -> server.shutdown(patience)));
             }

@@ -28,6 +28,9 @@ final class TcpKeepAlive {
     private static final ChannelOption<Integer> INTERVAL = NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL);
     private static final ChannelOption<Integer> COUNT = NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPCOUNT);
 
+    /** Linux' number for options of all sockets. */
+    private static final int SOL_SOCKET = 1;
+
     /** Linux' number for options of TCP. */
     private static final int IPPROTO_TCP = 6;
 
@@ -44,7 +47,7 @@ final class TcpKeepAlive {
     }
 
     /**
-     * Has a listening socket hand the times on to the connections that it accepts from now on, which saves three system calls for each.
+     * Has a listening socket turn the questions on for the connections that come from now on, which saves four system calls for each.
      *
      * @return false where only connections themselves have these times
      */
@@ -53,7 +56,8 @@ final class TcpKeepAlive {
             return false;
         }
         ChannelConfig config = listening.config();
-        return config.setOption(new IntegerUnixChannelOption("TCP_KEEPIDLE", IPPROTO_TCP, 4), IDLE_SECONDS)
+        return config.setOption(new IntegerUnixChannelOption("SO_KEEPALIVE", SOL_SOCKET, 9), 1)
+                && config.setOption(new IntegerUnixChannelOption("TCP_KEEPIDLE", IPPROTO_TCP, 4), IDLE_SECONDS)
                 && config.setOption(new IntegerUnixChannelOption("TCP_KEEPINTVL", IPPROTO_TCP, 5), INTERVAL_SECONDS)
                 && config.setOption(new IntegerUnixChannelOption("TCP_KEEPCNT", IPPROTO_TCP, 6), PROBES);
     }

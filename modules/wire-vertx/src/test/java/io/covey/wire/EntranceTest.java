@@ -38,15 +38,13 @@ class EntranceTest {
             MqttListeners listeners = WireFixture.await(
                     MqttListeners.open(loops, List.of(ListenerSettings.tcp("tcp", WireFixture.HOST, 0)), counting));
             int port = listeners.port("tcp");
-            sockets.add(new Socket(WireFixture.HOST, port));
-            broker.accepted();
             CountDownLatch busy = new CountDownLatch(1);
             loop.submit(() -> awaitUninterrupted(busy));
-            for (int i = 1; i < CLIENTS; i++) {
+            for (int i = 0; i < CLIENTS; i++) {
                 sockets.add(new Socket(WireFixture.HOST, port));
             }
             busy.countDown();
-            for (int i = 1; i < CLIENTS; i++) {
+            for (int i = 0; i < CLIENTS; i++) {
                 broker.accepted();
             }
 
@@ -56,8 +54,7 @@ class EntranceTest {
             loop.submit(() -> loop.atEndOfTurn(done::countDown));
             done.await();
             assertThat(turns.stream().mapToInt(Integer::intValue).sum()).isEqualTo(CLIENTS);
-            // Nobody counts the very first connection: it leads to the listening socket.
-            assertThat(turns).allMatch(taken -> taken <= Entrance.PER_LOOP + 1);
+            assertThat(turns).allMatch(taken -> taken <= Entrance.PER_LOOP);
         } finally {
             for (Socket socket : sockets) {
                 socket.close();

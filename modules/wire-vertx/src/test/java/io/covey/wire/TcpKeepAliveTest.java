@@ -10,6 +10,10 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.nio.NioChannelOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import jdk.net.ExtendedSocketOptions;
 import org.junit.jupiter.api.Test;
@@ -28,7 +32,6 @@ class TcpKeepAliveTest {
         assertThat(asks(3_600)).isFalse();
     }
 
-    /** The listening socket hands its times on once the first connection has shown it. */
     @Test
     void allConnectionsOfAListenerAreAsked() throws Exception {
         try (WireFixture sockets = WireFixture.tcp(new FakeBroker());
@@ -36,6 +39,36 @@ class TcpKeepAliveTest {
             for (int i = 0; i < 5; i++) {
                 assertAsks(sockets);
                 assertAsks(javaSockets);
+            }
+        }
+    }
+
+    /** A connection gets the options of the listening socket when the operating system makes the connection, not when the node accepts it. */
+    @Test
+    void aCrowdThatComesBeforeTheFirstConnectionIsAcceptedIsAskedToo() throws Exception {
+        List<TestClient> clients = new ArrayList<>();
+        try (WireFixture fixture = WireFixture.tcp(new FakeBroker())) {
+            Semaphore busy = new Semaphore(0);
+            CountDownLatch begun = new CountDownLatch(1);
+            fixture.loops.loops().get(0).submit(() -> {
+                begun.countDown();
+                busy.acquireUninterruptibly();
+            });
+            begun.await();
+            for (int i = 0; i < 20; i++) {
+                clients.add(fixture.connect());
+            }
+            busy.release();
+
+            for (int i = 0; i < clients.size(); i++) {
+                Channel channel = channel(fixture.broker.accepted());
+                assertAsks(channel);
+                assertThat(channel.config().getOption(ChannelOption.TCP_NODELAY))
+                        .isTrue();
+            }
+        } finally {
+            for (TestClient client : clients) {
+                client.close();
             }
         }
     }

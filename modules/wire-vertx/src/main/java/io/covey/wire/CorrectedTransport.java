@@ -1,0 +1,54 @@
+package io.covey.wire;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.socket.DatagramChannel;
+import io.vertx.core.net.TcpConfig;
+import io.vertx.core.spi.transport.Transport;
+import java.util.function.Consumer;
+
+/** Lets a listener change how Vert.x has set up a listening socket, before the socket is bound. Vert.x shows that set-up only to its transport. */
+final class CorrectedTransport implements Transport {
+    private final Transport delegate;
+    private final Consumer<ServerBootstrap> correction;
+
+    CorrectedTransport(Transport delegate, Consumer<ServerBootstrap> correction) {
+        this.delegate = delegate;
+        this.correction = correction;
+    }
+
+    @Override
+    public void configure(TcpConfig config, boolean domainSocket, ServerBootstrap bootstrap) {
+        delegate.configure(config, domainSocket, bootstrap);
+        correction.accept(bootstrap);
+    }
+
+    @Override
+    public IoHandlerFactory ioHandlerFactory() {
+        return delegate.ioHandlerFactory();
+    }
+
+    @Override
+    @SuppressWarnings("deprecation") // Vert.x's interface names this type
+    public DatagramChannel datagramChannel(io.netty.channel.socket.InternetProtocolFamily family) {
+        return delegate.datagramChannel(family);
+    }
+
+    @Override
+    public ChannelFactory<? extends DatagramChannel> datagramChannelFactory() {
+        return delegate.datagramChannelFactory();
+    }
+
+    @Override
+    public ChannelFactory<? extends Channel> channelFactory(boolean domainSocket) {
+        return delegate.channelFactory(domainSocket);
+    }
+
+    @Override
+    public ChannelFactory<? extends ServerChannel> serverChannelFactory(boolean domainSocket) {
+        return delegate.serverChannelFactory(domainSocket);
+    }
+}
