@@ -9,10 +9,20 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One shard's way to the buckets of a node that runs alone. All answers of one turn of the bucket thread reach the shard's loop as one task. */
+/**
+ * One shard's way to the buckets of a node that runs alone. Waking a thread costs more than applying a small batch. So the shard wakes the bucket thread once for
+ * all small batches of a turn, and all answers of one turn of the bucket thread reach the shard's loop as one task.
+ */
 final class LocalBucketGateway implements BucketGateway {
+    /** The bucket thread begins with a batch of so many commands at once, while the shard goes on with its turn. */
+    static final int LARGE_BATCH_COMMANDS = 8;
+
     private final LocalBuckets buckets;
     private final EventLoop loop;
+    private final Runnable wake = this::wake;
+
+    /** Used by the shard's loop only. */
+    private boolean wakeComes;
 
     /** The answers of the current turn. Used by the bucket thread only. */
     private List<Answered> answered = new ArrayList<>();
@@ -58,7 +68,17 @@ final class LocalBucketGateway implements BucketGateway {
     public void submit(int partition, Batch batch, Answer answer) {
         if (!buckets.offer(new LocalBuckets.Work(this, partition, batch, answer))) {
             loop.submit(() -> answer.unknown("no room at the bucket thread"));
+        } else if (batch.commands().size() >= LARGE_BATCH_COMMANDS) {
+            buckets.wake();
+        } else if (!wakeComes) {
+            wakeComes = true;
+            loop.atEndOfTurn(wake);
         }
+    }
+
+    private void wake() {
+        wakeComes = false;
+        buckets.wake();
     }
 
     /** Adds an answer to the current turn, on the bucket thread. The outcome is null where the journal could not store the batch. */

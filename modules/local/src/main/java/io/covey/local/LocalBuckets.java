@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -46,6 +47,7 @@ public final class LocalBuckets implements AutoCloseable {
     private final LongSupplier clusterMillis;
     private final HaltSwitch haltSwitch;
     private final BlockingQueue<Task> waiting = new ArrayBlockingQueue<>(WAITING_MAX);
+    private final Semaphore woken = new Semaphore(0);
     private final Incarnations incarnations = new Incarnations();
 
     /** Used by the bucket thread only. */
@@ -141,7 +143,7 @@ public final class LocalBuckets implements AutoCloseable {
     /** Applies the waiting batches and ends the thread. Blocks until then, but no longer than {@code millisMax}. */
     public void close(long millisMax) {
         closed = true;
-        thread.interrupt();
+        wake();
         try {
             thread.join(Math.max(1, millisMax));
         } catch (InterruptedException interrupted) {
@@ -162,9 +164,16 @@ public final class LocalBuckets implements AutoCloseable {
         return buckets.length;
     }
 
-    /** Gives work to the thread. Returns false where too much work waits, or the thread is ending. */
+    /** Gives work to the thread, which may sleep on until {@link #wake}. Returns false where too much work waits, or the thread is ending. */
     boolean offer(Work work) {
         return !closed && waiting.offer(work);
+    }
+
+    /** Has the thread look for work. */
+    void wake() {
+        if (woken.availablePermits() == 0) {
+            woken.release();
+        }
     }
 
     /** Has the bucket thread read a whole bucket. Nothing else is applied meanwhile. */
@@ -174,6 +183,7 @@ public final class LocalBuckets implements AutoCloseable {
         if (closed || !waiting.offer(look)) {
             answer.completeExceptionally(new IllegalStateException("the buckets have too much to do"));
         }
+        wake();
         return answer;
     }
 
@@ -186,12 +196,10 @@ public final class LocalBuckets implements AutoCloseable {
         List<Task> turn = new ArrayList<>(TURN_MAX);
         List<Work> batches = new ArrayList<>(TURN_MAX);
         while (!closed || !waiting.isEmpty()) {
-            try {
-                turn.add(waiting.take());
-            } catch (InterruptedException closing) {
-                continue; // the interrupt only wakes the thread, and the loop's condition decides
+            if (waiting.drainTo(turn, TURN_MAX) == 0) {
+                woken.acquireUninterruptibly();
+                continue;
             }
-            waiting.drainTo(turn, TURN_MAX - 1);
             for (Task task : turn) {
                 if (task instanceof Look look) {
                     look.reader.accept(buckets[look.partition]);

@@ -71,6 +71,19 @@ class LocalBucketsTest {
     }
 
     @Test
+    void noBatchIsLeftWhileTheThreadFallsAsleep() {
+        buckets.begin(1);
+        BucketGateway gateway = buckets.gateway(loop);
+
+        for (int sequence = 1; sequence <= 5_000; sequence++) {
+            List<Command> ticks =
+                    Collections.nCopies(1 + sequence % LocalBucketGateway.LARGE_BATCH_COMMANDS, new Command.Tick());
+            Batch batch = new Batch(new ShardAddress(1, 0), sequence, System.currentTimeMillis(), ticks);
+            assertThat(Answers.of(gateway, loop, 0, batch)).isInstanceOf(Answers.Confirmed.class);
+        }
+    }
+
+    @Test
     void aNodeWithoutRoomRefusesMessagesAndTellsWhatItHolds() {
         buckets.begin(1);
         BucketGateway gateway = buckets.gateway(loop);
