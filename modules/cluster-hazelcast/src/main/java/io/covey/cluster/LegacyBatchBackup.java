@@ -71,7 +71,7 @@ final class LegacyBatchBackup extends BucketProcessor<byte[]> {
 
     private void replicate(PartitionHost host, @Nullable BucketHolder holder) {
         Step applied = given(step);
-        if (!MemberBackups.holds(host, partition, holder, given(batch), applied)) {
+        if (!MemberBackups.holds(host, partition, holder, given(batch), applied) || !host.flush()) {
             Bucket bucket = holder == null ? null : holder.bucket();
             throw new ReplicaDivergedException("a replica of bucket " + partition + " is at "
                     + (bucket == null ? "nothing" : bucket.version()) + ", the batch goes from " + applied.before()

@@ -59,7 +59,7 @@ final class LegacyBatchProcessor extends BucketProcessor<byte[]> {
         BatchOutcome outcome = host.apply(here, partition, bucket, carried);
         if (outcome instanceof BatchOutcome.Applied applied) {
             backup = new LegacyBatchBackup(partition, carried, applied.step(), whole ? bucket : null);
-            if (!host.kept(partition, bucket, applied.step(), carried)) {
+            if (!host.note(partition, bucket, applied.step(), carried) || !host.flush()) {
                 return new BatchAnswer.Unconfirmed();
             }
         }

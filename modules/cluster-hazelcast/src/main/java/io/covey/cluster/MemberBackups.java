@@ -45,7 +45,7 @@ final class MemberBackups extends MemberOperation {
                 held |= 1L << i;
             }
         }
-        answer(held);
+        answer(held != 0 && host.flush() ? held : 0L);
     }
 
     private boolean replicate(Part part, PartitionHost host, PartitionPlaces places) {
@@ -57,14 +57,14 @@ final class MemberBackups extends MemberOperation {
     }
 
     /**
-     * Applies a batch to a backup and writes it to the log, on the partition's thread.
+     * Applies a batch to a backup and notes it for the log, on the partition's thread.
      *
      * <p>This method does not check that the sender owns the partition, because the tables of two members may differ for a moment. It need not: a partition
      * gets another owner without its old one's help only after the old one has left the list of members, and Hazelcast refuses messages of such a member. A
      * batch that came before that is in this backup, and so in the bucket that the new owner begins with. After the new owner's first batch the generation
      * has changed, and the old owner's batches do not fit any more (ADR 0014).
      *
-     * @return whether the backup has the batch now; only then may the owner confirm it
+     * @return whether the backup has the batch now. The backup may say so after {@link PartitionHost#flush}
      */
     static boolean holds(
             PartitionHost host, int partition, @Nullable BucketHolder holder, EncodedBatch batch, Step step) {
@@ -81,7 +81,7 @@ final class MemberBackups extends MemberOperation {
             holder.discard();
             return false;
         }
-        if (!holds || !host.kept(partition, bucket, step, batch)) {
+        if (!holds || !host.note(partition, bucket, step, batch)) {
             return false;
         }
         host.load().replicated(partition, bucket);

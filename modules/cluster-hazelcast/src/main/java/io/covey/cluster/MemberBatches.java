@@ -66,7 +66,7 @@ final class MemberBatches extends MemberOperation {
         int assignmentVersion = host.assignmentVersion(here(), part.partition);
         BatchOutcome outcome = host.apply(here(), part.partition, bucket, part.batch);
         if (outcome instanceof BatchOutcome.Applied applied) {
-            if (!host.kept(part.partition, bucket, applied.step(), part.batch)) {
+            if (!host.note(part.partition, bucket, applied.step(), part.batch)) {
                 replication.answered(index, new BatchAnswer.Unconfirmed());
                 return;
             }

@@ -36,6 +36,9 @@ final class PartitionHost {
     /** How often the log reports a missing bucket. */
     private static final long MISSING_REPORT_MILLIS = 30_000;
 
+    /** A batch of this size is written at once. Otherwise the log's buffer would hold a large message once for each partition that gets the message. */
+    private static final int LARGE_BATCH_BYTES = 16 << 10;
+
     private static final Logger LOG = LoggerFactory.getLogger(PartitionHost.class);
 
     private final int backupCount;
@@ -259,15 +262,21 @@ final class PartitionHost {
         return true;
     }
 
-    /** Writes a batch that a replica here has applied to the journal. Returns whether the batch may be confirmed. On the partition's thread. */
-    boolean kept(int partition, Bucket bucket, Step step, EncodedBatch batch) {
+    /** Adds a batch that a replica here has applied to the journal. Returns whether the batch may be confirmed after {@link #flush}. On the partition's thread. */
+    boolean note(int partition, Bucket bucket, Step step, EncodedBatch batch) {
         BucketJournal journal = storage.journal();
         if (!journal.isEnabled()) {
             return true;
         }
         EncodedBatch logged = batch.forLog();
         byte[] encoded = logged.encoded();
-        return journal.appendBatch(partition, bucket, step, encoded, logged.length()) && journal.flush();
+        return journal.appendBatch(partition, bucket, step, encoded, logged.length())
+                && (logged.length() < LARGE_BATCH_BYTES || journal.flush());
+    }
+
+    /** Writes all noted batches with one system call. Returns whether they may be confirmed [written before it is answered]. */
+    boolean flush() {
+        return storage.journal().flush();
     }
 
     /** Whether this member is owner or backup of a partition. Hazelcast assigns further replicas, beyond the backup count; these hold no bucket. */

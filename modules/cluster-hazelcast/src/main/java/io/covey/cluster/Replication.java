@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * Sends the batches of one {@link MemberBatches} from the owner to the backups, and answers the sender. The partitions' thread fills it; after {@link
  * #begin} each thread that takes an answer counts it, and the thread that counts the last one answers the sender.
  *
- * <p>A batch is answered as applied only when every backup has it, the backups are still where they were, and the owner's node holds the lease.
+ * <p>A batch is answered as applied only when the owner's log and every backup have it, the backups are still where they were, and the owner's node holds the lease.
  * [acknowledged means kept, serves while it belongs]
  */
 final class Replication {
@@ -32,6 +32,11 @@ final class Replication {
 
     /** One for this thread while it sends, and one for each group of backups. */
     private final AtomicInteger awaited = new AtomicInteger(1);
+
+    private boolean anyApplied;
+
+    /** Whether the owner's log has the applied batches. Set before {@link #awaited} is counted down, read after. */
+    private boolean written;
 
     /** What was applied, and under which assignment of its replicas. */
     private record Applied(int partition, int assignmentVersion) {}
@@ -65,6 +70,7 @@ final class Replication {
     /** A batch was applied here and goes to the backups. */
     void applied(int index, MemberBatches.Part part, BatchOutcome.Applied outcome, int assignmentVersion) {
         answers[index] = BatchAnswer.of(outcome);
+        anyApplied = true;
         applied[index] = new Applied(part.partition(), assignmentVersion);
         for (int replica = 1; replica <= host.backupCount(); replica++) {
             // A replica that is not there is the owner's to judge: it refused already where too few are.
@@ -77,8 +83,13 @@ final class Replication {
         }
     }
 
-    /** Sends to the backups; answers at once where there are none. */
+    /** Writes the applied batches to the log, and sends them to the backups. Answers at once where there are no backups, or the write fails. */
     void begin() {
+        written = anyApplied && host.flush();
+        if (!written) {
+            end();
+            return;
+        }
         awaited.addAndGet(groups.size());
         groups.forEach((place, group) -> {
             var unused = places.member()
@@ -107,7 +118,7 @@ final class Replication {
         groups.values().forEach(this::withdrawUnheld);
         for (int i = 0; i < answers.length; i++) {
             Applied outcome = applied[i];
-            if (outcome != null && !host.stillStands(here, outcome.partition, outcome.assignmentVersion)) {
+            if (outcome != null && !(written && host.stillStands(here, outcome.partition, outcome.assignmentVersion))) {
                 answers[i] = new BatchAnswer.Unconfirmed();
             }
         }

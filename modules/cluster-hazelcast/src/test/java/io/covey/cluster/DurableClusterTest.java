@@ -2,6 +2,7 @@ package io.covey.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.hazelcast.core.HazelcastInstance;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketLimits;
 import io.covey.bucket.BucketVersion;
@@ -17,12 +18,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -42,6 +45,7 @@ class DurableClusterTest {
     private final List<ClusterSettings> damaged = new CopyOnWriteArrayList<>();
     private Durability durability = Durability.OS;
     private int recoveryMembers;
+    private StorageEvents events = StorageEvents.NONE;
 
     @AfterEach
     void close() {
@@ -58,7 +62,7 @@ class DurableClusterTest {
         if (copies.stream().anyMatch(copy -> copy.damage() != null)) {
             damaged.add(each);
         }
-        DiskJournal journal = directory.begin(StorageSettings.of(durability), StorageEvents.NONE);
+        DiskJournal journal = directory.begin(StorageSettings.of(durability), events);
         ClusterStorage storage = new ClusterStorage(directory, journal, copies, durability, recoveryMembers, false);
         return new TestMember(each, storage, journal::close);
     }
@@ -127,6 +131,39 @@ class DurableClusterTest {
         crashAll();
         startAll();
         fill("v");
+    }
+
+    @Test
+    void eachReplicaWritesTheBatchesOfOneMessageTogether() {
+        AtomicInteger writes = new AtomicInteger();
+        events = new StorageEvents() {
+            @Override
+            public void written(int bytes, long nanos) {
+                writes.addAndGet(Thread.currentThread().getName().contains("partition-operation") ? 1 : 0);
+            }
+        };
+        settings = TestMember.settings(2, 2, 1);
+        startAll();
+        fill("t");
+        TestMember sender = members.get(0);
+        HazelcastInstance hazelcast = Replicas.hazelcast(sender);
+        int threads =
+                HazelcastConfiguration.partitionThreads(hazelcast.getCluster().getLocalMember());
+        List<MemberBatches.Part> parts = Arrays.stream(sender.owned)
+                .filter(partition -> partition % threads == sender.owned[0] % threads)
+                .mapToObj(partition -> new MemberBatches.Part(
+                        partition, new EncodedBatch(sender.batch(partition, TestCluster.append("t/a", 20)))))
+                .toList();
+        PartitionPlaces places = PartitionHost.of(hazelcast).places();
+        writes.set(0);
+
+        Object answers = places.member()
+                .askOnce(places.replica(sender.owned[0], 0).address(), new MemberBatches(parts))
+                .join();
+
+        assertThat((BatchAnswer[]) answers).hasSameSizeAs(parts).hasOnlyElementsOfType(BatchAnswer.Applied.class);
+        // The thread that syncs may take one of the two writes over.
+        assertThat(writes).as("at the owner and the backup").hasValueBetween(1, 2);
     }
 
     @Test
