@@ -98,7 +98,7 @@ final class ShardConnection implements ClientInput, Subscriber {
                 shard.loop::uniqueLong,
                 now);
         this.opening = new Opening(this, shard, output, connection);
-        shard.wheel.atLatest(tick, connection.nextDeadlineMillis());
+        wakeAt(connection.nextDeadlineMillis());
     }
 
     // Questions of the rest of the shard.
@@ -256,14 +256,14 @@ final class ShardConnection implements ClientInput, Subscriber {
             }
             connection.tick(now);
             long next = connection.nextDeadlineMillis();
-            shard.wheel.atLatest(tick, Math.max(now + 1, opens ? Math.min(next, opening.untilMillis()) : next));
+            wakeAt(Math.max(now + 1, opens ? Math.min(next, opening.untilMillis()) : next));
             settle();
         }
     }
 
     /** Has the connection check its time limits at this time at the latest. */
     void wakeAt(long millis) {
-        shard.wheel.atLatest(tick, millis);
+        shard.wheel.shortlyBefore(tick, millis);
     }
 
     // Opening.

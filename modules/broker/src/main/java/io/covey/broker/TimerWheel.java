@@ -5,22 +5,34 @@ import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Many deadlines with one timer of the loop: a ring of slots, each a list of timers. Setting, moving and clearing take constant time.
- * Deadlines are cluster milliseconds; they fire up to one slot late, and those beyond the ring's span are looked at once per turn of it.
+ * Many deadlines with one timer of the loop. Setting, moving and clearing take constant time. Deadlines are cluster milliseconds, and fire up to one slot late.
  * Owned by the shard's loop.
+ *
+ * <p>The wheel has two rings of slots, and each slot has a list of timers. The near ring spans four seconds. A later timer waits in a wide slot of the far ring,
+ * and moves to the near ring when that slot begins. The far ring spans four minutes; the wheel looks at a timer beyond that once in each span.
  */
 final class TimerWheel {
     /** The width of a slot: how late a timer may fire. */
     static final int SLOT_MILLIS = 4;
 
+    /** How many slots of the near ring are as wide as one of the far ring. */
+    private static final int NEAR_PER_FAR = 64;
+
+    static final int FAR_SLOT_MILLIS = NEAR_PER_FAR * SLOT_MILLIS;
+
+    /** The slots of each ring. */
     private static final int SLOTS = 1024;
+
     private static final long SPAN_MILLIS = (long) SLOTS * SLOT_MILLIS;
 
     private final EventLoop loop;
-    private final @Nullable Timer[] slots = new @Nullable Timer[SLOTS];
+
+    /** The near ring, and behind it the far ring. */
+    private final @Nullable Timer[] slots = new @Nullable Timer[2 * SLOTS];
+
     private final ArrayList<Timer> firing = new ArrayList<>();
     private int armed;
-    /** The number of the slot (not yet folded to the ring) up to which everything has fired. */
+    /** The number of the near slot (not yet folded to the ring) up to which everything has fired. */
     private long passed;
 
     private EventLoop.@Nullable Cancellable wake;
@@ -53,6 +65,17 @@ final class TimerWheel {
         }
     }
 
+    /**
+     * Like {@link #atLatest}, but a distant timer fires up to {@link #FAR_SLOT_MILLIS} early, together with others. Its owner must then set it again. This suits a
+     * deadline that has usually moved by then, as that of a Keep Alive: the loop need not wake up for each one.
+     */
+    void shortlyBefore(Timer timer, long dueMillis) {
+        if (dueMillis < timer.dueMillis) {
+            boolean distant = dueMillis > loop.clusterMillis() + FAR_SLOT_MILLIS;
+            atLatest(timer, distant ? dueMillis - Math.floorMod(dueMillis, FAR_SLOT_MILLIS) : dueMillis);
+        }
+    }
+
     /** Does not fire the timer. */
     void clear(Timer timer) {
         timer.dueMillis = Long.MAX_VALUE;
@@ -76,10 +99,32 @@ final class TimerWheel {
             // The clock may have been corrected since, before the node served clients.
             passed = Math.floorDiv(loop.clusterMillis(), SLOT_MILLIS);
         }
-        // Rounded up, so that a timer never fires before its time, and kept inside one turn of the ring.
-        long number = Math.floorDiv(timer.dueMillis - 1, SLOT_MILLIS) + 1;
-        number = Math.max(passed + 1, Math.min(number, passed + SLOTS - 1));
-        int slot = (int) Math.floorMod(number, (long) SLOTS);
+        // Rounded up, so that a timer never fires before its time.
+        long number = Math.max(passed + 1, Math.floorDiv(timer.dueMillis - 1, SLOT_MILLIS) + 1);
+        if (number < passed + SLOTS) {
+            link(timer, nearSlot(number));
+            wakeBy(number);
+        } else {
+            long far = Math.min(farNumber(number), farNumber(passed) + SLOTS - 1);
+            link(timer, farSlot(far));
+            wakeBy(far * NEAR_PER_FAR);
+        }
+    }
+
+    /** The number of the far slot that covers this near one. */
+    private static long farNumber(long nearNumber) {
+        return Math.floorDiv(nearNumber, NEAR_PER_FAR);
+    }
+
+    private static int nearSlot(long number) {
+        return Math.floorMod(number, SLOTS);
+    }
+
+    private static int farSlot(long farNumber) {
+        return SLOTS + Math.floorMod(farNumber, SLOTS);
+    }
+
+    private void link(Timer timer, int slot) {
         Timer first = slots[slot];
         timer.slot = slot;
         timer.next = first;
@@ -89,7 +134,6 @@ final class TimerWheel {
         }
         slots[slot] = timer;
         armed++;
-        wakeBy(number);
     }
 
     private void unlink(Timer timer) {
@@ -126,11 +170,15 @@ final class TimerWheel {
         long now = loop.clusterMillis();
         long until = Math.floorDiv(now, SLOT_MILLIS);
         long first = Math.max(passed + 1, until - SLOTS + 1);
+        long firstFar = Math.max(farNumber(passed) + 1, farNumber(until) - SLOTS + 1);
         for (long number = first; number <= until && armed > 0; number++) {
             passed = number;
-            fire((int) Math.floorMod(number, (long) SLOTS), now);
+            fire(nearSlot(number), now);
         }
         passed = Math.max(passed, until);
+        for (long far = firstFar; far <= farNumber(until) && armed > 0; far++) {
+            fire(farSlot(far), now);
+        }
         wakeForNext();
     }
 
@@ -163,11 +211,16 @@ final class TimerWheel {
         if (armed == 0) {
             return;
         }
-        for (long number = passed + 1; number < passed + SLOTS; number++) {
-            if (slots[(int) Math.floorMod(number, (long) SLOTS)] != null) {
-                wakeBy(number);
-                return;
-            }
+        long number = passed + 1;
+        while (number < passed + SLOTS && !hasTimers(number)) {
+            number++;
         }
+        wakeBy(number);
+    }
+
+    /** Whether this near slot has timers, or a far slot that begins with it. */
+    private boolean hasTimers(long number) {
+        return slots[nearSlot(number)] != null
+                || number % NEAR_PER_FAR == 0 && slots[farSlot(farNumber(number))] != null;
     }
 }

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TimerWheelTest {
     private final VirtualTime time = new VirtualTime();
@@ -94,8 +96,60 @@ class TimerWheelTest {
         assertThat(fired).containsExactly("late");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {5_000, 70_000, 600_000})
+    void aLoopThatStoodStillFiresAllThatBecameDueAndKeepsTheRest(int standstillMillis) {
+        time.lateMicros = standstillMillis * 1_000L;
+        for (int millis = 100; millis <= 2 * standstillMillis; millis += 100) {
+            wheel.atLatest(timer("at " + millis), in(millis));
+        }
+        time.lateMicros = 0;
+
+        time.pass(standstillMillis + 150);
+        assertThat(fired).hasSize(standstillMillis / 100 + 1);
+        time.pass(standstillMillis);
+        assertThat(fired).hasSize(2 * standstillMillis / 100).doesNotHaveDuplicates();
+    }
+
     @Test
-    void manyTimersFireWhenAndOnlyWhenTheyAreDue() {
+    void deadlinesThatKeepMovingWakeTheLoopOnceInAFarSlot() {
+        for (int i = 0; i < 10_000; i++) {
+            TimerWheel.Timer[] timer = new TimerWheel.Timer[1];
+            timer[0] = new TimerWheel.Timer(() -> {
+                fired.add("looked at");
+                wheel.shortlyBefore(timer[0], in(90_000));
+            });
+            wheel.shortlyBefore(timer[0], in(1_000 + 5 * i));
+        }
+
+        time.pass(60_000);
+
+        assertThat(fired).hasSize(10_000);
+        assertThat(time.turns).isLessThanOrEqualTo(60_000 / TimerWheel.FAR_SLOT_MILLIS);
+    }
+
+    @Test
+    void aDeadlineThatHasNotMovedIsMetByTheSecondTry() {
+        long due = in(90_100);
+        TimerWheel.Timer timer = timer("a");
+        wheel.shortlyBefore(timer, due);
+        time.pass(90_100 - TimerWheel.FAR_SLOT_MILLIS);
+        assertThat(fired).isEmpty();
+        time.pass(TimerWheel.FAR_SLOT_MILLIS - 10);
+        assertThat(fired).hasSize(1);
+
+        wheel.shortlyBefore(timer, due);
+
+        time.pass(9);
+        assertThat(fired).hasSize(1);
+        time.pass(1 + TimerWheel.SLOT_MILLIS);
+        assertThat(fired).hasSize(2);
+    }
+
+    /** The spans reach into the far ring, and beyond it. */
+    @ParameterizedTest
+    @ValueSource(ints = {10_000, 100_000, 1_000_000})
+    void manyTimersFireWhenAndOnlyWhenTheyAreDue(int spanMillis) {
         long seed = 4_711;
         Random random = new Random(seed);
         Map<Integer, Long> due = new HashMap<>();
@@ -115,13 +169,13 @@ class TimerWheelTest {
                 wheel.clear(timers.get(name));
                 due.remove(name);
             } else {
-                long at = in(random.nextInt(10_000));
+                long at = in(random.nextInt(spanMillis));
                 wheel.atLatest(timers.get(name), at);
                 due.merge(name, at, Math::min);
             }
-            time.pass(random.nextInt(8));
+            time.pass(random.nextInt(spanMillis / 1_250));
         }
-        time.pass(11_000);
+        time.pass(spanMillis + 1_000);
 
         assertThat(due).as("seed " + seed).isEmpty();
         assertThat(lateness).hasSizeGreaterThan(500);

@@ -18,6 +18,9 @@ final class VirtualTime {
     /** So much later than asked for a loop does what it was to do at a time, as a busy one does. */
     long lateMicros;
 
+    /** How many turns the loops have made. */
+    int turns;
+
     private record Event(long atMicros, long number, Runnable action, boolean[] cancelled)
             implements Comparable<Event> {
         @Override
@@ -36,6 +39,7 @@ final class VirtualTime {
 
     /** Runs an action as a turn of its own. */
     void turn(Runnable action) {
+        turns++;
         action.run();
         while (!endOfTurn.isEmpty()) {
             endOfTurn.remove().run();
