@@ -1,6 +1,7 @@
 package io.covey.server;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.covey.observability.OpenFiles;
 import io.covey.wire.ConnectionGate;
 import io.vertx.core.Vertx;
 import java.lang.management.ManagementFactory;
@@ -47,16 +48,8 @@ final class FileDescriptors {
     /** The descriptors of this process. */
     static FileDescriptors ofProcess(ConnectionGate gate) {
         return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
-                ? new FileDescriptors(gate, () -> count(unix), unix.getMaxFileDescriptorCount())
+                ? new FileDescriptors(gate, () -> OpenFiles.count(unix), unix.getMaxFileDescriptorCount())
                 : new FileDescriptors(gate, () -> 0, Long.MAX_VALUE);
-    }
-
-    private static long count(UnixOperatingSystemMXBean unix) {
-        try {
-            return unix.getOpenFileDescriptorCount();
-        } catch (InternalError noneLeft) { // the JVM needs a descriptor to count the open ones
-            return unix.getMaxFileDescriptorCount();
-        }
     }
 
     private long reserve() {
@@ -68,7 +61,7 @@ final class FileDescriptors {
         return (int) reserve() / 2;
     }
 
-    /** Counts the descriptors, and lets clients use those that are neither in use elsewhere nor reserved. Takes longer the more are open. */
+    /** Counts the descriptors, and lets clients use those that are neither in use elsewhere nor reserved. Before Linux 6.2 that takes longer the more are open. */
     void measure() {
         int clients = gate.sockets();
         long all = open.getAsLong();
