@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class PendingPublishes {
     private static final int QOS_SHIFT = 16;
     private static final int ID_MASK = 0xFFFF;
-    private static final int CAPACITY_MIN = 16;
+    private static final int CAPACITY_MIN = 2;
 
     private static final int[] NO_PUBLISHES = {};
     private static final @Nullable ReasonCode[] NO_OUTCOMES = {};
