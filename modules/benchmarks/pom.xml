@@ -36,6 +36,14 @@
       <artifactId>covey-observability</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.covey</groupId>
+      <artifactId>covey-local</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.covey</groupId>
+      <artifactId>covey-wire-vertx</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

@@ -15,25 +15,30 @@ import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
 /**
- * Tells what a node's sessions, subscriptions and messages take in memory and time, once for some number of them and once for ten times as many. Fills the
+ * Tells what a node's connections, sessions, subscriptions and messages take in memory and time, once for some number of them and once for ten times as many. Fills the
  * structures of the broker itself, without network and disk.
  */
 @CommandLine.Command(
         name = "scale",
         mixinStandardHelpOptions = true,
         description =
-                "Memory and time of a node's sessions, subscriptions and messages, at some number and at ten times"
+                "Memory and time of a node's connections, sessions, subscriptions and messages, at some number and at ten times"
                         + " as many.")
 public final class Scale implements Callable<Integer> {
     private static final int TIMES = 10;
     private static final int PAYLOAD_BYTES = 64;
     private static final int MESSAGES_EACH = 10;
     private static final int TOPICS_MATCHED = 200_000;
+    private static final String CONNECTIONS = "connections of one event loop";
+
+    /** Twice the time in which a node compares all connections with their buckets. */
+    private static final int QUIET_MILLIS = 10_000;
 
     @Option(
             names = "--count",
             paramLabel = "N",
-            description = "the smaller number of subscriptions, sessions or messages (default: ${DEFAULT-VALUE})",
+            description =
+                    "the smaller number of connections, subscriptions, sessions or messages (default: ${DEFAULT-VALUE})",
             defaultValue = "100000")
     int count = 100_000;
 
@@ -56,7 +61,7 @@ public final class Scale implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
+    public Integer call() throws InterruptedException {
         Options.requireRange("--count", count, 1_000, 100_000_000);
         List<Case> cases = List.of(
                 new Case("subscriptions, 10,000 a session", (node, n) -> subscribe(node, n, 10_000, true, Scale::own)),
@@ -68,10 +73,21 @@ public final class Scale implements Callable<Integer> {
                 new Case("sessions, connected", Scale::connect),
                 new Case("messages queued, 10 a session", Scale::queue),
                 new Case("retained messages, 64 bytes", Scale::retain));
-        System.out.printf("%-34s %21s %21s %21s%n", "", "bytes each", "us each", "ns to find a topic");
         String small = String.format(Locale.ROOT, "%,d", count);
         String large = String.format(Locale.ROOT, "%,d", (long) count * TIMES);
-        System.out.printf("%-34s %10s %10s %10s %10s %10s %10s%n", "", small, large, small, large, small, large);
+        if (cases.stream().anyMatch(each -> each.name.contains(only))) {
+            System.out.printf("%-34s %21s %21s %21s%n", "", "bytes each", "us each", "ns to find a topic");
+            System.out.printf("%-34s %10s %10s %10s %10s %10s %10s%n", "", small, large, small, large, small, large);
+            printCases(cases);
+        }
+        if (CONNECTIONS.contains(only)) {
+            System.out.printf("%n%-34s %10s %10s%n", CONNECTIONS, small, large);
+            printConnections();
+        }
+        return 0;
+    }
+
+    private void printCases(List<Case> cases) {
         measure(cases.get(0), Math.min(count, 100_000)); // warms up
         for (Case each : cases) {
             if (each.name.contains(only)) {
@@ -89,7 +105,22 @@ public final class Scale implements Callable<Integer> {
                         many.matchNanos);
             }
         }
-        return 0;
+    }
+
+    private void printConnections() throws InterruptedException {
+        ScaleConnections.measure(Math.min(count, 100_000), 1); // warms up
+        ScaleConnections.Figures few = ScaleConnections.measure(count, QUIET_MILLIS);
+        ScaleConnections.Figures many = ScaleConnections.measure(Math.multiplyExact(count, TIMES), QUIET_MILLIS);
+        printRow("bytes each, with a subscription", few.bytes(), many.bytes());
+        printRow("us to connect", few.connectMicros(), many.connectMicros());
+        printRow("us to subscribe", few.subscribeMicros(), many.subscribeMicros());
+        printRow("us for a ping", few.pingMicros(), many.pingMicros());
+        printRow("us each second while quiet", few.quietMicros(), many.quietMicros());
+        printRow("ms of the loop's longest upkeep", few.longestWorkMillis(), many.longestWorkMillis());
+    }
+
+    private static void printRow(String name, double few, double many) {
+        System.out.printf(Locale.ROOT, "  %-32s %10.2f %10.2f%n", name, few, many);
     }
 
     private static Figures measure(Case each, int count) {
@@ -118,16 +149,16 @@ public final class Scale implements Callable<Integer> {
     }
 
     /** Processor time of the whole process, garbage collection included. Time by the clock would depend on what else the machine does. */
-    private static long cpuNanos() {
+    static long cpuNanos() {
         return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime();
     }
 
-    private static long threadNanos() {
+    static long threadNanos() {
         return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }
 
     /** The heap in use. A collection before the count leaves only what is reachable. */
-    private static long usedBytes() {
+    static long usedBytes() {
         System.gc();
         return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
     }
@@ -141,7 +172,7 @@ public final class Scale implements Callable<Integer> {
         return "site/" + number % 1_000 + "/device/" + (1_000_000 + number) + "/temperature";
     }
 
-    private static String subtree(int number, boolean filter) {
+    static String subtree(int number, boolean filter) {
         return "device/" + (1_000_000 + number) + (filter ? "/#" : "/command/reset");
     }
 
@@ -174,7 +205,7 @@ public final class Scale implements Callable<Integer> {
         return topics;
     }
 
-    private static String clientId(int number) {
+    static String clientId(int number) {
         return String.format("sensor-%013d", number);
     }
 

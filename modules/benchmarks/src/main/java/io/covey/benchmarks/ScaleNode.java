@@ -23,12 +23,12 @@ import java.util.List;
 
 /** What a node keeps of its clients, in the structures of the broker, without connections, disk and network: buckets, one shard and the route table. */
 final class ScaleNode {
-    private static final int PARTITIONS = 31;
+    static final int PARTITIONS = 31;
     private static final int HANDED_AHEAD = 128;
     private static final long NEVER_EXPIRES = 0xFFFF_FFFFL;
     private static final long TIME_MILLIS = 1_000_000;
     private static final Standing STANDING = new Standing(1, Standing.ALONE, true, node -> true, TIME_MILLIS);
-    private static final BucketLimits LIMITS =
+    static final BucketLimits LIMITS =
             new BucketLimits(Integer.MAX_VALUE, Long.MAX_VALUE / 2, Long.MAX_VALUE / 2, HANDED_AHEAD);
 
     private final ShardAddress shard = new ShardAddress(1, 0);

@@ -1,0 +1,159 @@
+package io.covey.benchmarks;
+
+import io.covey.broker.Node;
+import io.covey.broker.NodeSettings;
+import io.covey.connection.AuthenticationStep;
+import io.covey.control.EventLoop;
+import io.covey.control.NodeLifecycle;
+import io.covey.local.BucketLoad;
+import io.covey.local.LocalBuckets;
+import io.covey.observability.BrokerMetrics;
+import io.covey.wire.VertxEventLoops;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/** Measures a whole node with one event loop and many connections: shard, control, buckets, timers and metrics. Sockets and disk are left out. */
+final class ScaleConnections implements AutoCloseable, NodeLifecycle {
+    private static final long INCARNATION = 1;
+
+    /** So many clients send a packet in one turn of the loop. */
+    private static final int AT_ONCE = 500;
+
+    private static final int PATIENCE_SECONDS = 120;
+    private static final int LOOK_MILLIS = 10;
+
+    private final Vertx vertx =
+            Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1).setMaxEventLoopExecuteTime(Long.MAX_VALUE));
+    private final BrokerMetrics metrics = new BrokerMetrics();
+    private final Semaphore answers = new Semaphore(0);
+    private final List<ScaleClient> clients = new ArrayList<>();
+    private final EventLoop loop;
+    private final LocalBuckets buckets;
+    private final Node node;
+
+    /**
+     * All times are processor time, and all figures but the last are for one connection.
+     *
+     * @param quietMicros what the node does in a second for a connection that says nothing
+     * @param longestWorkMillis the most that the loop worked at a stretch while all connections said nothing
+     */
+    record Figures(
+            double bytes,
+            double connectMicros,
+            double subscribeMicros,
+            double pingMicros,
+            double quietMicros,
+            double longestWorkMillis) {}
+
+    private ScaleConnections() {
+        loop = VertxEventLoops.deploy(vertx, 1, 0, System::currentTimeMillis)
+                .await()
+                .loops()
+                .get(0);
+        BucketLoad load = new BucketLoad(ScaleNode.PARTITIONS, Long.MAX_VALUE / 2, (reason, count) -> {});
+        buckets = new LocalBuckets(
+                ScaleNode.PARTITIONS,
+                ScaleNode.LIMITS,
+                load,
+                System::currentTimeMillis,
+                (reason, cause) -> restart(reason + ": " + cause));
+        NodeSettings single = NodeSettings.SINGLE;
+        node = new Node(
+                single.withLingering(0, single.batching().lazyLingerMicros()),
+                INCARNATION,
+                List.of(loop),
+                shard -> buckets.gateway(loop),
+                (target, message) -> restart("a message for " + target),
+                (connect, peer, answer) -> answer.accept(AuthenticationStep.SUCCESS),
+                metrics,
+                this);
+    }
+
+    /** @param quietMillis for how long the connections say nothing */
+    static Figures measure(int count, int quietMillis) throws InterruptedException {
+        try (ScaleConnections connections = new ScaleConnections()) {
+            return connections.run(count, quietMillis);
+        }
+    }
+
+    private Figures run(int count, int quietMillis) throws InterruptedException {
+        node.start(buckets.begin(INCARNATION));
+        node.ownedPartitions(buckets.ownedPartitions());
+        await(1);
+        for (int i = 0; i < count; i++) {
+            clients.add(new ScaleClient(i, answers));
+        }
+        long emptyBytes = Scale.usedBytes();
+        double connect = microsEach(client -> client.connect(node));
+        double subscribe = microsEach(ScaleClient::subscribe);
+        double bytes = Scale.usedBytes() - emptyBytes;
+        double ping = microsEach(ScaleClient::ping);
+        long start = Scale.cpuNanos();
+        Thread.sleep(quietMillis);
+        double quiet = (Scale.cpuNanos() - start) / (double) quietMillis / count;
+        return new Figures(bytes / count, connect, subscribe, ping, quiet, longestWorkMillis(quietMillis));
+    }
+
+    /** Has each client send a packet, and waits for the answers. */
+    private double microsEach(Consumer<ScaleClient> send) throws InterruptedException {
+        long start = Scale.cpuNanos();
+        for (int from = 0; from < clients.size(); from += AT_ONCE) {
+            List<ScaleClient> some = clients.subList(from, Math.min(clients.size(), from + AT_ONCE));
+            loop.submit(() -> some.forEach(send));
+            await(some.size());
+        }
+        return (Scale.cpuNanos() - start) / 1e3 / clients.size();
+    }
+
+    /** The most processor time that the loop used between two looks. A look waits for the loop as a client does. */
+    private double longestWorkMillis(int millis) throws InterruptedException {
+        long longest = 0;
+        long before = loopNanos();
+        for (int waited = 0; waited < millis; waited += LOOK_MILLIS) {
+            Thread.sleep(LOOK_MILLIS);
+            long now = loopNanos();
+            longest = Math.max(longest, now - before);
+            before = now;
+        }
+        return longest / 1e6;
+    }
+
+    private long loopNanos() throws InterruptedException {
+        AtomicLong nanos = new AtomicLong();
+        loop.submit(() -> {
+            nanos.set(Scale.threadNanos());
+            answers.release();
+        });
+        await(1);
+        return nanos.get();
+    }
+
+    private void await(int count) throws InterruptedException {
+        if (!answers.tryAcquire(count, PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+            throw new DriverFailure("the node has not answered within " + PATIENCE_SECONDS + " s");
+        }
+    }
+
+    @Override
+    public void serving() {
+        answers.release();
+    }
+
+    @Override
+    public void restart(String reason) {
+        System.err.println("the node cannot go on: " + reason);
+    }
+
+    @Override
+    public void close() {
+        buckets.close();
+        vertx.close().await();
+        metrics.close();
+    }
+}
