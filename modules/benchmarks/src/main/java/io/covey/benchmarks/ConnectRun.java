@@ -86,9 +86,6 @@ final class ConnectRun {
     }
 
     private Report report(Fleet fleet, Measurement measured) {
-        double cpuMicros = measured.brokerCpuMicros().isEmpty()
-                ? Double.NaN
-                : (double) measured.brokerCpuMicrosSum() / measured.acknowledged();
         return new Report()
                 .put("scenario", "connect")
                 .put("label", target.label)
@@ -97,7 +94,7 @@ final class ConnectRun {
                 .put("qos", 1)
                 .put("lines", lines)
                 .put("perSecond", measured.acknowledged() / measured.seconds())
-                .put("cpuMicrosPerClient", cpuMicros)
+                .put("cpuMicrosPerClient", measured.cpuMicrosEach(measured.acknowledged()))
                 .put("othersCpuShare", measured.othersCpuShare())
                 .put("connack", fleet.merged(stats -> stats.acknowledgement))
                 .requireNone(fleet.sum(stats -> stats.faults), "packets out of place")

@@ -97,6 +97,10 @@ final class Connection implements PacketHandler {
         }
     }
 
+    void ping() {
+        write(WireFormat.pingReq());
+    }
+
     boolean congested() {
         if (out != null && out.position() > CONGESTED_BYTES) {
             congested = true;
@@ -189,7 +193,7 @@ final class Connection implements PacketHandler {
     private void greet() {
         state = State.AWAITING_CONNACK;
         interest(SelectionKey.OP_READ);
-        write(WireFormat.connect(spec.clientId(), spec.clean(), spec.kept(), spec.version()));
+        write(WireFormat.connect(spec.clientId(), spec.clean(), spec.kept(), role.keepAliveSeconds(), spec.version()));
     }
 
     private void write(byte[] packet) {

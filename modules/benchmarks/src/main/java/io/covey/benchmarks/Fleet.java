@@ -29,9 +29,9 @@ final class Fleet implements AutoCloseable {
         return loops.get(index % loops.size());
     }
 
-    /** Those publishers that belong to the loop of this index, where publisher i has {@link #loop} i. */
-    List<Publisher> publishers(int index, List<Publisher> all) {
-        List<Publisher> own = new ArrayList<>();
+    /** Those clients that belong to the loop of this index, where client i has {@link #loop} i. */
+    <C> List<C> clientsOf(int index, List<C> all) {
+        List<C> own = new ArrayList<>();
         for (int i = index; i < all.size(); i += loops.size()) {
             own.add(all.get(i));
         }

@@ -21,6 +21,7 @@ import picocli.CommandLine.Command;
             OfflineCommand.class,
             CrowdCommand.class,
             ConnectCommand.class,
+            IdleCommand.class,
             RetainedCommand.class
         })
 public final class LoadDriver {

@@ -98,6 +98,11 @@ record Measurement(
         return brokerCpuMicros.stream().mapToLong(Long::longValue).sum();
     }
 
+    /** The broker's processor time for one of so many; not a number where the broker's processes are unknown. */
+    double cpuMicrosEach(long count) {
+        return brokerCpuMicros.isEmpty() ? Double.NaN : (double) brokerCpuMicrosSum() / count;
+    }
+
     /** Processors that neither the broker nor the driver kept busy; where it is not small, others disturbed the measurement. */
     double othersCpuShare() {
         return brokerCpuMicros.isEmpty()
@@ -112,7 +117,7 @@ record Measurement(
                 .put("published", published)
                 .put("delivered", delivered)
                 .put("messagesPerSecond", messages / seconds)
-                .put("cpuMicrosPerMessage", brokerCpuMicros.isEmpty() ? Double.NaN : (double) cpuMicros / messages)
+                .put("cpuMicrosPerMessage", cpuMicrosEach(messages))
                 .put("brokerCpuShare", brokerCpuMicros.isEmpty() ? Double.NaN : cpuMicros / seconds / 1e6)
                 .put("othersCpuShare", othersCpuShare())
                 .put("brokerCpuMicros", brokerCpuMicros)

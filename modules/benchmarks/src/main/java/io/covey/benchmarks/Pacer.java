@@ -1,25 +1,31 @@
 package io.covey.benchmarks;
 
 import java.util.List;
+import java.util.function.ObjLongConsumer;
 
 /**
- * Lets the publishers of a loop publish one after the other at an even total rate, in an open loop: a slow broker does not slow it down.
+ * Lets the clients of a loop send one after the other at an even total rate, in an open loop: a slow broker does not slow it down.
  * How late a message leaves is recorded in {@link LoopStats#sendLag}; the selector's whole milliseconds are in it.
  */
-final class Pacer implements EventLoop.Ticker {
+final class Pacer<C> implements EventLoop.Ticker {
 
     private final LoopStats stats;
-    private final List<Publisher> publishers;
+    private final List<C> clients;
+    private final ObjLongConsumer<C> send;
     private final double nanosApart;
     private final long startNanos;
     private long released;
     private boolean stopped;
 
-    /** @param perSecond of each publisher */
-    Pacer(LoopStats stats, List<Publisher> publishers, double perSecond, long startNanos) {
+    /**
+     * @param send has a client send one packet, at the time in nanoseconds
+     * @param perSecond of each client
+     */
+    Pacer(LoopStats stats, List<C> clients, ObjLongConsumer<C> send, double perSecond, long startNanos) {
         this.stats = stats;
-        this.publishers = publishers;
-        this.nanosApart = 1e9 / (perSecond * publishers.size());
+        this.clients = clients;
+        this.send = send;
+        this.nanosApart = 1e9 / (perSecond * clients.size());
         this.startNanos = startNanos;
     }
 
@@ -35,7 +41,7 @@ final class Pacer implements EventLoop.Ticker {
         long due = dueNanos();
         while (due <= nowNanos) {
             long sendNanos = System.nanoTime();
-            publishers.get((int) (released % publishers.size())).publishOne(sendNanos);
+            send.accept(clients.get((int) (released % clients.size())), sendNanos);
             if (stats.measures(sendNanos)) {
                 stats.sendLag.record(sendNanos - due);
             }

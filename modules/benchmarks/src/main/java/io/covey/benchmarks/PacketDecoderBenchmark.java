@@ -40,7 +40,7 @@ public class PacketDecoderBenchmark {
     /** Tells the decoder the version, as a client's CONNECT does. */
     @Setup
     public void connect() {
-        if (decoder.decode(ByteBuffer.wrap(WireFormat.connect("client", true, false, version))) == null) {
+        if (decoder.decode(ByteBuffer.wrap(WireFormat.connect("client", true, false, 0, version))) == null) {
             throw new IllegalStateException("CONNECT is incomplete");
         }
         byte[] padding = new byte[PAYLOAD_BYTES - PublishTemplate.PAYLOAD_HEAD_BYTES];

@@ -21,7 +21,7 @@ interface PacketHandler {
      */
     void onPublish(int flags, int packetId, ByteBuffer in, int payloadAt, int payloadBytes);
 
-    /** @param type PUBACK, PUBREC, PUBREL or PUBCOMP of {@link WireFormat} */
+    /** @param type PUBACK, PUBREC, PUBREL, PUBCOMP or PINGRESP of {@link WireFormat} */
     void onAck(int type, int packetId, int reason);
 
     void onDisconnect(int reason);

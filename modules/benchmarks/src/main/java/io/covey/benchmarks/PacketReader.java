@@ -55,7 +55,7 @@ final class PacketReader {
                 handler.onSubAck(in.getShort(at) & 0xFFFF, in.get(end - 1) & 255);
             }
             case WireFormat.DISCONNECT -> handler.onDisconnect(end > at ? in.get(at) & 255 : 0);
-            case WireFormat.PINGRESP -> {}
+            case WireFormat.PINGRESP -> handler.onAck(type, 0, 0);
             default -> throw new DriverFailure("the broker sent a packet of type " + type);
         }
     }

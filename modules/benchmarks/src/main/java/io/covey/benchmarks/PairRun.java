@@ -116,13 +116,13 @@ final class PairRun {
     private void start(Fleet fleet) throws InterruptedException {
         for (int index = 0; index < fleet.loops().size(); index++) {
             EventLoop loop = fleet.loop(index);
-            List<Publisher> own = fleet.publishers(index, publishers);
+            List<Publisher> own = fleet.clientsOf(index, publishers);
             if (own.isEmpty()) {
                 continue;
             }
             loop.submit(() -> {
                 if (shape.perSecond > 0) {
-                    loop.add(new Pacer(loop.stats, own, shape.perSecond, System.nanoTime()));
+                    loop.add(new Pacer<>(loop.stats, own, Publisher::publishOne, shape.perSecond, System.nanoTime()));
                     return;
                 }
                 own.forEach(Publisher::start);

@@ -5,6 +5,11 @@ import java.nio.ByteBuffer;
 /** What a connected client does. Called on the connection's loop. */
 interface Role {
 
+    /** The Keep Alive of the CONNECT; 0 for none. */
+    default int keepAliveSeconds() {
+        return 0;
+    }
+
     /** Connected, and subscribed where the connection asks for it. */
     void onReady(Connection connection, boolean sessionPresent, int receiveMaximum);
 

@@ -20,6 +20,7 @@ final class WireFormat {
     static final int PUBCOMP = 7;
     static final int SUBSCRIBE = 8;
     static final int SUBACK = 9;
+    static final int PINGREQ = 12;
     static final int PINGRESP = 13;
     static final int DISCONNECT = 14;
 
@@ -35,17 +36,17 @@ final class WireFormat {
     private WireFormat() {}
 
     /**
-     * A CONNECT without keep alive.
+     * A CONNECT.
      *
      * @param clean Clean Session, or at version 5 Clean Start
      * @param kept whether the session outlives the connection; at 3.1.1 it does unless {@code clean}
      */
-    static byte[] connect(String clientId, boolean clean, boolean kept, int version) {
+    static byte[] connect(String clientId, boolean clean, boolean kept, int keepAliveSeconds, int version) {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         writeString(body, "MQTT");
         body.write(version);
         body.write(clean ? 2 : 0);
-        writeShort(body, 0);
+        writeShort(body, keepAliveSeconds);
         if (version == 5) {
             body.write(kept ? 8 : 3);
             if (kept) {
@@ -75,6 +76,10 @@ final class WireFormat {
             body.write(qos);
         }
         return packet(SUBSCRIBE << 4 | 2, body);
+    }
+
+    static byte[] pingReq() {
+        return new byte[] {(byte) (PINGREQ << 4), 0};
     }
 
     static byte[] disconnect() {

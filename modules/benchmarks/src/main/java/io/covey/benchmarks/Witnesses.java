@@ -35,9 +35,10 @@ final class Witnesses {
     void start() throws InterruptedException {
         fleet.connect(connections, target.connectRate, target.connectTimeoutSeconds);
         for (int index = 0; index < Math.min(fleet.loops().size(), publishers.size()); index++) {
-            List<Publisher> own = fleet.publishers(index, publishers);
+            List<Publisher> own = fleet.clientsOf(index, publishers);
             EventLoop loop = fleet.loop(index);
-            loop.submit(() -> loop.add(new Pacer(loop.stats, own, PER_SECOND_EACH, System.nanoTime())));
+            loop.submit(() ->
+                    loop.add(new Pacer<>(loop.stats, own, Publisher::publishOne, PER_SECOND_EACH, System.nanoTime())));
         }
     }
 

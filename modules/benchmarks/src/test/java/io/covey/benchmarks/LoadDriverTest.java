@@ -18,6 +18,7 @@ class LoadDriverTest {
         assertRefused("--lag is from 50 to 1000000", "dense", "--lag", "49");
         assertRefused("--seconds is from 1 to 86400", "sparse", "--seconds", "0");
         assertRefused("--rate is from 0.001 to 1000000", "sparse", "--rate", "0");
+        assertRefused("--interval is from 1 to 3600", "idle", "--interval", "0");
         assertRefused("offline needs --qos 1 or 2", "offline", "--qos", "0");
         assertRefused("--publishers is from 1 to 10", "offline", "--sessions", "10", "--publishers", "11");
         assertRefused("transient has no --persistent; dense has", "transient", "--persistent");

@@ -13,11 +13,13 @@ class WireFormatTest {
 
     @Test
     void connectIsWrittenAsTheSpecificationsLayItOut() {
-        assertThat(hex(WireFormat.connect("ab", true, false, 4))).isEqualTo("100e00044d5154540402000000026162");
-        assertThat(hex(WireFormat.connect("ab", false, true, 4))).isEqualTo("100e00044d5154540400000000026162");
-        assertThat(hex(WireFormat.connect("ab", false, true, 5)))
+        assertThat(hex(WireFormat.connect("ab", true, false, 0, 4))).isEqualTo("100e00044d5154540402000000026162");
+        assertThat(hex(WireFormat.connect("ab", true, false, 300, 4))).isEqualTo("100e00044d5154540402012c00026162");
+        assertThat(hex(WireFormat.connect("ab", false, true, 0, 4))).isEqualTo("100e00044d5154540400000000026162");
+        assertThat(hex(WireFormat.connect("ab", false, true, 0, 5)))
                 .isEqualTo("101700044d51545405000000081100000e1021ffff00026162");
-        assertThat(hex(WireFormat.connect("ab", true, false, 5))).isEqualTo("101200044d515454050200000321ffff00026162");
+        assertThat(hex(WireFormat.connect("ab", true, false, 0, 5)))
+                .isEqualTo("101200044d515454050200000321ffff00026162");
     }
 
     @Test
@@ -50,7 +52,8 @@ class WireFormatTest {
     @Test
     void packetsAreReadFromAnyCutOfTheStream() {
         byte[] stream = HexFormat.of()
-                .parseHex("20020100" + "9003000101" + "40020005" + "50020006" + "62020007" + "70020008" + "e000");
+                .parseHex("20020100" + "9003000101" + "40020005" + "50020006" + "62020007" + "70020008" + "d000"
+                        + "e000");
         List<String> expected = List.of(
                 "connack true 0 65535",
                 "suback 1 1",
@@ -58,6 +61,7 @@ class WireFormatTest {
                 "ack 5 6 0",
                 "ack 6 7 0",
                 "ack 7 8 0",
+                "ack 13 0 0",
                 "disconnect 0");
 
         for (int cut = 0; cut <= stream.length; cut++) {

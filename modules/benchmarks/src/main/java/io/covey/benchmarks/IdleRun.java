@@ -1,0 +1,130 @@
+package io.covey.benchmarks;
+
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** Measures what a ping costs. The figure includes all else that the broker does meanwhile, such as watching each client's Keep Alive. */
+final class IdleRun {
+    /** The Keep Alive is so many intervals, so that a late driver loses no connection. */
+    private static final int KEEP_ALIVE_INTERVALS = 2;
+
+    private final TargetOptions target;
+    private final RunOptions run;
+    private final int clients;
+    private final int intervalSeconds;
+    private final String runId = UUID.randomUUID().toString().substring(0, 8);
+
+    IdleRun(TargetOptions target, RunOptions run, int clients, int intervalSeconds) {
+        this.target = target;
+        this.run = run;
+        this.clients = clients;
+        this.intervalSeconds = intervalSeconds;
+    }
+
+    /** A client that pings. Its loop counts a PINGREQ as published and a PINGRESP as acknowledged. */
+    private final class Pinger implements Role {
+        private final LoopStats stats;
+        private @Nullable Connection connection;
+        private long sentNanos;
+
+        Pinger(LoopStats stats) {
+            this.stats = stats;
+        }
+
+        void ping(long nowNanos) {
+            if (connection != null) {
+                sentNanos = nowNanos;
+                connection.ping();
+                LoopStats.add(stats.published, 1);
+            }
+        }
+
+        @Override
+        public int keepAliveSeconds() {
+            return KEEP_ALIVE_INTERVALS * intervalSeconds;
+        }
+
+        @Override
+        public void onReady(Connection ready, boolean sessionPresent, int receiveMaximum) {
+            connection = ready;
+        }
+
+        @Override
+        public void onAck(int type, int packetId, int reason) {
+            LoopStats.add(type == WireFormat.PINGRESP ? stats.acknowledged : stats.faults, 1);
+            if (stats.measures(sentNanos)) {
+                stats.acknowledgement.record(System.nanoTime() - sentNanos);
+            }
+        }
+
+        @Override
+        public void onPublish(int flags, int packetId, ByteBuffer in, int payloadAt, int payloadBytes) {
+            LoopStats.add(stats.faults, 1);
+        }
+
+        @Override
+        public void onReadEnd() {}
+
+        @Override
+        public void onWritable() {}
+    }
+
+    Report run() throws InterruptedException {
+        HostLimits.requireDescriptors(clients);
+        List<@Nullable InetSocketAddress> sources = HostLimits.sources(target.node(0), clients);
+        try (Fleet fleet = new Fleet(target)) {
+            List<Pinger> pingers = new ArrayList<>();
+            List<Connection> connections = new ArrayList<>();
+            for (int i = 0; i < clients; i++) {
+                EventLoop loop = fleet.loop(i);
+                Pinger pinger = new Pinger(loop.stats);
+                ClientSpec spec = ClientSpec.publisher("bench-" + runId + "-" + i, target.version);
+                pingers.add(pinger);
+                connections.add(new Connection(loop, target.node(i), sources.get(i % sources.size()), spec, pinger));
+            }
+            beginPings(fleet, pingers); // the first clients must ping while the last ones connect
+            fleet.connect(connections, target.connectRate, target.connectTimeoutSeconds);
+            Measurement measured = Measurement.take(fleet, target.pids, run, () -> false);
+            fleet.onEachLoop(EventLoop::clearTickers);
+            fleet.awaitQuiet(run.quietSeconds, () -> unanswered(fleet) == 0);
+            Report report = report(fleet, measured);
+            fleet.leave(connections, target.connectTimeoutSeconds);
+            return report;
+        }
+    }
+
+    private void beginPings(Fleet fleet, List<Pinger> pingers) {
+        for (int i = 0; i < Math.min(clients, fleet.loops().size()); i++) {
+            EventLoop loop = fleet.loop(i);
+            List<Pinger> own = fleet.clientsOf(i, pingers);
+            loop.submit(() ->
+                    loop.add(new Pacer<>(loop.stats, own, Pinger::ping, 1.0 / intervalSeconds, System.nanoTime())));
+        }
+    }
+
+    private static long unanswered(Fleet fleet) {
+        return fleet.sum(stats -> stats.published) - fleet.sum(stats -> stats.acknowledged);
+    }
+
+    private Report report(Fleet fleet, Measurement measured) {
+        return new Report()
+                .put("scenario", "idle")
+                .put("label", target.label)
+                .put("nodes", target.nodes.size())
+                .put("mqttVersion", target.version)
+                .put("qos", 1)
+                .put("clients", clients)
+                .put("pingsPerSecond", measured.acknowledged() / measured.seconds())
+                .put("cpuMicrosPerPing", measured.cpuMicrosEach(measured.acknowledged()))
+                .put("othersCpuShare", measured.othersCpuShare())
+                .put("brokerResidentBytes", measured.brokerResidentBytes())
+                .put("pingresp", fleet.merged(stats -> stats.acknowledgement))
+                .requireNone(unanswered(fleet), "pings without an answer")
+                .requireNone(fleet.sum(stats -> stats.faults), "packets out of place")
+                .requireNone(fleet.sum(stats -> stats.lostConnections), "connections lost");
+    }
+}
