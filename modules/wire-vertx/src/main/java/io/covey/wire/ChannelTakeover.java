@@ -86,8 +86,8 @@ final class ChannelTakeover {
     /** Changes what Vert.x has set up for a listening socket that is not bound yet. */
     void prepare(ServerBootstrap listening) {
         listening.handler(sockets);
-        // Each option would be a system call for each connection. Netty sets the first one by itself, TcpKeepAlive the
-        // second.
+        // Each option would be a system call for each connection.
+        // Netty sets TCP_NODELAY by itself, and TcpKeepAlive sets SO_KEEPALIVE.
         listening.childOption(ChannelOption.TCP_NODELAY, null);
         listening.childOption(ChannelOption.SO_KEEPALIVE, null);
         if (settings.type() == ListenerSettings.Type.TCP) {
