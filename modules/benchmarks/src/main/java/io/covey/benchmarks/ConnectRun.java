@@ -86,11 +86,7 @@ final class ConnectRun {
     }
 
     private Report report(Fleet fleet, Measurement measured) {
-        return new Report()
-                .put("scenario", "connect")
-                .put("label", target.label)
-                .put("nodes", target.nodes.size())
-                .put("mqttVersion", target.version)
+        return target.report("connect")
                 .put("qos", 1)
                 .put("lines", lines)
                 .put("perSecond", measured.acknowledged() / measured.seconds())

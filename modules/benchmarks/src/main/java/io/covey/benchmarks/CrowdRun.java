@@ -113,14 +113,8 @@ final class CrowdRun {
     }
 
     private Report report(Fleet fleet, Measurement measured, double seconds) {
-        double cpuMicros = measured.brokerCpuMicros().isEmpty()
-                ? Double.NaN
-                : (double) measured.brokerCpuMicrosSum() / shape.clients;
-        return new Report()
-                .put("scenario", "crowd")
-                .put("label", target.label)
-                .put("nodes", target.nodes.size())
-                .put("mqttVersion", target.version)
+        double cpuMicros = measured.cpuMicrosEach(shape.clients);
+        return target.report("crowd")
                 .put("qos", options.qos)
                 .put("clients", shape.clients)
                 .put("filters", shape.filters)

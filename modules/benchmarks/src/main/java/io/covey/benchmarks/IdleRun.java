@@ -111,11 +111,7 @@ final class IdleRun {
     }
 
     private Report report(Fleet fleet, Measurement measured) {
-        return new Report()
-                .put("scenario", "idle")
-                .put("label", target.label)
-                .put("nodes", target.nodes.size())
-                .put("mqttVersion", target.version)
+        return target.report("idle")
                 .put("qos", 1)
                 .put("clients", clients)
                 .put("pingsPerSecond", measured.acknowledged() / measured.seconds())

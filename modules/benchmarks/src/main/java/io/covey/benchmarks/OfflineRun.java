@@ -177,11 +177,7 @@ final class OfflineRun {
         }
 
         private Report report(Fleet fleet, Measurement store, Measurement drain) {
-            Report report = new Report()
-                    .put("scenario", "offline")
-                    .put("label", target.label)
-                    .put("nodes", target.nodes.size())
-                    .put("mqttVersion", target.version)
+            Report report = target.report("offline")
                     .put("roundMicros", target.roundMicros)
                     .put("qos", options.qos)
                     .put("sessions", shape.sessions)
@@ -197,12 +193,9 @@ final class OfflineRun {
         }
 
         private static void putPhase(Report report, String phase, double seconds, Measurement measured, long messages) {
-            boolean measuredCpu = !measured.brokerCpuMicros().isEmpty();
             report.put(phase + "Seconds", seconds)
                     .put(phase + "PerSecond", messages / seconds)
-                    .put(
-                            phase + "CpuMicrosPerMessage",
-                            measuredCpu ? (double) measured.brokerCpuMicrosSum() / messages : Double.NaN)
+                    .put(phase + "CpuMicrosPerMessage", measured.cpuMicrosEach(messages))
                     .put(phase + "DriverCpuMicrosPerMessage", (double) measured.driverCpuMicros() / messages)
                     .put(phase + "OthersCpuShare", measured.othersCpuShare())
                     .put(phase + "ResidentBytes", measured.brokerResidentBytes());

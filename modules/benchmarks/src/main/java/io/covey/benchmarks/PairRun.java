@@ -160,11 +160,7 @@ final class PairRun {
     }
 
     private Report report(Fleet fleet, double connectSeconds, Measurement measurement) {
-        Report report = new Report()
-                .put("scenario", shape.scenario)
-                .put("label", target.label)
-                .put("nodes", target.nodes.size())
-                .put("mqttVersion", target.version)
+        Report report = target.report(shape.scenario)
                 .put("roundMicros", target.roundMicros)
                 .put("qos", options.qos)
                 .put("pairs", shape.pairs)

@@ -105,9 +105,7 @@ final class RetainedRun {
     }
 
     private static double cpuMicrosPerMessage(Measurement measured) {
-        return measured.brokerCpuMicros().isEmpty()
-                ? Double.NaN
-                : (double) measured.brokerCpuMicrosSum() / measured.acknowledged();
+        return measured.cpuMicrosEach(measured.acknowledged());
     }
 
     private Report verdict(Fleet fleet, Report report, Measurement added) {

@@ -90,6 +90,15 @@ final class TargetOptions {
         }
     }
 
+    /** Begins the report of a run against this target. */
+    Report report(String scenario) {
+        return new Report()
+                .put("scenario", scenario)
+                .put("label", label)
+                .put("nodes", nodes.size())
+                .put("mqttVersion", version);
+    }
+
     void check() {
         Options.require(!nodes.isEmpty(), "--nodes is empty");
         Options.require(version == 4 || version == 5, "--mqtt-version is 4 or 5");
