@@ -12,6 +12,7 @@ import io.covey.broker.SilentEvents;
 import io.covey.bucket.Batch;
 import io.covey.bucket.BucketLimits;
 import io.covey.connection.AuthenticationStep;
+import io.covey.control.EventLoop;
 import io.covey.control.NodeLifecycle;
 import io.covey.local.BucketLoad;
 import io.covey.local.LocalBuckets;
@@ -28,9 +29,11 @@ import java.util.function.IntPredicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 
 /** Tests a node with real event loops and buckets. Some partitions can be kept from answering. */
+@Timeout(120)
 class AnswersTest {
     private static final int PARTITIONS = 7;
 
@@ -72,7 +75,7 @@ class AnswersTest {
                 NodeSettings.SINGLE,
                 1,
                 loops.loops(),
-                shard -> cut(buckets.gateway(loops.loops().get(shard))),
+                shard -> gateway(loops.loops().get(shard)),
                 (target, message) -> {},
                 (connect, address, answer) -> answer.accept(AuthenticationStep.of(ReasonCode.NOT_AUTHORIZED)),
                 new SilentEvents(),
@@ -84,8 +87,9 @@ class AnswersTest {
         await(answers::hasAnswered);
     }
 
-    /** A gateway that does not answer for some partitions. */
-    private BucketGateway cut(BucketGateway gateway) {
+    /** A gateway that holds the batches of silent partitions back. Any thread may release a batch, which then goes on from its shard's loop. */
+    private BucketGateway gateway(EventLoop loop) {
+        BucketGateway gateway = buckets.gateway(loop);
         return new BucketGateway() {
             @Override
             public int partitionCount() {
@@ -95,7 +99,7 @@ class AnswersTest {
             @Override
             public void submit(int partition, Batch batch, Answer answer) {
                 if (silent.test(partition)) {
-                    held.add(() -> gateway.submit(partition, batch, answer));
+                    held.add(() -> loop.submit(() -> gateway.submit(partition, batch, answer)));
                 } else {
                     gateway.submit(partition, batch, answer);
                 }
@@ -147,6 +151,7 @@ class AnswersTest {
     void theFirstAnswerMakesItReadyAgain() throws Exception {
         silent = partition -> true;
         pass(60);
+        await(() -> !held.isEmpty());
         assertThat(answers.condition().met()).isFalse();
         silent = partition -> false;
         await(() -> {
