@@ -10,8 +10,8 @@ public interface BucketGateway {
     int partitionCount();
 
     /**
-     * Ships a batch; the answer comes on the loop of the sending shard, exactly once, never from inside the call. The gateway sees to it that a batch which is
-     * submitted again and again is confirmed in the end, also where a backup had missed others.
+     * Ships a batch. Only the loop of the sending shard may call this method. The answer comes on that loop, exactly once, never from inside the call. The gateway
+     * sees to it that a batch which is submitted again and again is confirmed in the end, also where a backup had missed others.
      */
     void submit(int partition, Batch batch, Answer answer);
 

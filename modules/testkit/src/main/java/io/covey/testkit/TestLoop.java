@@ -38,11 +38,13 @@ public final class TestLoop implements EventLoop, AutoCloseable {
 
     @Override
     public void atEndOfTurn(Runnable task) {
+        assert isCurrent() : "only the loop may add a task to its turn";
         endOfTurn.add(task);
     }
 
     @Override
     public Cancellable schedule(long delayMicros, Runnable task) {
+        assert isCurrent() : "only the loop may schedule a task";
         ScheduledFuture<?> future = executor.schedule(() -> turn(task), delayMicros, TimeUnit.MICROSECONDS);
         return () -> future.cancel(false);
     }
