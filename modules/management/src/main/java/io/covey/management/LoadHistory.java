@@ -89,10 +89,13 @@ final class LoadHistory {
         points[series.ordinal()][written % POINTS] = (float) value;
     }
 
-    /** Writes the newest value of each series, or null where there is none. */
+    /** Writes the newest value of each series that has a value. The API allows null only for the time to acknowledge. */
     void putNewest(JsonObject to) {
         for (Series series : Series.values()) {
-            to.put(series.field, written == 0 ? null : number(at(series, written - 1)));
+            Object newest = written == 0 ? null : number(at(series, written - 1));
+            if (newest != null || series == Series.ACKNOWLEDGE) {
+                to.put(series.field, newest);
+            }
         }
     }
 
