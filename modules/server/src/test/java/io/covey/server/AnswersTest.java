@@ -54,6 +54,7 @@ class AnswersTest {
     private final Answers answers = new Answers(() -> TimeUnit.SECONDS.toNanos(seconds));
 
     @BeforeEach
+    @Timeout(120)
     void start() throws Exception {
         told.start();
         logger.addAppender(told);
