@@ -51,13 +51,18 @@ final class AbsentQueues {
      */
     int free(long bytes) {
         long until = ledger.bytes() - bytes;
+        long bucketMax = ledger.limits().bucketBytesMax();
+        // Eviction frees a full bucket down to 80 % of its limit. Below that mark, the node's memory is the cause.
+        boolean forBucket = ledger.bytes() > bucketMax / 100 * 80;
+        Drop.Cause cause = forBucket ? Drop.Cause.EVICTED_FOR_BUCKET : Drop.Cause.EVICTED_FOR_NODE;
+        long limit = forBucket ? bucketMax : 0;
         int all = 0;
         for (SessionState session : absent()) {
             DurableState durable = session.durable();
             int dropped = 0;
             while (durable != null
                     && mayDrop(until, all + dropped)
-                    && durable.queue().dropOldestWaiting()) {
+                    && durable.queue().dropOldestWaiting(cause, limit)) {
                 dropped++;
             }
             if (durable != null && dropped > 0) {
@@ -67,7 +72,7 @@ final class AbsentQueues {
         }
         for (SharedGroup group : groups.groups()) {
             int dropped = 0;
-            while (mayDrop(until, all + dropped) && group.isAbsent() && group.dropOldest()) {
+            while (mayDrop(until, all + dropped) && group.isAbsent() && group.dropOldest(cause, limit)) {
                 dropped++;
             }
             if (dropped > 0) {

@@ -82,7 +82,9 @@ public final class Bucket {
         now += now == Step.TIME_OF_BATCH ? 1 : 0;
         Step step = new Step(standing.self(), owner, version, after, limits, now, standing.room());
         state.ledger().watchBy(standing.watch());
+        state.ledger().drops().start();
         BatchResult result = mutate(batch, step);
+        state.ledger().drops().stop();
         state.ledger().watchBy(null); // a backup tells nothing
         return new BatchOutcome.Applied(result, step);
     }
@@ -138,6 +140,7 @@ public final class Bucket {
         mutate(
                 batch.forLog(),
                 step); // nobody hears a backup's answers to questions, some of which look at all sessions
+        state.takeLosses(); // the owner has reported them
         return true;
     }
 
@@ -244,6 +247,11 @@ public final class Bucket {
     /** The messages that were dropped from queues of clients without a connection since the last call, for want of room or by lowered limits. */
     public AbsentLosses takeLosses() {
         return state.takeLosses();
+    }
+
+    /** Returns what the last batch that this replica applied as the owner has dropped. A second call returns nothing. */
+    public List<Drop> takeDrops() {
+        return state.ledger().drops().take();
     }
 
     /** A hash of the whole state, by which tests compare replicas. */

@@ -101,14 +101,44 @@ final class DeliveryQueue {
         return droppedByExpiry;
     }
 
-    void countDroppedByLimit() {
-        droppedByLimit++;
-        ledger.countDroppedByQueueLimit();
+    /** Counts and reports a message that is dropped because the queue is full. */
+    void reportFull(Message message, BucketLimits limits) {
+        report(overflow(message, messages() >= own.messagesMax(limits), limits), message);
     }
 
-    void countDroppedByExpiry() {
+    /** Counts and reports a message that is dropped because the bucket or the node is full. */
+    void reportShortage(Message message, Shortage shortage) {
+        report(
+                shortage == Shortage.BUCKET
+                        ? Drop.of(
+                                clientId,
+                                Drop.Cause.BUCKET_FULL,
+                                ledger.limits().bucketBytesMax(),
+                                message)
+                        : Drop.of(clientId, Drop.Cause.NODE_FULL, 0, message),
+                message);
+    }
+
+    private void report(Drop overflow, Message message) {
+        droppedByLimit++;
+        ledger.countDroppedByQueueLimit();
+        report(overflow, message, QueueWatch.Loss.QUEUE_FULL);
+    }
+
+    /** Counts and reports a message that is dropped because it has expired. */
+    void reportExpired(Message message) {
         droppedByExpiry++;
         ledger.countDroppedByExpiry();
+        Drop drop = own.expiresAtMillis(message) < message.expiresAtMillis()
+                ? Drop.of(clientId, Drop.Cause.QUEUE_EXPIRED, own.secondsMax(), message)
+                : Drop.expired(clientId, message);
+        report(drop, message, QueueWatch.Loss.EXPIRED);
+    }
+
+    private Drop overflow(Message message, boolean byCount, BucketLimits limits) {
+        return byCount
+                ? Drop.of(clientId, Drop.Cause.QUEUE_MESSAGES, own.messagesMax(limits), message)
+                : Drop.of(clientId, Drop.Cause.QUEUE_BYTES, own.bytesMax(limits), message);
     }
 
     /** When the oldest message was published, or -1 when the queue is empty. */
@@ -143,8 +173,8 @@ final class DeliveryQueue {
             if (waiting.isEmpty() || Objects.requireNonNull(waiting.at(0)).share() != null) {
                 return false; // a message of a Shared Subscription must stay, since another member could get it
             }
-            lose(Objects.requireNonNull(waiting.removeFirst()), QueueWatch.Loss.QUEUE_FULL);
-            countDroppedByLimit();
+            reportFull(Objects.requireNonNull(waiting.at(0)).held().message(), limits);
+            drop(Objects.requireNonNull(waiting.removeFirst()));
         }
         return true;
     }
@@ -154,11 +184,14 @@ final class DeliveryQueue {
      *
      * @return whether an entry was dropped
      */
-    boolean dropOldestWaiting() {
+    boolean dropOldestWaiting(Drop.Cause cause, long limit) {
         if (waiting.isEmpty() || Objects.requireNonNull(waiting.at(0)).share() != null) {
             return false;
         }
-        lose(Objects.requireNonNull(waiting.removeFirst()), QueueWatch.Loss.ROOM_NEEDED);
+        QueuedMessage oldest = Objects.requireNonNull(waiting.removeFirst());
+        Message message = oldest.held().message();
+        report(Drop.of(clientId, cause, limit, message), message, QueueWatch.Loss.ROOM_NEEDED);
+        drop(oldest);
         droppedByLimit++;
         return true;
     }
@@ -184,8 +217,11 @@ final class DeliveryQueue {
         int dropped = 0;
         while (dropped < max && isBeyond(limits)) {
             boolean oldest = limits.queueOverflow() == QueueOverflow.DROP_OLDEST;
-            QueuedMessage gone = oldest ? waiting.removeFirst() : waiting.removeLast();
-            lose(Objects.requireNonNull(gone), QueueWatch.Loss.ROOM_NEEDED);
+            boolean byCount = messages() > own.messagesMax(limits);
+            QueuedMessage gone = Objects.requireNonNull(oldest ? waiting.removeFirst() : waiting.removeLast());
+            Message message = gone.held().message();
+            report(overflow(message, byCount, limits), message, QueueWatch.Loss.ROOM_NEEDED);
+            drop(gone);
             droppedByLimit++;
             dropped++;
         }
@@ -219,8 +255,8 @@ final class DeliveryQueue {
             QueuedMessage next = Objects.requireNonNull(waiting.at(0));
             if (isExpired(next, nowMillis)) { // [MQTT-3.3.2-5]
                 waiting.removeFirst();
-                lose(next, QueueWatch.Loss.EXPIRED);
-                countDroppedByExpiry();
+                reportExpired(next.held().message());
+                drop(next);
             } else if (windowAdmits(next, window)) {
                 waiting.removeFirst();
                 out.add(next.entry(hand(next), false));
@@ -337,8 +373,8 @@ final class DeliveryQueue {
             QueuedMessage entry = Objects.requireNonNull(waiting.at(i));
             if (isExpired(entry, nowMillis)) {
                 waiting.replace(i, null);
-                lose(entry, QueueWatch.Loss.EXPIRED);
-                countDroppedByExpiry();
+                reportExpired(entry.held().message());
+                drop(entry);
                 dropped = true;
             } else {
                 noteExpiry(entry);
@@ -348,6 +384,30 @@ final class DeliveryQueue {
             waiting.compact();
         }
         return scanned;
+    }
+
+    /**
+     * Reports the messages that end with the session. Call it after waiting messages have returned to their groups.
+     * Leaves out those that the client has confirmed by PUBREC, and handed ones that return to their group.
+     */
+    void reportEnd(Drop.Cause cause, long limit) {
+        long count = 0;
+        String topic = "";
+        for (EntryRing ring : List.of(handed, waiting)) {
+            for (int i = 0; i < ring.size(); i++) {
+                QueuedMessage entry = ring.at(i);
+                if (entry != null && !entry.received() && (entry.share() == null || entry.qos() == QoS.EXACTLY_ONCE)) {
+                    topic = count == 0 ? entry.held().message().topic() : topic;
+                    count++;
+                }
+            }
+        }
+        ledger.drops().record(new Drop(clientId, cause, limit, topic, count));
+    }
+
+    /** Reports that an operator has purged this many messages. */
+    void reportPurged(int count) {
+        ledger.drops().record(new Drop(clientId, Drop.Cause.DELETED, 0, "", count));
     }
 
     /** Removes all entries, because the session ends. */
@@ -474,13 +534,8 @@ final class DeliveryQueue {
         return sequence;
     }
 
-    private void lose(QueuedMessage entry, QueueWatch.Loss loss) {
-        tellDropped(entry.held().message(), loss);
-        drop(entry);
-    }
-
-    /** Tells who follows messages that this one is dropped. */
-    void tellDropped(Message message, QueueWatch.Loss loss) {
+    private void report(Drop drop, Message message, QueueWatch.Loss loss) {
+        ledger.drops().record(drop);
         QueueWatch watch = ledger.watch();
         if (watch != null) {
             watch.dropped(clientId, message, loss);

@@ -13,6 +13,7 @@ final class Ledger {
     /** When room must be made, at least 1/32 of the bucket is freed, so that the next messages need not search for droppable ones again. */
     private static final int FREED_PIECES = 32;
 
+    private final DropRecorder drops = new DropRecorder();
     private @Nullable AbsentQueues absent;
     private @Nullable QueueWatch watch;
     private BucketLimits limits;
@@ -51,6 +52,10 @@ final class Ledger {
     @Nullable
     QueueWatch watch() {
         return watch;
+    }
+
+    DropRecorder drops() {
+        return drops;
     }
 
     BucketLimits limits() {

@@ -90,11 +90,9 @@ final class MessageQueues {
             DeliveryQueue queue = durable.queue();
             long droppedBefore = queue.droppedByLimit();
             if (expired) { // [MQTT-3.3.2-5]
-                queue.countDroppedByExpiry();
-                queue.tellDropped(message, QueueWatch.Loss.EXPIRED);
+                queue.reportExpired(message);
             } else if (!queue.makeRoom(entry.queueBytes(), ledger.limits())) {
-                queue.countDroppedByLimit();
-                queue.tellDropped(message, QueueWatch.Loss.QUEUE_FULL);
+                queue.reportFull(message, ledger.limits());
             } else {
                 SessionState session = durable.session();
                 long sequence = queue.add(entry, session.window());
@@ -134,12 +132,14 @@ final class MessageQueues {
             QueuedMessage entry = new QueuedMessage(
                     new HeldMessage(item.message()), item.qos(), item.retain(), item.subscriptionIds());
             if (entry.isExpired(nowMillis)) { // [MQTT-3.3.2-5]
-                queue.countDroppedByExpiry();
-                queue.tellDropped(message, QueueWatch.Loss.EXPIRED);
-            } else if (ledger.shortageForMessages(entry.queueBytes()) != null
-                    || !queue.makeRoom(entry.queueBytes(), ledger.limits())) {
-                queue.countDroppedByLimit();
-                queue.tellDropped(message, QueueWatch.Loss.QUEUE_FULL);
+                queue.reportExpired(message);
+                continue;
+            }
+            Shortage shortage = ledger.shortageForMessages(entry.queueBytes());
+            if (shortage != null) {
+                queue.reportShortage(message, shortage);
+            } else if (!queue.makeRoom(entry.queueBytes(), ledger.limits())) {
+                queue.reportFull(message, ledger.limits());
             } else {
                 queue.tellQueued(message, false);
                 // With a window of 0 the entry waits at first, so that handOut below lists it in order with the others.

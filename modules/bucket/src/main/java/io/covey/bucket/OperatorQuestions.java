@@ -88,6 +88,9 @@ final class OperatorQuestions {
         remove.fingerprints().forEach(each -> wanted.merge(each, 1, Integer::sum));
         boolean all = remove.fingerprints().isEmpty();
         int removed = durable.queue().removeWaiting(message -> all || take(wanted, fingerprint(message)));
+        if (all) { // with fingerprints, the messages were moved to another queue
+            durable.queue().reportPurged(removed);
+        }
         sessions.reschedule(session);
         return new Result.RoomMade(removed);
     }

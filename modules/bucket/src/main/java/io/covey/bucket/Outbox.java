@@ -74,6 +74,10 @@ final class Outbox {
     long add(OutboxEffect effect) {
         if (entries.size() >= ENTRIES_MAX) {
             dropped++;
+            if (effect instanceof OutboxEffect.GiveBack back) {
+                int count = back.messages().size();
+                ledger.drops().record(new Drop(back.filter(), Drop.Cause.OUTBOX_FULL, ENTRIES_MAX, "", count));
+            }
             return 0;
         }
         lastNumber++;

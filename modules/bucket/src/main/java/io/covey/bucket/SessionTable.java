@@ -156,7 +156,7 @@ final class SessionTable {
             return null;
         }
         if (cleanStart) { // [MQTT-3.1.2-4]
-            end(session, nowMillis);
+            end(session, Drop.Cause.CLEAN_START, nowMillis);
             return null;
         }
         // Connecting in time cancels a will whose delay still runs [MQTT-3.1.3-9].
@@ -319,7 +319,7 @@ final class SessionTable {
         }
         // [MQTT-4.1.0-2] [MQTT311-4.1.0-1]
         if (session.durable() == null || session.expirySeconds() == 0) { // [MQTT-3.1.2-23]
-            end(session, nowMillis);
+            end(session, Drop.Cause.SESSION_CLOSED, nowMillis);
             return;
         }
         Will will = session.will();
@@ -339,7 +339,7 @@ final class SessionTable {
     private boolean finishIfDue(SessionState session, long nowMillis) {
         if (session.endsAtMillis() <= nowMillis) {
             ledger.countExpiredSession();
-            end(session, nowMillis);
+            end(session, Drop.Cause.SESSION_EXPIRED, nowMillis);
             return false;
         }
         if (session.willDueAtMillis() <= nowMillis) {
@@ -351,11 +351,11 @@ final class SessionTable {
 
     /** Ends a session that has no connection, because the operator wants so. */
     void endAbsent(SessionState session, long nowMillis) {
-        end(session, nowMillis);
+        end(session, Drop.Cause.DELETED, nowMillis);
     }
 
     /** Ends a session, and publishes its will even if the delay has not passed [MQTT-3.1.2-8]. */
-    private void end(SessionState session, long nowMillis) {
+    private void end(SessionState session, Drop.Cause cause, long nowMillis) {
         publishWill(session, nowMillis);
         sessions.remove(session.clientId());
         selfTests -= SelfTestClient.matches(session.clientId()) ? 1 : 0;
@@ -363,6 +363,7 @@ final class SessionTable {
         DurableState durable = session.durable();
         if (durable != null) {
             SharedHandOvers.giveBackAll(durable, outbox);
+            durable.queue().reportEnd(cause, cause == Drop.Cause.SESSION_EXPIRED ? session.expirySeconds() : 0);
             durable.clear(index);
         }
         session.unaccount(ledger);

@@ -172,7 +172,7 @@ final class SharedGroup {
             if (loan.qos == QoS.AT_LEAST_ONCE && isServed()) {
                 putBack(loan.entry);
             } else {
-                drop(loan.entry);
+                lose(loan.entry, isServed() ? Drop.Cause.MEMBER_LOST : Drop.Cause.GROUP_ENDED, 0);
             }
         }
     }
@@ -211,10 +211,25 @@ final class SharedGroup {
     boolean makeRoom(long entryBytes, BucketLimits limits) {
         boolean mayDrop = limits.queueOverflow() == QueueOverflow.DROP_OLDEST && limits.queueAdmits(0, 0, entryBytes);
         while (mayDrop && !admits(entryBytes, limits)) {
+            reportFull(Objects.requireNonNull(waiting.at(0)).held().message(), limits);
             drop(takeFirst());
-            ledger.countDroppedByQueueLimit();
         }
         return admits(entryBytes, limits);
+    }
+
+    /** Counts and reports a message that is dropped because the queue is full. */
+    void reportFull(Message message, BucketLimits limits) {
+        ledger.countDroppedByQueueLimit();
+        Drop drop = waiting.size() >= limits.queueMessagesMax()
+                ? Drop.of(filter, Drop.Cause.QUEUE_MESSAGES, limits.queueMessagesMax(), message)
+                : Drop.of(filter, Drop.Cause.QUEUE_BYTES, limits.queueBytesMax(), message);
+        ledger.drops().record(drop);
+    }
+
+    /** Counts and reports a message that is dropped because it has expired. */
+    void reportExpired(Message message) {
+        ledger.countDroppedByExpiry();
+        ledger.drops().record(Drop.expired(filter, message));
     }
 
     /** Whether no member has a connection. */
@@ -223,11 +238,11 @@ final class SharedGroup {
     }
 
     /** Drops the message that has waited longest. Returns false if none waits. */
-    boolean dropOldest() {
+    boolean dropOldest(Drop.Cause cause, long limit) {
         if (waiting.isEmpty()) {
             return false;
         }
-        drop(takeFirst());
+        lose(takeFirst(), cause, limit);
         return true;
     }
 
@@ -270,6 +285,11 @@ final class SharedGroup {
         entry.held().letGo(ledger);
     }
 
+    private void lose(QueuedMessage entry, Drop.Cause cause, long limit) {
+        ledger.drops().record(Drop.of(filter, cause, limit, entry.held().message()));
+        drop(entry);
+    }
+
     private QueuedMessage takeFirst() {
         QueuedMessage entry = Objects.requireNonNull(waiting.removeFirst());
         bytes -= entry.queueBytes();
@@ -278,7 +298,7 @@ final class SharedGroup {
 
     private void clearWaiting() {
         while (!waiting.isEmpty()) {
-            drop(takeFirst());
+            lose(takeFirst(), Drop.Cause.GROUP_ENDED, 0);
         }
         earliestExpiryMillis = Message.NEVER;
     }
@@ -292,8 +312,8 @@ final class SharedGroup {
         while (!waiting.isEmpty()) {
             QueuedMessage next = Objects.requireNonNull(waiting.at(0));
             if (next.isExpired(nowMillis)) { // [MQTT-3.3.2-5]
+                reportExpired(next.held().message());
                 drop(takeFirst());
-                ledger.countDroppedByExpiry();
                 continue;
             }
             if (ready.isEmpty()) {
@@ -340,7 +360,7 @@ final class SharedGroup {
                 if (isServed()) {
                     putBack(loan.entry);
                 } else {
-                    drop(loan.entry);
+                    lose(loan.entry, Drop.Cause.GROUP_ENDED, 0);
                 }
                 countCompleted(loan);
             }
@@ -364,8 +384,8 @@ final class SharedGroup {
             if (entry.isExpired(nowMillis)) {
                 waiting.replace(i, null);
                 bytes -= entry.queueBytes();
+                reportExpired(entry.held().message());
                 drop(entry);
-                ledger.countDroppedByExpiry();
                 dropped = true;
             } else {
                 noteExpiry(entry);
@@ -395,6 +415,7 @@ final class SharedGroup {
     /** Drops all messages, because the last member has left. */
     void end() {
         clearWaiting();
+        // Connections still deliver lent messages. Those that they return are reported then.
         lent.values().forEach(loan -> drop(loan.entry));
         lent.clear();
         ledger.add(-baseBytes(filter));

@@ -39,6 +39,8 @@ final class SharedGroups {
             if (group != null) {
                 group.settle(settle);
                 assign(group, nowMillis);
+            } else {
+                reportEnded(settle.filter(), settle.returned().length);
             }
             return Answers.DONE;
         } else if (command instanceof SharedCommand.Join join) {
@@ -133,6 +135,8 @@ final class SharedGroups {
             if (member != null && member.incarnation == over.incarnation()) {
                 applyDecline(group, member, decline);
             }
+        } else {
+            reportEnded(over.filter(), 1);
         }
         resume(nowMillis);
         if (group != null) {
@@ -165,7 +169,8 @@ final class SharedGroups {
         }
         SharedGroup group = groups.get(back.filter());
         if (group == null) {
-            return; // the group has ended, and its messages with it
+            reportEnded(back.filter(), back.messages().size());
+            return;
         }
         SharedMember member = group.member(back.clientId());
         if (back.left() && member != null && member.incarnation == back.incarnation()) {
@@ -177,7 +182,14 @@ final class SharedGroups {
                 group.putBack(messages.get(i));
             }
             assign(group, nowMillis);
+        } else {
+            reportEnded(back.filter(), back.messages().size());
         }
+    }
+
+    /** Reports messages that return to a group which has no member left to receive them. */
+    private void reportEnded(String filter, int count) {
+        ledger.drops().record(new Drop(filter, Drop.Cause.GROUP_ENDED, 0, "", count));
     }
 
     private void assign(SharedGroup group, long nowMillis) {
@@ -223,10 +235,10 @@ final class SharedGroups {
             Message message = held.message();
             QueuedMessage entry = new QueuedMessage(held, message.qos(), message.retain(), NO_IDS);
             if (message.isExpired(nowMillis)) { // [MQTT-3.3.2-5]
-                ledger.countDroppedByExpiry();
+                group.reportExpired(message);
                 tellDropped(group, message, QueueWatch.Loss.EXPIRED);
             } else if (!group.makeRoom(entry.queueBytes(), ledger.limits())) {
-                ledger.countDroppedByQueueLimit();
+                group.reportFull(message, ledger.limits());
                 tellDropped(group, message, QueueWatch.Loss.QUEUE_FULL);
             } else {
                 QueueWatch watch = ledger.watch();

@@ -64,8 +64,7 @@ final class SharedHandOvers {
             Message message, DurableState durable, Subscriber subscriber, Share share, long nowMillis) {
         SessionState session = durable.session();
         if (message.isExpired(nowMillis)) { // [MQTT-3.3.2-5]
-            durable.queue().countDroppedByExpiry();
-            durable.queue().tellDropped(message, QueueWatch.Loss.EXPIRED);
+            durable.queue().reportExpired(message);
             share.countCompleted();
             return List.of();
         }

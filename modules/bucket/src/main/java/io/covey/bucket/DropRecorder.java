@@ -1,0 +1,48 @@
+package io.covey.bucket;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sums up the drops of the batch that the owner applies. Backups and log recovery apply the same batches but record
+ * nothing, so that a cluster reports each drop once. Allocates nothing for a batch without drops.
+ */
+final class DropRecorder {
+    private record Key(String receiver, Drop.Cause cause, long limit) {}
+
+    private boolean recording;
+    private @Nullable Map<Key, Drop> drops;
+
+    /** Starts to record a batch. Discards the drops of earlier batches, which bounds the memory if nobody takes them. */
+    void start() {
+        recording = true;
+        drops = null;
+    }
+
+    void stop() {
+        recording = false;
+    }
+
+    void record(Drop drop) {
+        if (!recording || drop.count() == 0 || SelfTestClient.matches(drop.receiver())) {
+            return;
+        }
+        if (drops == null) {
+            drops = new LinkedHashMap<>();
+        }
+        drops.merge(new Key(drop.receiver(), drop.cause(), drop.limit()), drop, DropRecorder::sum);
+    }
+
+    private static Drop sum(Drop first, Drop next) {
+        return new Drop(first.receiver(), first.cause(), first.limit(), first.topic(), first.count() + next.count());
+    }
+
+    /** Returns the recorded drops and forgets them. */
+    List<Drop> take() {
+        List<Drop> taken = drops == null ? List.of() : List.copyOf(drops.values());
+        drops = null;
+        return taken;
+    }
+}
