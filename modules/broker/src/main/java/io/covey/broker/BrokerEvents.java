@@ -1,5 +1,6 @@
 package io.covey.broker;
 
+import io.covey.bucket.Drop;
 import io.covey.bucket.Shortage;
 import io.covey.connection.ConnectionEvent;
 import io.covey.protocol.QoS;
@@ -47,6 +48,9 @@ public interface BrokerEvents {
 
     /** Messages were dropped. */
     void dropped(DropReason reason, int count);
+
+    /** Reports for the log that acknowledged messages were dropped. Metrics count them by other events. */
+    void lost(Drop drop);
 
     /** A batch was confirmed. */
     void batchConfirmed(int commands, long latencyMicros);

@@ -1,5 +1,6 @@
 package io.covey.broker;
 
+import io.covey.bucket.Drop;
 import io.covey.connection.ConnectionEffects;
 import io.covey.connection.ConnectionEvent;
 import io.covey.connection.EndOfConnection;
@@ -139,6 +140,11 @@ final class ClientEffects implements ConnectionEffects, ClientName {
         if (tracer != null) {
             tracer.dropped(this, message, event);
         }
+    }
+
+    @Override
+    public void reportLoss(Drop drop) {
+        client.events().lost(drop);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.covey.broker;
 
 import io.covey.bucket.Command;
+import io.covey.bucket.Drop;
 import io.covey.bucket.Origin;
 import io.covey.bucket.Result;
 import io.covey.bucket.Shortage;
@@ -112,6 +113,9 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
         if (shard.lanes.state.hasReturned(message.properties())) {
             publication.returned = true;
             connection.events().dropped(DropReason.BRIDGE_LOOP, 1);
+            if (answered) {
+                connection.events().lost(Drop.of(connection.clientId(), Drop.Cause.BRIDGE_LOOP, 0, message));
+            }
             if (tracer != null) {
                 tracer.dropped(connection.clientId(), message, DropReason.BRIDGE_LOOP);
             }

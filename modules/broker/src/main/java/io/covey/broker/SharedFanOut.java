@@ -1,5 +1,6 @@
 package io.covey.broker;
 
+import io.covey.bucket.Drop;
 import io.covey.bucket.Origin;
 import io.covey.bucket.SharedCommand;
 import io.covey.connection.SharedReceipt;
@@ -214,7 +215,8 @@ final class SharedFanOut {
         boolean above0 = passed.message.qos() != QoS.AT_MOST_ONCE;
         SharedRoute route = route(passed, above0);
         if (route == null) {
-            return; // the group's last member is gone
+            reportLoss(passed, Drop.Cause.GROUP_ENDED);
+            return;
         }
         if (above0 && route.partition() != SharedRoute.NO_PARTITION) {
             // The group has got a member whose session keeps messages.
@@ -237,14 +239,22 @@ final class SharedFanOut {
                 return;
             }
             if (subscriptions.nextShared(passed.filter, above0, connection -> true) == null) {
+                reportLoss(passed, Drop.Cause.GROUP_ENDED);
                 return; // the group's last member is gone, but the routes do not tell it yet
             }
         }
         if (above0 || !awaitsReader(next)) {
             lanes.events.dropped(DropReason.SHARED_NO_ROOM, 1);
+            reportLoss(next, Drop.Cause.GROUP_FULL);
             if (tracer != null) {
                 tracer.dropped(next.publisher, next.message, DropReason.SHARED_NO_ROOM);
             }
+        }
+    }
+
+    private void reportLoss(Passed passed, Drop.Cause cause) {
+        if (passed.message.qos() != QoS.AT_MOST_ONCE) {
+            lanes.events.lost(Drop.of(passed.filter, cause, 0, passed.message));
         }
     }
 

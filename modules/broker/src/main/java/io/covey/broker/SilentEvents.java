@@ -1,5 +1,6 @@
 package io.covey.broker;
 
+import io.covey.bucket.Drop;
 import io.covey.bucket.Shortage;
 import io.covey.connection.ConnectionEvent;
 import io.covey.protocol.QoS;
@@ -39,6 +40,9 @@ public class SilentEvents implements NodeEvents, BrokerEvents {
 
     @Override
     public void dropped(DropReason reason, int count) {}
+
+    @Override
+    public void lost(Drop drop) {}
 
     @Override
     public void batchConfirmed(int commands, long latencyMicros) {}

@@ -2,6 +2,7 @@ package io.covey.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.bucket.Drop;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import java.util.ArrayList;
@@ -194,6 +195,20 @@ class SharedSubscriptionTest {
         assertThat(b.payloads()).hasSize(4);
         assertThat(a.all(io.covey.protocol.UnsubAck.class).stream().flatMap(ack -> ack.reasons().stream()))
                 .containsExactly(ReasonCode.SUCCESS, ReasonCode.NO_SUBSCRIPTION_EXISTED);
+    }
+
+    @Test
+    void messagesThatTheLastMemberLeavesBehindAreReportedOnceForTheGroup() {
+        TestClient a = member(first, 0, "a", "$share/g/t", QoS.AT_LEAST_ONCE);
+        a.acknowledges = false;
+        publish(first.client().connect("p", true, 0), "t", QoS.AT_LEAST_ONCE, 2);
+
+        a.breakConnection();
+        cluster.time.pass(1_000);
+
+        Drop one = new Drop("$share/g/t", Drop.Cause.GROUP_ENDED, 0, "t", 1);
+        assertThat(first.events.lost).containsExactly(one, one);
+        assertThat(second.events.lost).isEmpty();
     }
 
     @Test

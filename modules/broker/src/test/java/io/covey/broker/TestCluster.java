@@ -2,6 +2,7 @@ package io.covey.broker;
 
 import io.covey.bucket.BucketLimits;
 import io.covey.bucket.Command;
+import io.covey.bucket.Drop;
 import io.covey.bucket.Result;
 import io.covey.bucket.RouteDelta;
 import io.covey.bucket.Shortage;
@@ -126,6 +127,7 @@ final class TestCluster {
     /** Counts what is reported. */
     static final class Events extends SilentEvents {
         final Map<DropReason, Integer> dropped = new EnumMap<>(DropReason.class);
+        final List<Drop> lost = new ArrayList<>();
         final List<Shortage> shortages = new ArrayList<>();
         final List<ConnectionEvent> connections = new ArrayList<>();
         IntConsumer sent = payloadBytes -> {};
@@ -162,6 +164,11 @@ final class TestCluster {
         @Override
         public void dropped(DropReason reason, int count) {
             dropped.merge(reason, count, Integer::sum);
+        }
+
+        @Override
+        public void lost(Drop drop) {
+            lost.add(drop);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.covey.connection;
 
+import io.covey.bucket.Drop;
 import io.covey.protocol.Auth;
 import io.covey.protocol.Connect;
 import io.covey.protocol.Message;
@@ -75,6 +76,9 @@ public interface ConnectionEffects {
     default void reportDropped(ConnectionEvent event, ReasonCode reason, Message message) {
         report(event, reason);
     }
+
+    /** Reports for the log that messages which were published at QoS 1 or 2 will not reach the client. */
+    void reportLoss(Drop drop);
 
     /** A message of the client was refused: {@link #report}, with what it was. */
     default void reportRefused(ConnectionEvent event, ReasonCode reason, String topic, QoS qos) {

@@ -1,5 +1,6 @@
 package io.covey.connection;
 
+import io.covey.bucket.Drop;
 import io.covey.bucket.QueueEntry;
 import io.covey.bucket.QueueOverflow;
 import io.covey.protocol.Delivery;
@@ -156,7 +157,7 @@ final class Deliveries {
             await(new QueueEntry(NOT_NUMBERED, delivery, QueueEntry.State.HANDED, false));
             waitingBytes += delivery.message().sizeBytes();
         } else {
-            effects.reportDropped(ConnectionEvent.DROPPED_QUEUE_FULL, ReasonCode.QUOTA_EXCEEDED, delivery.message());
+            reportFull(delivery.message());
         }
     }
 
@@ -206,7 +207,12 @@ final class Deliveries {
         if (unread != null) {
             unread.clear();
         }
-        return shared.end(waiting == null ? List.of() : waiting);
+        List<SharedReceipt> returned = shared.end(waiting == null ? List.of() : waiting);
+        int lost = persistent ? 0 : waiting() + window.unacknowledged() - returned.size();
+        if (lost > 0) {
+            effects.reportLoss(new Drop(terms.clientId(), Drop.Cause.SESSION_CLOSED, 0, "", lost));
+        }
+        return returned;
     }
 
     private boolean queueAdmits(Message message) {
@@ -227,16 +233,31 @@ final class Deliveries {
             if (entries == null || oldest == null || shared.isWaiting(oldest)) {
                 return false;
             }
+            reportFull(oldest.message());
             entries.remove();
             waitingBytes -= oldest.message().sizeBytes();
-            effects.reportDropped(ConnectionEvent.DROPPED_QUEUE_FULL, ReasonCode.QUOTA_EXCEEDED, oldest.message());
         }
         return true;
     }
 
+    private void reportFull(Message message) {
+        effects.reportDropped(ConnectionEvent.DROPPED_QUEUE_FULL, ReasonCode.QUOTA_EXCEEDED, message);
+        if (waiting() >= settings.queue().messagesMax()) {
+            reportLoss(Drop.Cause.TRANSIENT_QUEUE_MESSAGES, settings.queue().messagesMax(), message);
+        } else {
+            reportLoss(Drop.Cause.TRANSIENT_QUEUE_BYTES, settings.queue().bytesMax(), message);
+        }
+    }
+
+    private void reportLoss(Drop.Cause cause, long limit, Message message) {
+        if (message.qos() != QoS.AT_MOST_ONCE) {
+            effects.reportLoss(Drop.of(terms.clientId(), cause, limit, message));
+        }
+    }
+
     private void deliverAtMostOnce(Delivery delivery, long nowMillis) {
         if (!writable) {
-            unread = unread == null ? new UnreadQueue(effects, settings) : unread;
+            unread = unread == null ? new UnreadQueue(effects, settings, terms.clientId()) : unread;
             unread.add(delivery);
         } else if (isToBeSent(delivery, nowMillis)) {
             output.sendPublish(delivery, 0, false, alias(delivery)); // [MQTT-4.3.1-1] [MQTT-3.3.1-2]
@@ -304,6 +325,9 @@ final class Deliveries {
         Message message = delivery.message();
         if (message.isExpired(nowMillis)) { // [MQTT-3.3.2-5]
             effects.reportDropped(ConnectionEvent.DROPPED_EXPIRED, ReasonCode.SUCCESS, message);
+            if (message.qos() != QoS.AT_MOST_ONCE) {
+                effects.reportLoss(Drop.expired(terms.clientId(), message));
+            }
             return false;
         }
         if (message.retain() && effects.isSurplus(message)) {
@@ -317,11 +341,13 @@ final class Deliveries {
                 && !permissions.mayReceive(delivery.message().topic())) {
             effects.reportDropped(
                     ConnectionEvent.DROPPED_NOT_AUTHORIZED, ReasonCode.NOT_AUTHORIZED, delivery.message());
+            reportLoss(Drop.Cause.NOT_AUTHORIZED, 0, delivery.message());
             return false;
         }
         boolean fits = output.fits(delivery, 0);
         if (!fits) { // [MQTT-3.1.2-24] [MQTT-3.1.2-25]
             effects.reportDropped(ConnectionEvent.DROPPED_TOO_LARGE, ReasonCode.PACKET_TOO_LARGE, delivery.message());
+            reportLoss(Drop.Cause.TOO_LARGE, terms.maximumPacketBytes(), delivery.message());
         }
         return fits;
     }

@@ -46,6 +46,16 @@ final class OutboundWindow { // [MQTT311-4.3.2-1] [MQTT311-4.3.3-1]
         return inFlight;
     }
 
+    /** Counts the messages that were sent and for which neither PUBACK nor PUBREC has arrived. */
+    int unacknowledged() {
+        int count = 0;
+        for (long sequence = base; sequence < end; sequence++) {
+            byte state = state(sequence);
+            count += state == AWAITING_PUBACK || state == AWAITING_PUBREC ? 1 : 0;
+        }
+        return count;
+    }
+
     /** Whether another sequence would get a Packet Identifier that is in use. */
     boolean isExhausted() {
         return end - base >= PACKET_IDS;

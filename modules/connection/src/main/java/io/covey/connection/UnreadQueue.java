@@ -1,7 +1,10 @@
 package io.covey.connection;
 
+import io.covey.bucket.Drop;
 import io.covey.bucket.QueueOverflow;
 import io.covey.protocol.Delivery;
+import io.covey.protocol.Message;
+import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
@@ -13,10 +16,12 @@ import org.jspecify.annotations.Nullable;
 final class UnreadQueue {
     private final ConnectionEffects effects;
     private final SessionSettings settings;
+    private final String clientId;
     private final ArrayDeque<Delivery> messages = new ArrayDeque<>();
     private long bytes;
 
-    UnreadQueue(ConnectionEffects effects, SessionSettings settings) {
+    UnreadQueue(ConnectionEffects effects, SessionSettings settings, String clientId) {
+        this.clientId = clientId;
         this.effects = effects;
         this.settings = settings;
     }
@@ -31,8 +36,9 @@ final class UnreadQueue {
         boolean dropsOldest = settings.queue().overflow() == QueueOverflow.DROP_OLDEST
                 && size <= settings.queue().unreadBytesMax();
         while (bytes + size > settings.queue().unreadBytesMax() || !effects.hold(next.message())) {
+            boolean ownLimit = bytes + size > settings.queue().unreadBytesMax();
             Delivery oldest = dropsOldest ? poll() : null;
-            drop(oldest == null ? next : oldest);
+            drop((oldest == null ? next : oldest).message(), ownLimit);
             if (oldest == null) {
                 return;
             }
@@ -41,8 +47,18 @@ final class UnreadQueue {
         bytes += size;
     }
 
-    private void drop(Delivery dropped) {
-        effects.reportDropped(ConnectionEvent.DROPPED_SLOW_READER, ReasonCode.SUCCESS, dropped.message());
+    private void drop(Message message, boolean ownLimit) {
+        effects.reportDropped(ConnectionEvent.DROPPED_SLOW_READER, ReasonCode.SUCCESS, message);
+        if (message.qos() != QoS.AT_MOST_ONCE) { // acknowledged to its publisher, although the subscription has QoS 0
+            effects.reportLoss(
+                    ownLimit
+                            ? Drop.of(
+                                    clientId,
+                                    Drop.Cause.UNREAD_BYTES,
+                                    settings.queue().unreadBytesMax(),
+                                    message)
+                            : Drop.of(clientId, Drop.Cause.NODE_UNREAD_BYTES, 0, message));
+        }
     }
 
     /** Removes the oldest message; null where there is none. */

@@ -6,6 +6,7 @@ import static io.covey.connection.TestClient.publish;
 import static io.covey.connection.TestClient.subscribe;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.bucket.Drop;
 import io.covey.protocol.Auth;
 import io.covey.protocol.ConnAck;
 import io.covey.protocol.Connect;
@@ -192,6 +193,9 @@ class PermissionsTest {
         assertThat(client.events())
                 .filteredOn(ConnectionEvent.DROPPED_NOT_AUTHORIZED::equals)
                 .hasSize(3);
+        assertThat(client.effects.losses)
+                .extracting(Drop::cause)
+                .containsExactly(Drop.Cause.NOT_AUTHORIZED, Drop.Cause.NOT_AUTHORIZED);
         assertThat(client.connection.view().inFlight()).isEqualTo(1);
     }
 

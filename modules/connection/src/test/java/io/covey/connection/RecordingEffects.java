@@ -1,5 +1,6 @@
 package io.covey.connection;
 
+import io.covey.bucket.Drop;
 import io.covey.protocol.Auth;
 import io.covey.protocol.Connect;
 import io.covey.protocol.ControlPacket;
@@ -48,6 +49,7 @@ class RecordingEffects implements ConnectionEffects, PacketOutput, PublishHandle
     final List<Long> received = new ArrayList<>();
     final List<Long> fetches = new ArrayList<>();
     final List<Long> wakes = new ArrayList<>();
+    final List<Drop> losses = new ArrayList<>();
     final List<Report> reports = new ArrayList<>();
     final List<EndOfConnection> ends = new ArrayList<>();
 
@@ -184,6 +186,11 @@ class RecordingEffects implements ConnectionEffects, PacketOutput, PublishHandle
             throw new AssertionError("ended twice");
         }
         ends.add(end);
+    }
+
+    @Override
+    public void reportLoss(Drop drop) {
+        losses.add(drop);
     }
 
     @Override

@@ -79,8 +79,8 @@ class AbandonedSessionsTest {
         }
 
         assertThat(node.log())
-                .contains("messages that waited for sessions without a connection")
-                .contains("plant/#");
+                .containsPattern("WARN.*dropped acknowledged messages; clientId='random-\\d+' count=\\d+ reason=evicted"
+                        + " limit=mqtt.memory-limit value=6291456 topic='plant/");
         assertThat(node.get("/metrics")).containsPattern("reason=\"absent_session\"\\} [1-9]");
         try (Wire reader = connect("reader", false)) {
             Packet first = reader.next(Packet.PUBLISH);

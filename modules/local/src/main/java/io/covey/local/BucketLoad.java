@@ -4,6 +4,7 @@ import io.covey.broker.DropReason;
 import io.covey.bucket.AbsentLosses;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketFigures;
+import io.covey.bucket.Drop;
 import io.covey.bucket.NodeRoom;
 import io.covey.bucket.QueueWatch;
 import io.covey.bucket.UpkeepCommand;
@@ -39,6 +40,7 @@ public final class BucketLoad {
     private final AtomicLong bytes = new AtomicLong();
     private volatile boolean allKnowUpkeep;
     private volatile @Nullable QueueWatch watch;
+    private volatile Consumer<Drop> dropLog = drop -> {};
 
     /** For each partition, on its thread: when its queues were last searched, by {@link System#nanoTime}. */
     private final long[] lookedAtNanos;
@@ -120,6 +122,11 @@ public final class BucketLoad {
         watch = now;
     }
 
+    /** Sets who logs the acknowledged messages that owned buckets drop. It is called on partitions' threads. */
+    public void logDropsTo(Consumer<Drop> log) {
+        dropLog = log;
+    }
+
     /** Who hears what becomes of messages in owned buckets, or null. */
     public @Nullable QueueWatch watch() {
         return watch;
@@ -131,6 +138,7 @@ public final class BucketLoad {
         if (losses.messages() > 0) {
             upkeep.lost.accept(losses);
         }
+        bucket.takeDrops().forEach(dropLog);
         BucketFigures now = bucket.figures();
         BucketFigures before = note(
                 partition,
@@ -185,7 +193,6 @@ public final class BucketLoad {
 
     /** Notes a bucket that this node, as a backup, has brought up to date. On the partition's thread. */
     public void replicated(int partition, Bucket bucket) {
-        bucket.takeLosses(); // the owner reports them
         note(partition, new Replica(bucket.figures(), false, -1, false, 0));
     }
 

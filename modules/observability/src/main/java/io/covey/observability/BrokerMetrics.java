@@ -7,6 +7,7 @@ import io.covey.broker.DropReason;
 import io.covey.broker.NodeEvents;
 import io.covey.bucket.AbsentLosses;
 import io.covey.bucket.BucketFigures;
+import io.covey.bucket.Drop;
 import io.covey.bucket.Shortage;
 import io.covey.connection.ConnectionEvent;
 import io.covey.protocol.ReasonCode;
@@ -33,6 +34,7 @@ import java.util.function.DoubleSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +53,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     private final JvmGcMetrics garbageCollection = new JvmGcMetrics();
     private final Map<Integer, ShardMetrics> shards = new ConcurrentHashMap<>();
     private final LongAdder[] drops = new LongAdder[DropReason.values().length];
-    private final LossLog lossLog = new LossLog(LOG::warn);
+    private final DropLog dropLog = new DropLog(LOG::warn);
     private final ClientLog clientLog = new ClientLog(LOG::info);
     private final ClientHistory history = new ClientHistory();
     private final LongAdder batchRepeats;
@@ -101,6 +103,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     /** Ends what watches the Java virtual machine, which may live on without the node. */
     @Override
     public void close() {
+        dropLog.flush();
         garbageCollection.close();
         registry.close();
     }
@@ -366,6 +369,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     /** Writes log lines that sum up repeated events. To be called every few seconds. */
     public void logRepetitions() {
         clientLog.tick();
+        dropLog.tick(System.nanoTime());
     }
 
     private void tell(String listener, String clientId, ConnectionEvent event, ReasonCode reason) {
@@ -422,10 +426,20 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         drops[reason.ordinal()].add(count);
     }
 
-    /** Counts and logs messages that were dropped while they waited for clients without a connection. */
+    /** Counts messages that were evicted from offline sessions, and notes their filters for the log. */
     public void reportAbsentLosses(AbsentLosses lost) {
         drops[DropReason.ABSENT_SESSION.ordinal()].add(lost.messages());
-        lossLog.add(lost, System.nanoTime());
+        dropLog.noteEvicted(lost);
+    }
+
+    /** Logs acknowledged messages that were dropped, aggregated per session and minute. From any thread. */
+    public void logDrop(Drop drop) {
+        dropLog.add(drop, System.nanoTime());
+    }
+
+    /** Sets where log lines about dropped messages look up the active value of a numeric configuration key. */
+    public void lookUpLimitsIn(ToLongFunction<String> limits) {
+        dropLog.lookUpLimitsIn(limits);
     }
 
     void batchRepeated(String cause) {

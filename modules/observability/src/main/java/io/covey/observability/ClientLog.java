@@ -132,7 +132,7 @@ final class ClientLog {
         return "'" + printable(given.substring(0, end)) + (end < given.length() ? "...'" : "'");
     }
 
-    private static String printable(String given) {
+    static String printable(String given) {
         StringBuilder text = new StringBuilder();
         given.codePoints()
                 .map(character -> Character.isISOControl(character) ? '?' : character)

@@ -3,6 +3,7 @@ package io.covey.observability;
 import io.covey.broker.BrokerEvents;
 import io.covey.broker.ClientName;
 import io.covey.broker.DropReason;
+import io.covey.bucket.Drop;
 import io.covey.bucket.Shortage;
 import io.covey.connection.ConnectionEvent;
 import io.covey.protocol.QoS;
@@ -179,6 +180,11 @@ final class ShardMetrics implements BrokerEvents {
     @Override
     public void dropped(DropReason reason, int count) {
         node.countDropped(reason, count);
+    }
+
+    @Override
+    public void lost(Drop drop) {
+        node.logDrop(drop);
     }
 
     @Override

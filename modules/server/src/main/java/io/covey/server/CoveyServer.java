@@ -96,6 +96,8 @@ final class CoveyServer implements Drain, Reload.Target {
                 metrics::countDropped,
                 metrics::countExpiredSessions,
                 settings.sessionUpkeep(metrics::reportAbsentLosses));
+        load.logDropsTo(metrics::logDrop);
+        metrics.lookUpLimitsIn(this::activeLimit);
         this.gate = new ConnectionGate(
                 settings.connections(), settings.clients(), new ConnectionReport(metrics, this::descriptorsUsedUp));
         this.descriptors = FileDescriptors.ofProcess(gate);
@@ -107,6 +109,16 @@ final class CoveyServer implements Drain, Reload.Target {
         this.leaving = new Leaving(backend, gate::connections, surroundings::tell);
         this.health = new NodeHealth(running, backend, leaving, answers);
         this.figures = new NodeFigures(settings, metrics, load, gate, running, backend);
+    }
+
+    /** Returns the active value of a limit, which differs from the configured one if it is derived or was reloaded. */
+    private long activeLimit(String key) {
+        return switch (key) {
+            case "mqtt.memory-limit" -> settings.bucketMemoryBytes();
+            case "mqtt.output-bytes" -> settings.connections().outputBytesMax();
+            case "mqtt.message-expiry.max" -> sessions.expiry().messageSecondsMax();
+            default -> settings.configuration().number(key);
+        };
     }
 
     private void descriptorsUsedUp() {

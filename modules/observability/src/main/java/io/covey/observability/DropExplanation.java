@@ -1,0 +1,102 @@
+package io.covey.observability;
+
+import io.covey.bucket.Drop;
+import java.util.function.ToLongFunction;
+
+/**
+ * Explains a {@link Drop} to the operator.
+ *
+ * @param reason the value of {@code reason=} in the log line
+ * @param limit the configuration key or MQTT property that caused the drop, or the empty string if there is none
+ * @param value the value of that limit
+ */
+record DropExplanation(String reason, String limit, long value, String remedy) {
+    static final String EVICTED = "evicted";
+    static final String BRIDGE_PREFIX = "$bridge/";
+
+    private static final String SESSION_EXPIRY = "mqtt.session.expiry.max";
+    private static final String MESSAGE_EXPIRY = "mqtt.message-expiry.max";
+    private static final String MEMORY = "mqtt.memory-limit";
+    private static final String BUCKET = "mqtt.bucket.bytes";
+    private static final String TRANSIENT_MESSAGES = "mqtt.queue.transient-messages";
+    private static final String OUTPUT = "mqtt.output-bytes";
+
+    private static final String RAISE = "Raise the limit";
+    private static final String CONSUME = "Raise the limit, or check why the subscriber is offline or slow";
+    private static final String OFFLINE = "Raise the limit, or delete abandoned sessions with `covey sessions`";
+
+    /** @param limits returns the active value of a configuration key */
+    static DropExplanation of(Drop drop, ToLongFunction<String> limits) {
+        long value = drop.limit();
+        return switch (drop.cause()) {
+            case QUEUE_MESSAGES -> ofQueue("queue_full", drop, "messages");
+            case QUEUE_BYTES -> ofQueue("queue_full", drop, "bytes");
+            case QUEUE_EXPIRED -> ofQueue("expired", drop, "expiry");
+            case TRANSIENT_QUEUE_MESSAGES -> new DropExplanation("queue_full", TRANSIENT_MESSAGES, value, CONSUME);
+            case TRANSIENT_QUEUE_BYTES ->
+                new DropExplanation("queue_full", "mqtt.queue.transient-bytes", value, CONSUME);
+            case UNREAD_BYTES -> new DropExplanation("slow_reader", "mqtt.queue.unread-bytes", value, CONSUME);
+            case NODE_UNREAD_BYTES -> new DropExplanation("slow_reader", OUTPUT, limits.applyAsLong(OUTPUT), CONSUME);
+            case MESSAGE_EXPIRED ->
+                ofExpiry("expired", value, limits, MESSAGE_EXPIRY, "MessageExpiryInterval", "publisher");
+            case SESSION_EXPIRED ->
+                ofExpiry("session_expired", value, limits, SESSION_EXPIRY, "SessionExpiryInterval", "client");
+            case EVICTED_FOR_BUCKET -> new DropExplanation(EVICTED, BUCKET, value, OFFLINE);
+            case EVICTED_FOR_NODE -> new DropExplanation(EVICTED, MEMORY, limits.applyAsLong(MEMORY), OFFLINE);
+            case BUCKET_FULL -> new DropExplanation("bucket_full", BUCKET, value, RAISE);
+            case NODE_FULL -> new DropExplanation("node_full", MEMORY, limits.applyAsLong(MEMORY), RAISE);
+            case TOO_LARGE ->
+                new DropExplanation("too_large", "MaximumPacketSize", value, "Raise it in the client's CONNECT");
+            case GROUP_FULL ->
+                new DropExplanation(
+                        "shared_no_room",
+                        TRANSIENT_MESSAGES,
+                        limits.applyAsLong(TRANSIENT_MESSAGES),
+                        "Raise the limit and mqtt.queue.transient-bytes, or add members");
+            case OUTBOX_FULL ->
+                new DropExplanation(
+                        "outbox_full", "OutboxEntries", value, "The limit is fixed; check for overloaded nodes");
+            case NOT_AUTHORIZED ->
+                withoutLimit("not_authorized", "Allow the topic in the ACL, or narrow the subscription");
+            case SESSION_CLOSED ->
+                withoutLimit("session_closed", "Use a persistent session to keep messages after a disconnect");
+            case CLEAN_START -> withoutLimit("clean_start", "Connect without Clean Start to resume the session");
+            case DELETED -> withoutLimit("deleted", "An operator deleted the session or purged its queue");
+            case GROUP_ENDED ->
+                withoutLimit("no_member", "Give a member a persistent session to keep the group's messages");
+            case MEMBER_LOST ->
+                withoutLimit("member_lost", "Give the members persistent sessions to survive a node failure");
+            case BRIDGE_LOOP ->
+                withoutLimit("bridge_loop", "They came from this cluster; check the bridges' topic rules");
+        };
+    }
+
+    private static DropExplanation ofQueue(String reason, Drop drop, String unit) {
+        if (!drop.receiver().startsWith(BRIDGE_PREFIX)) {
+            return new DropExplanation(reason, "mqtt.queue." + unit, drop.limit(), CONSUME);
+        }
+        // A bridge's name has no slash, so further levels belong to another session of the same bridge.
+        String name = drop.receiver().split("/", -1)[1];
+        String key = "bridges." + ClientLog.printable(name) + ".queue-" + unit;
+        return new DropExplanation(
+                reason, key, drop.limit(), "Raise the limit, or check why the bridge is down or slow");
+    }
+
+    /** Names the operator's cap if the interval has reached it, and otherwise the interval that the client asked for. */
+    private static DropExplanation ofExpiry(
+            String reason, long seconds, ToLongFunction<String> limits, String key, String property, String chosenBy) {
+        long cap = limits.applyAsLong(key);
+        return seconds >= cap
+                ? new DropExplanation(reason, key, cap, RAISE)
+                : new DropExplanation(reason, property, seconds, "Raise it in the " + chosenBy);
+    }
+
+    private static DropExplanation withoutLimit(String reason, String remedy) {
+        return new DropExplanation(reason, "", 0, remedy);
+    }
+
+    /** Returns the reason and the limit as {@code key=value} pairs. */
+    String fields() {
+        return "reason=" + reason + (limit.isEmpty() ? "" : " limit=" + limit + " value=" + value);
+    }
+}

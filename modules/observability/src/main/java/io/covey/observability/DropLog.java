@@ -1,0 +1,188 @@
+package io.covey.observability;
+
+import io.covey.bucket.AbsentLosses;
+import io.covey.bucket.Drop;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Logs acknowledged messages that were dropped. A session's first drop is logged immediately, and its later drops once
+ * a minute. Each drop is in the {@code count} of exactly one line. Thread-safe.
+ *
+ * <p>Bounds: for each reason and limit, {@link #SESSIONS_MAX} sessions have lines of their own, and all others share
+ * one summary line. Each bridge has limits of its own, so clients never displace a bridge's full queue from the log.
+ */
+final class DropLog {
+    static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
+    static final int SESSIONS_MAX = 20;
+
+    /** Bounds the limits that name a bridge, since their number depends on client ids. */
+    static final int BRIDGE_LIMITS_MAX = 1_000;
+
+    private static final int FILTERS_MAX = 5;
+
+    /** The bitmap that estimates distinct sessions (linear counting) takes 32 KiB, and is within 2 % up to a million. */
+    private static final int BITMAP_SHIFT = 18;
+
+    private static final int BITMAP_BITS = 1 << BITMAP_SHIFT;
+
+    private record Kind(String reason, String limit) {}
+
+    /** The drops that no line has reported yet. */
+    private static final class Pending {
+        private Drop example;
+        private DropExplanation explanation;
+        private long count;
+        private long dueNanos;
+
+        /** The hashes of the sessions in a summary; null for a single session. */
+        private final @Nullable BitSet sessions;
+
+        private Pending(Drop example, DropExplanation explanation, long dueNanos, @Nullable BitSet sessions) {
+            this.example = example;
+            this.explanation = explanation;
+            this.dueNanos = dueNanos;
+            this.sessions = sessions;
+        }
+    }
+
+    private final Consumer<String> warn;
+    private final Map<Kind, Map<String, Pending>> sessions = new LinkedHashMap<>();
+    private final Map<Kind, Pending> summaries = new HashMap<>();
+    private AbsentLosses evicted = new AbsentLosses();
+    private volatile ToLongFunction<String> limits = key -> Long.MAX_VALUE;
+
+    DropLog(Consumer<String> warn) {
+        this.warn = warn;
+    }
+
+    void lookUpLimitsIn(ToLongFunction<String> active) {
+        limits = active;
+    }
+
+    synchronized void add(Drop drop, long nowNanos) {
+        DropExplanation explanation = DropExplanation.of(drop, limits);
+        Kind kind = new Kind(explanation.reason(), explanation.limit());
+        boolean overflows = kind.limit.startsWith("bridges.")
+                && sessions.size() >= BRIDGE_LIMITS_MAX
+                && !sessions.containsKey(kind);
+        Pending pending = overflows ? null : ofSession(kind, drop, explanation, nowNanos);
+        if (pending == null) {
+            // The first summary is due at the next tick.
+            pending = summaries.computeIfAbsent(
+                    overflows ? new Kind(kind.reason, "bridges") : kind,
+                    first -> new Pending(drop, explanation, nowNanos, new BitSet(BITMAP_BITS)));
+        }
+        pending.example = drop;
+        pending.explanation = explanation;
+        pending.count += drop.count();
+        if (pending.sessions != null) {
+            pending.sessions.set(bit(drop.receiver()));
+        } else if (nowNanos - pending.dueNanos >= 0) {
+            log(pending);
+            pending.dueNanos = nowNanos + PERIOD_NANOS;
+        }
+    }
+
+    /** Returns the session's own entry, or null if too many other sessions have one. */
+    private @Nullable Pending ofSession(Kind kind, Drop drop, DropExplanation explanation, long nowNanos) {
+        Map<String, Pending> ofKind = sessions.computeIfAbsent(kind, first -> new LinkedHashMap<>());
+        Pending pending = ofKind.get(drop.receiver());
+        if (pending == null && ofKind.size() < SESSIONS_MAX) {
+            pending = new Pending(drop, explanation, nowNanos, null);
+            ofKind.put(drop.receiver(), pending);
+        }
+        return pending;
+    }
+
+    /** Mixes the hash, because the estimate needs a random distribution and client ids are often sequential. */
+    private static int bit(String receiver) {
+        long hash = receiver.hashCode() * 0x9E37_79B9_7F4A_7C15L;
+        return (int) ((hash ^ (hash >>> 32)) * 0xBF58_476D_1CE4_E5B9L >>> (Long.SIZE - BITMAP_SHIFT));
+    }
+
+    /** Notes the subscriptions of evicted sessions. They identify a fleet whose client ids are random. */
+    synchronized void noteEvicted(AbsentLosses losses) {
+        evicted.add(losses);
+    }
+
+    /** Logs the lines that are due, and forgets sessions that have dropped nothing for a minute. */
+    synchronized void tick(long nowNanos) {
+        sessions.values().forEach(ofKind -> logDue(ofKind.values().iterator(), nowNanos));
+        sessions.values().removeIf(Map::isEmpty);
+        logDue(summaries.values().iterator(), nowNanos);
+        if (evicted.messages() > 0 && summaries.keySet().stream().noneMatch(DropLog::isEviction)) {
+            evicted = new AbsentLosses();
+        }
+    }
+
+    private static boolean isEviction(Kind kind) {
+        return kind.reason.equals(DropExplanation.EVICTED);
+    }
+
+    private void logDue(Iterator<Pending> entries, long nowNanos) {
+        while (entries.hasNext()) {
+            Pending pending = entries.next();
+            if (nowNanos - pending.dueNanos < 0) {
+                continue;
+            }
+            if (pending.count == 0) {
+                entries.remove();
+            }
+            log(pending);
+            pending.dueNanos = nowNanos + PERIOD_NANOS;
+        }
+    }
+
+    /** Logs all drops that no line has reported yet. Call it when the node stops. */
+    synchronized void flush() {
+        sessions.values().forEach(ofKind -> ofKind.values().forEach(this::log));
+        summaries.values().forEach(this::log);
+    }
+
+    private void log(Pending pending) {
+        if (pending.count == 0) {
+            return;
+        }
+        Drop example = pending.example;
+        DropExplanation explanation = pending.explanation;
+        String receiver = ClientLog.shown(example.receiver());
+        String counted = " count=" + pending.count + " " + explanation.fields()
+                + (example.topic().isEmpty() ? "" : " topic=" + ClientLog.shown(example.topic()));
+        String text;
+        if (pending.sessions == null) {
+            String key = example.receiver().startsWith("$share/") ? "group=" : "clientId=";
+            text = "dropped acknowledged messages; " + key + receiver + counted;
+        } else {
+            text = "dropped acknowledged messages for more sessions; sessions=~" + estimate(pending.sessions)
+                    + " example=" + receiver + counted + takeFilters(explanation);
+            pending.sessions.clear();
+        }
+        pending.count = 0;
+        warn.accept(text + ". " + explanation.remedy());
+    }
+
+    private static long estimate(BitSet sessions) {
+        double free = Math.max(1, BITMAP_BITS - sessions.cardinality());
+        return Math.round(BITMAP_BITS * Math.log(BITMAP_BITS / free));
+    }
+
+    private String takeFilters(DropExplanation explanation) {
+        if (!explanation.reason().equals(DropExplanation.EVICTED) || evicted.messages() == 0) {
+            return "";
+        }
+        String filters = evicted.most(FILTERS_MAX).stream()
+                .map(filter -> ClientLog.shown(filter.getKey()))
+                .collect(Collectors.joining(",", " filters=", ""));
+        evicted = new AbsentLosses();
+        return filters;
+    }
+}
