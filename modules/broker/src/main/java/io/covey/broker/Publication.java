@@ -36,6 +36,9 @@ final class Publication implements Consumer<Result>, Turn {
     @Nullable
     Publication nextOfTopic;
 
+    /** Whether the publisher's bucket had numbered this QoS 2 publish before. */
+    boolean resent;
+
     boolean numbering;
     boolean retaining;
     boolean retained;

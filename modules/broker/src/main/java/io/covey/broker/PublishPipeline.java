@@ -248,6 +248,7 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
     public void numbered(Publication publication, Result.Numbered number) {
         publication.origin = Origin.ofClient(
                 connection.clientId(), connection.incarnation(), number.number(), number.floor()); // [MQTT-4.3.3-10]
+        publication.resent = number.repeated();
         shard.nowMillis();
         run();
     }
@@ -290,7 +291,9 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
         if (publication.refused != null) {
             answer(publication, ReasonCode.QUOTA_EXCEEDED);
         } else {
-            answer(publication, publication.matched > 0 ? ReasonCode.SUCCESS : ReasonCode.NO_MATCHING_SUBSCRIBERS);
+            // Buckets report no matches for a duplicate, so 0x10 could deny a delivery of the first transmission.
+            boolean unmatched = publication.matched == 0 && !publication.resent; // [MQTT 5.0, 3.5.2.1]
+            answer(publication, unmatched ? ReasonCode.NO_MATCHING_SUBSCRIBERS : ReasonCode.SUCCESS);
         }
     }
 
