@@ -16,8 +16,8 @@ final class Precedence {
     static final int ROUTES_MILLIS_MAX = 1_000;
 
     /**
-     * How long publishes wait for a will that is being published. What goes behind it after that by the same lane or channel still comes after it;
-     * the wait is for messages of another QoS or without RETAIN, which go other ways. Buckets of a node that has died are back after two to three seconds.
+     * How long publishes wait for a will that is being published. After that, {@link WillQueues}, lanes and channels keep the order on its topic;
+     * the wait is for messages of another QoS, which go other ways. Buckets of a node that has died are back after two to three seconds.
      */
     static final int WILLS_MILLIS_MAX = 5_000;
 
@@ -28,6 +28,7 @@ final class Precedence {
     private final Runnable over;
     private final List<Step> steps = new ArrayList<>(1);
     private final TimerWheel.Timer timer = new TimerWheel.Timer(this::expire);
+    private boolean awaited;
 
     /** A step that is not complete. */
     private final class Step implements Runnable {
@@ -40,9 +41,14 @@ final class Precedence {
         /** The step is complete. Has no effect when the publishes have stopped waiting for it. */
         @Override
         public void run() {
-            if (steps.remove(this) && steps.isEmpty()) {
+            if (!steps.remove(this)) {
+                return;
+            }
+            if (steps.isEmpty()) {
                 shard.wheel.clear(timer);
                 over.run();
+            } else if (awaited) {
+                await(); // the remaining steps may time out earlier than this one
             }
         }
     }
@@ -67,6 +73,7 @@ final class Precedence {
 
     /** Sees to it that {@code over} runs when the last step is complete or has taken too long. Called when a publish begins to wait. */
     void await() {
+        awaited = true;
         long lastMillis = 0;
         for (int i = 0; i < steps.size(); i++) {
             lastMillis = Math.max(lastMillis, steps.get(i).untilMillis);

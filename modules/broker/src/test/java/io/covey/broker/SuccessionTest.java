@@ -230,6 +230,22 @@ class SuccessionTest {
         assertThat(client.subAck()).isNotNull();
     }
 
+    @Test
+    void aPersistentSessionWaitsForRoutesNoLongerThanATransientOne() {
+        cluster.shardsLiveAfterMicros = 12_000_000;
+        TestClient client = node.client();
+
+        client.packets(
+                connect("c", 600, null),
+                subscribe("answer", QoS.AT_LEAST_ONCE),
+                publish("device/request", "?", QoS.AT_LEAST_ONCE, false));
+        pass(Precedence.ROUTES_MILLIS_MAX - 100);
+        assertThat(transientWatcher.payloads()).isEmpty();
+        pass(200);
+
+        assertThat(transientWatcher.payloads()).containsExactly("?");
+    }
+
     @ParameterizedTest
     @MethodSource("sessions")
     void whatAClientSaysBeforeItLeavesAtOnceCounts(QoS qos, long expirySeconds) {
