@@ -8,12 +8,10 @@ import io.covey.bucket.Result;
 import io.covey.bucket.SharedCommand;
 import io.covey.bucket.Shortage;
 import io.covey.protocol.Message;
-import io.covey.routing.ShardAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Carries out the entries of buckets' outboxes: publishes wills, and hands messages of Shared Subscriptions to members or back to the group. Then it takes
@@ -25,22 +23,8 @@ import org.jspecify.annotations.Nullable;
  * that was held up is left to the shard that has a new connection of its client.
  */
 final class OutboxDelivery implements Publication.Owner {
-    private static final int RETRY_MICROS = 50_000;
-
-    /** How old a will is when its client may have come back and published something. */
-    private static final int HELD_UP_MILLIS = 100;
-
-    /**
-     * How old a will is when it is not left to another shard any more. That shard has published it by then, or its bucket had no room to name the will when the client
-     * came back.
-     */
-    private static final int LEFT_MILLIS_MAX = Opening.MILLIS_MAX;
-
     private final Shard shard;
     private final Map<Key, InWork> inWork = new HashMap<>();
-
-    /** How many wills of a client wait for the answer where the client is. */
-    private final Map<String, Integer> asking = new HashMap<>();
 
     private record Key(int partition, long number) {}
 
@@ -106,9 +90,8 @@ final class OutboxDelivery implements Publication.Owner {
         if (message.retain()) {
             lane(shard.lanes.partitionOfTopic(message.topic()))
                     .submit(new Command.Retain(message, origin), true, publication);
-        } else {
-            spread(publication);
         }
+        shard.willQueues.add(publication);
     }
 
     /** Puts a message of a group into the queue of a member's session, or gives it back to the group when the session does not take it. */
@@ -148,48 +131,8 @@ final class OutboxDelivery implements Publication.Owner {
         work.done.forEach(Runnable::run);
     }
 
-    private void spread(Publication publication) {
-        if (shard.isOver() || waitsForRoom(publication)) {
-            return;
-        }
-        String client = publication.publisher;
-        if (asking.containsKey(client) || isPerhapsOutdated(publication)) { // a client's wills keep their order
-            asking.merge(client, 1, Integer::sum);
-            lane(publication.packetId).submit(new Command.Describe(client), true, result -> {
-                asking.computeIfPresent(client, (id, count) -> count > 1 ? count - 1 : null);
-                spread(publication, ((Result.Described) result).session());
-            });
-        } else {
-            shard.fanOut.start(publication, shard.nowMillis());
-        }
-    }
-
-    /** Whether a channel has no room for the will, which then tries again later. */
-    private boolean waitsForRoom(Publication publication) {
-        if (shard.fanOut.blocked(publication.message) == null) {
-            return false;
-        }
-        shard.loop.schedule(RETRY_MICROS, () -> spread(publication));
-        return true;
-    }
-
-    /** Whether the client may have come back elsewhere and gone on. What it publishes here waits for the will. */
-    private boolean isPerhapsOutdated(Publication publication) {
-        long age = shard.nowMillis() - publication.message.publishedAtMillis();
-        return age > HELD_UP_MILLIS && age < LEFT_MILLIS_MAX && !shard.wills.isAwaited(publication.publisher);
-    }
-
-    private void spread(Publication publication, Result.@Nullable SessionDescription session) {
-        ShardAddress owner = session == null ? null : session.owner();
-        if (owner != null && !owner.equals(shard.lanes.self) && !shard.wills.isAwaited(publication.publisher)) {
-            leave(publication);
-        } else if (!waitsForRoom(publication)) {
-            shard.fanOut.start(publication, shard.nowMillis());
-        }
-    }
-
     /** Leaves a will to the shard that has the client: its bucket has told that one of the will. */
-    private void leave(Publication publication) {
+    void leave(Publication publication) {
         Key key = new Key(publication.packetId, publication.token);
         InWork work = inWork.get(key);
         if (work != null) {
@@ -204,7 +147,7 @@ final class OutboxDelivery implements Publication.Owner {
         if (tracer != null) {
             tracer.retained(publication.publisher, publication.message, publication.refused);
         }
-        spread(publication);
+        shard.willQueues.dispatch(publication.publisher);
     }
 
     @Override
@@ -248,6 +191,5 @@ final class OutboxDelivery implements Publication.Owner {
     /** Drops everything. The next owner of each bucket carries its entries out. */
     void close() {
         inWork.clear();
-        asking.clear();
     }
 }

@@ -43,6 +43,9 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
     /** Whether SUBSCRIBEs and UNSUBSCRIBEs wait for these steps, too. */
     private boolean alone;
 
+    /** Whether wills of the client's earlier connections are not completely published yet. */
+    private boolean behindWills;
+
     /** Whether {@link #run} is under way: a publish that it starts may call it again. */
     private boolean starting;
 
@@ -86,6 +89,19 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
             step.run();
             connection.settle();
         };
+    }
+
+    /**
+     * Holds back publishes until the wills of the client's earlier connections are published. After {@link Precedence#WILLS_MILLIS_MAX}
+     * a publish waits only for a will of its own topic that is not dispatched yet [order is kept].
+     */
+    void holdBackForWills() {
+        behindWills = true;
+        Runnable step = holdBack(Precedence.WILLS_MILLIS_MAX);
+        shard.wills.precede(connection.clientId(), () -> {
+            behindWills = false;
+            step.run();
+        });
     }
 
     private void allInForce() {
@@ -150,7 +166,7 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
             next = waiting.peek();
         }
         starting = false;
-        if (ahead != null && before == null) {
+        if (ahead != null && before == null && !behindWills) {
             ahead.go();
         }
     }
@@ -194,6 +210,9 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
             return false;
         }
         if (publication.numbering || publication.retaining) {
+            return false;
+        }
+        if (behindWills && shard.willQueues.blocks(connection, publication.message.topic())) {
             return false;
         }
         if (publication.refused == null && publication.awaitsRetaining()) {

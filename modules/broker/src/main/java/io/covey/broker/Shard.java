@@ -58,6 +58,7 @@ final class Shard implements BucketCommands {
     final Vacancies vacancies;
     final Takeovers takeovers;
     final Wills wills;
+    final WillQueues willQueues;
     final Kicks kicks;
     final RetainedReads retainedReads;
     final UnreadMessages unread;
@@ -135,6 +136,7 @@ final class Shard implements BucketCommands {
         this.hints = new Hints(loop, link);
         this.reconciler = new Reconciler(this);
         this.outbox = new OutboxDelivery(this);
+        this.willQueues = new WillQueues(this, outbox::leave);
         this.inquiries = new Inquiries(this);
         this.search = new SessionSearch(this);
         this.polls = new Polls(this);
@@ -475,6 +477,7 @@ final class Shard implements BucketCommands {
         channels.close();
         outbox.close();
         wills.close();
+        willQueues.close();
         inquiries.close();
         polls.close();
         wheel.close();

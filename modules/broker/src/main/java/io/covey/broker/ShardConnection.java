@@ -324,7 +324,7 @@ final class ShardConnection implements ClientInput, Subscriber {
             memberships.present(opened.subscriptions(), opened.shares());
         }
         if (shard.wills.isComing(clientId)) {
-            shard.wills.precede(clientId, pipeline.holdBack(Precedence.WILLS_MILLIS_MAX));
+            pipeline.holdBackForWills();
         }
         connection.opened(opened, shard.nowMillis()); // also where the client has gone: it may have published before
         if (hintMissed && phase == Phase.OPEN) {

@@ -47,6 +47,7 @@ final class Takeovers { // [MQTT311-3.1.4-2]
     /** Lets the connection go on once it is the only one of its client id. */
     void begin(ShardConnection connection, Result.Opened opened) {
         String clientId = connection.clientId();
+        shard.wills.sessionOpened(clientId);
         ShardConnection current = shard.registry.current(clientId);
         if (current != null) {
             current.superseded();

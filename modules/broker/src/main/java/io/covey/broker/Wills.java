@@ -23,6 +23,8 @@ final class Wills {
         private final List<Followers> followers = new ArrayList<>(1);
         /** Publishes the will when earlier publishes of the client are complete; null before that is known and once it has begun. */
         private @Nullable Runnable held;
+        /** False from the bucket's response that lists the will until the results of that response have been handled. */
+        private boolean submitted;
 
         private Will(int partition, long number) {
             this.partition = partition;
@@ -67,10 +69,27 @@ final class Wills {
     /** Publishes a will when all publishes of the client's earlier connections are complete. */
     void publish(String clientId, int partition, long number, Runnable publish) {
         Will will = find(clientId, partition, number);
-        if (shard.takeovers.isPending(clientId) || shard.registry.isDraining(clientId, Long.MAX_VALUE)) {
+        will.submitted = true;
+        // A connection that waits for the will is later than the will, so the will must not wait for it in turn.
+        if (will.followers.isEmpty()
+                && (shard.takeovers.isPending(clientId) || shard.registry.isDraining(clientId, Long.MAX_VALUE))) {
             will.held = publish;
         } else {
             publish.run();
+        }
+    }
+
+    /**
+     * Handles a new connection of the client. If an earlier one was opened by the same batch, that one stops waiting for the wills in
+     * the batch's response: its own will may be among them, and has to follow its publishes.
+     */
+    void sessionOpened(String clientId) {
+        for (Will will : List.copyOf(ofClients.getOrDefault(clientId, List.of()))) {
+            if (!will.submitted) {
+                List<Followers> earlier = List.copyOf(will.followers);
+                will.followers.clear();
+                earlier.forEach(Wills::proceed);
+            }
         }
     }
 
@@ -122,6 +141,7 @@ final class Wills {
         List<Will> wills = ofClients.getOrDefault(clientId, List.of());
         Followers followers = new Followers(wills.size(), next);
         wills.forEach(will -> will.followers.add(followers));
+        shard.willQueues.dispatch(clientId);
     }
 
     /** Drops everything, because the incarnation is over. */
