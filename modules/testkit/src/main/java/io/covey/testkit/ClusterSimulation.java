@@ -11,9 +11,6 @@ import java.util.function.Consumer;
  */
 public final class ClusterSimulation {
     private static final long ACTIVE_MICROS = 45_000_000;
-    private static final long SETTLE_MICROS = 120_000_000;
-    /** How long the simulation waits at the end for messages that must not come. */
-    private static final long QUIET_MICROS = 1_000_000;
 
     /**
      * The result of a run.
@@ -79,7 +76,6 @@ public final class ClusterSimulation {
             population.calmDown();
             disturbances.end();
             settle();
-            runUntil(events.nowMicros() + QUIET_MICROS);
             history.verify(hosts.grid()::mayHaveDropped);
             hosts.grid().verifyReplicas();
         } catch (RuntimeException | AssertionError e) {
@@ -108,22 +104,23 @@ public final class ClusterSimulation {
         while (events.step(micros)) {}
     }
 
-    /** Ends all faults. Then all acknowledged messages must arrive, except those that a full queue has dropped. */
+    /** Waits until all acknowledged messages have arrived, except those that a full queue has dropped. */
     private void settle() {
-        long limit = events.nowMicros() + SETTLE_MICROS;
-        while (events.nowMicros() < limit) {
-            runUntil(events.nowMicros() + 500_000);
-            if (population.isSettled() && hosts.allServe()) {
-                List<Missing> missing = history.missing();
-                SimulatedGrid grid = hosts.grid();
-                if (missing.isEmpty() || grid.areQueuesEmpty() && grid.mayHaveDropped(missing)) {
-                    return;
-                }
-            }
+        if (Settling.await(events, this::isSettled)) {
+            return;
         }
         List<Missing> missing = history.missing();
-        throw new History.InvariantViolated("not settled after " + SETTLE_MICROS / 1_000_000 + " s: missing "
+        throw new History.InvariantViolated("not settled after " + Settling.TIMEOUT_MICROS / 1_000_000 + " s: missing "
                 + missing.size() + " " + missing.subList(0, Math.min(5, missing.size())) + "; clients "
                 + population.unsettled() + "; in sync and serving: " + hosts.allServe());
+    }
+
+    private boolean isSettled() {
+        if (!population.isSettled() || !hosts.allServe()) {
+            return false;
+        }
+        List<Missing> missing = history.missing();
+        SimulatedGrid grid = hosts.grid();
+        return missing.isEmpty() || grid.areQueuesEmpty() && grid.mayHaveDropped(missing);
     }
 }

@@ -20,6 +20,7 @@ final class Population {
     private final List<SimulatedPublisher> publishers = new ArrayList<>();
     private final List<SimulatedSubscriber> subscribers = new ArrayList<>();
     private final List<SimulatedReader> readers = new ArrayList<>();
+    private final List<SimulatedDevice> devices = new ArrayList<>();
     private boolean calm;
 
     Population(EventQueue events, Scenario scenario, SimulatedClient.World world) {
@@ -45,8 +46,9 @@ final class Population {
         if (scenario.has(Feature.HASTE)) {
             subscriber("warden", "s/#", QoS.AT_LEAST_ONCE, Wish.PERSISTENT);
             for (int i = 0; i < 3; i++) {
-                all.add(new SimulatedDevice(world, "device" + i));
+                devices.add(new SimulatedDevice(world, "device" + i));
             }
+            all.addAll(devices);
         }
         for (SimulatedClient client : all) {
             events.after(events.between(0, 2_500_000), client::connect);
@@ -203,6 +205,7 @@ final class Population {
             readers.forEach(SimulatedReader::expectLast);
         }
         return published
+                && devices.stream().allMatch(SimulatedClient::isIdle)
                 && readers.stream().allMatch(SimulatedClient::isIdle)
                 && subscribers.stream().allMatch(s -> s.isConnected() && s.isSubscribed());
     }

@@ -23,6 +23,7 @@ final class SimulatedDevice extends SimulatedReceiver {
     private static final int SUBSCRIBE_ID = 1;
     private static final int ECHO_ID = 2;
     private static final int STATE_ID = 3;
+    private static final int PUBLISHES = 2;
 
     /** How long the message may take to come back after it was acknowledged. */
     private static final long ECHO_MICROS_MAX = 10_000_000;
@@ -34,6 +35,7 @@ final class SimulatedDevice extends SimulatedReceiver {
     private long attempt;
     private boolean echoed;
     private boolean stateAcknowledged;
+    private int pubAcks;
 
     SimulatedDevice(World world, String id) {
         super(world, id, false);
@@ -64,6 +66,7 @@ final class SimulatedDevice extends SimulatedReceiver {
         attempt++;
         echoed = false;
         stateAcknowledged = false;
+        pubAcks = 0;
         history.sent(will(), QoS.AT_LEAST_ONCE, false, false);
         Connect.Will will = new Connect.Will(stateTopic, payload(will()), QoS.AT_LEAST_ONCE, retains, Properties.EMPTY);
         return new Wish(!keepsItsSession, keepsItsSession ? NEVER_EXPIRES : 0, will);
@@ -111,6 +114,7 @@ final class SimulatedDevice extends SimulatedReceiver {
 
     @Override
     protected void packet(ControlPacket packet) {
+        pubAcks += packet instanceof PubAck ? 1 : 0;
         if (packet instanceof PubAck ack && !ack.reason().isError()) {
             history.acknowledged(ack.packetId() == ECHO_ID ? echo() : state(), peer());
             stateAcknowledged |= ack.packetId() == STATE_ID;
@@ -139,6 +143,6 @@ final class SimulatedDevice extends SimulatedReceiver {
 
     @Override
     boolean isIdle() {
-        return true;
+        return isConnected() && pubAcks == PUBLISHES;
     }
 }
