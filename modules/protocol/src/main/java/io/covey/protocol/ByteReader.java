@@ -2,6 +2,7 @@ package io.covey.protocol;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads what {@link ByteWriter} wrote, between nodes and from disk. Owned by one thread.
@@ -12,6 +13,7 @@ public final class ByteReader {
     private final byte[] bytes;
     private final int end;
     private int index;
+    private @Nullable PayloadReader payloads;
 
     public ByteReader(byte[] bytes) {
         this(bytes, 0, bytes.length);
@@ -22,6 +24,12 @@ public final class ByteReader {
         this.bytes = bytes;
         this.index = offset;
         this.end = offset + length;
+    }
+
+    /** Decodes large payloads through {@code reader} from now on. Returns this. */
+    public ByteReader with(PayloadReader reader) {
+        payloads = reader;
+        return this;
     }
 
     public int remaining() {
@@ -84,6 +92,25 @@ public final class ByteReader {
     /** Bytes written by {@link ByteWriter#blob}. */
     public byte[] blob() {
         return raw(varInt());
+    }
+
+    /** Reads a payload written by {@link ByteWriter#payload}. */
+    byte[] payload() {
+        int length = varInt();
+        if (length >= 0 && length < Message.LARGE_PAYLOAD_BYTES) {
+            return raw(length);
+        }
+        if (length > remaining()) {
+            throw new IndexOutOfBoundsException("read beyond the end");
+        }
+        if (payloads == null) {
+            payloads = new PayloadReader(Arrays::copyOfRange);
+        }
+        if (length < 0) {
+            return payloads.resolve(~length);
+        }
+        index += length;
+        return payloads.read(bytes, index - length, index);
     }
 
     /** A string written by {@link ByteWriter#string}. */

@@ -2,6 +2,7 @@ package io.covey.protocol;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A growing byte array with the encodings that packets, batches and messages between nodes share. Owned by one thread.
@@ -12,12 +13,18 @@ public final class ByteWriter {
     /** Some virtual machines cannot make longer arrays. */
     private static final int ARRAY_LENGTH_MAX = Integer.MAX_VALUE - 8;
 
+    private final @Nullable SplicedBytes spliced;
     private byte[] bytes;
     private int size;
 
     /** A writer with room for this many bytes before it grows. */
     public ByteWriter(int capacity) {
-        bytes = new byte[capacity];
+        this(capacity, null);
+    }
+
+    ByteWriter(int capacity, @Nullable SplicedBytes spliced) {
+        this.bytes = new byte[capacity];
+        this.spliced = spliced;
     }
 
     public int size() {
@@ -123,6 +130,15 @@ public final class ByteWriter {
     /** Writes a length as {@link #varInt} and the bytes. */
     public ByteWriter blob(byte[] source) {
         return varInt(source.length).raw(source);
+    }
+
+    /** Writes a message's payload like {@link #blob}. The writer of a {@link SplicedBytes} does not copy a large one. */
+    ByteWriter payload(byte[] payload) {
+        if (spliced == null || !Message.isLarge(payload)) {
+            return blob(payload);
+        }
+        spliced.addPayload(payload);
+        return this;
     }
 
     /** Writes a string as UTF-8 with its length as {@link #varInt}. */

@@ -1,5 +1,7 @@
 package io.covey.protocol;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 public final class Message {
     /** {@link #expiresAtMillis} of a message that never expires. */
     public static final long NEVER = Long.MAX_VALUE;
+
+    /** A payload of at least this size is shared instead of copied, and counts once in a node's memory. Part of the encoded form: it numbers back-references. */
+    public static final int LARGE_PAYLOAD_BYTES = 64 << 10;
 
     private static final int[] NO_SUBSCRIPTION_IDS = {};
 
@@ -61,6 +66,21 @@ public final class Message {
     /** The payload; not to be modified. */
     public byte[] payload() {
         return payload;
+    }
+
+    /** Returns whether a payload has at least {@link #LARGE_PAYLOAD_BYTES}. */
+    public static boolean isLarge(byte[] payload) {
+        return payload.length >= LARGE_PAYLOAD_BYTES;
+    }
+
+    /** Adds the payload to a list if it is large, and returns the list. An empty list is replaced, so the caller can begin with {@code List.of()}. */
+    public List<byte[]> addIfLarge(List<byte[]> payloads) {
+        if (!isLarge(payload)) {
+            return payloads;
+        }
+        List<byte[]> extended = payloads.isEmpty() ? new ArrayList<>(2) : payloads;
+        extended.add(payload);
+        return extended;
     }
 
     public QoS qos() {
@@ -118,7 +138,7 @@ public final class Message {
     }
 
     public void write(ByteWriter out) {
-        out.string(topic).blob(payload).u8(qos.value() | (retain ? 4 : 0));
+        out.string(topic).payload(payload).u8(qos.value() | (retain ? 4 : 0));
         PropertyCodec.write(properties, out);
         out.varLong(publishedAtMillis).bool(expiresAtMillis != NEVER);
         if (expiresAtMillis != NEVER) {
@@ -128,7 +148,7 @@ public final class Message {
 
     public static Message read(ByteReader in) {
         String topic = in.string();
-        byte[] payload = in.blob();
+        byte[] payload = in.payload();
         int flags = in.u8();
         Properties properties = PropertyCodec.read(in);
         long publishedAt = in.varLong();

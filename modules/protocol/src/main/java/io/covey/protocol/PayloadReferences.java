@@ -1,0 +1,61 @@
+package io.covey.protocol;
+
+import java.util.IdentityHashMap;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The large payloads that an encoder has written so far, numbered in order, so that a repeated one can be encoded as a back-reference. {@link
+ * PayloadReader} is the decoder's counterpart. Payloads are compared by identity. Owned by one thread.
+ */
+public final class PayloadReferences {
+    private final IdentityHashMap<byte[], Integer> indexes = new IdentityHashMap<>(2);
+    private final @Nullable List<byte[]> external;
+    private long repeatableBytes;
+    private int written;
+    private boolean used;
+
+    /** @param repeatableBytes how many bytes of repeated payloads are still written in full before back-references are used */
+    public PayloadReferences(long repeatableBytes) {
+        this.repeatableBytes = repeatableBytes;
+        this.external = null;
+    }
+
+    /**
+     * Creates references that write no payload at all. The decoder must get the payloads in another way.
+     *
+     * @param external receives each distinct payload, in the order of the references
+     */
+    public PayloadReferences(List<byte[]> external) {
+        this.external = external;
+    }
+
+    /** Returns the index to refer to, or -1 if the caller must write the payload in full. */
+    int referenceTo(byte[] payload) {
+        Integer index = indexes.putIfAbsent(payload, written);
+        if (index != null) {
+            if (payload.length > repeatableBytes) {
+                used = true;
+                return index;
+            }
+            repeatableBytes -= payload.length;
+        }
+        written++;
+        if (external == null) {
+            return -1;
+        }
+        external.add(payload);
+        used = true;
+        return written - 1;
+    }
+
+    /** Returns whether the payload has been written. */
+    public boolean contains(byte[] payload) {
+        return indexes.containsKey(payload);
+    }
+
+    /** Returns whether a back-reference has been written. */
+    public boolean isUsed() {
+        return used;
+    }
+}

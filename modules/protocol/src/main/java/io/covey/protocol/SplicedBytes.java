@@ -1,0 +1,105 @@
+package io.covey.protocol;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encoded bytes that point to their large payloads instead of containing a copy. A caller encodes through {@link #writer()} and then streams the result
+ * with {@link #writeTo}. Owned by one thread at a time.
+ */
+public final class SplicedBytes {
+    private final ByteWriter writer;
+    private final @Nullable PayloadReferences references;
+    private final List<Splice> splices = new ArrayList<>(0);
+    private long splicedBytes;
+
+    /** A payload that belongs before the writer's byte at this offset. */
+    @SuppressWarnings("ArrayRecordComponent") // payloads are never modified
+    private record Splice(int offset, byte[] payload) {}
+
+    /** Receives the bytes piece by piece, in order. It must not modify them. */
+    public interface Sink<E extends Exception> {
+        void write(byte[] bytes, int offset, int length) throws E;
+    }
+
+    /** Creates an empty instance that encodes every payload in full. */
+    public SplicedBytes(int capacity) {
+        this(capacity, null);
+    }
+
+    /** @param references lets a repeated payload be encoded as a back-reference; null if the reader may not support that */
+    public SplicedBytes(int capacity, @Nullable PayloadReferences references) {
+        this.writer = new ByteWriter(capacity, this);
+        this.references = references;
+    }
+
+    /** Returns the writer. Its size and array exclude the large payloads. */
+    public ByteWriter writer() {
+        return writer;
+    }
+
+    void addPayload(byte[] payload) {
+        int index = references == null ? -1 : references.referenceTo(payload);
+        if (index >= 0) {
+            writer.varInt(~index); // negative, so that it cannot be read as a length
+        } else {
+            append(writer.varInt(payload.length).size(), payload);
+        }
+    }
+
+    private void append(int offset, byte[] payload) {
+        splices.add(new Splice(offset, payload));
+        splicedBytes += payload.length;
+    }
+
+    /** Returns the total length of the large payloads, without back-references. */
+    public long splicedBytes() {
+        return splicedBytes;
+    }
+
+    /**
+     * Returns the length of all bytes.
+     *
+     * @throws ArithmeticException if it exceeds 2 GiB
+     */
+    public int length() {
+        return Math.toIntExact(writer.size() + splicedBytes);
+    }
+
+    /** Passes all bytes to the sink. */
+    public <E extends Exception> void writeTo(Sink<E> sink) throws E {
+        int from = 0;
+        for (int i = 0; i < splices.size(); i++) {
+            Splice splice = splices.get(i);
+            sink.write(writer.array(), from, splice.offset - from);
+            sink.write(splice.payload, 0, splice.payload.length);
+            from = splice.offset;
+        }
+        sink.write(writer.array(), from, writer.size() - from);
+    }
+
+    /** Appends the bytes of another instance, which may be cleared afterwards. Its large payloads are not copied. */
+    public void append(SplicedBytes other) {
+        for (int i = 0; i < other.splices.size(); i++) {
+            Splice splice = other.splices.get(i);
+            append(writer.size() + splice.offset, splice.payload);
+        }
+        writer.raw(other.writer.array(), 0, other.writer.size());
+    }
+
+    /** Copies all bytes into one array. */
+    public byte[] toByteArray() {
+        ByteWriter all = new ByteWriter(length());
+        writeTo(all::raw);
+        return all.array();
+    }
+
+    /** Removes all bytes. Does not reset the back-references. */
+    public SplicedBytes clear() {
+        writer.clear();
+        splices.clear();
+        splicedBytes = 0;
+        return this;
+    }
+}
