@@ -1,5 +1,6 @@
 package io.covey.bucket;
 
+import io.covey.protocol.Message;
 import io.covey.routing.ShardAddress;
 import java.util.List;
 
@@ -34,6 +35,40 @@ public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Co
             }
         }
         return this;
+    }
+
+    /** Returns the large payloads of the messages in this batch, one element per message. Allocates nothing if there are none. */
+    public List<byte[]> largePayloads() {
+        List<byte[]> found = List.of();
+        for (int i = 0; i < commands.size(); i++) {
+            found = withLargePayloads(found, commands.get(i));
+        }
+        return found;
+    }
+
+    /** Returns the large payloads of the messages in one command. */
+    public static List<byte[]> largePayloads(Command command) {
+        return withLargePayloads(List.of(), command);
+    }
+
+    private static List<byte[]> withLargePayloads(List<byte[]> before, Command command) {
+        List<byte[]> found = before;
+        if (command instanceof Command.Append append) {
+            found = append.message().addIfLarge(found);
+        } else if (command instanceof Command.Retain retain) {
+            found = retain.message().addIfLarge(found);
+        } else if (command instanceof Command.Enqueue enqueue) {
+            for (Command.Enqueue.Item item : enqueue.items()) {
+                found = item.message().addIfLarge(found);
+            }
+        } else if (command instanceof SharedCommand.HandOver over) {
+            found = over.message().addIfLarge(found);
+        } else if (command instanceof SharedCommand.GiveBack back) {
+            for (Message message : back.messages()) {
+                found = message.addIfLarge(found);
+            }
+        }
+        return found;
     }
 
     /** Whether the command is one of a later release that changes nothing. */

@@ -2,6 +2,8 @@ package io.covey.bucket;
 
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
+import io.covey.protocol.PayloadReferences;
+import io.covey.protocol.SplicedBytes;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Bucket {
     private static final int WRITTEN_BYTES_MIN = 4 << 10;
+
+    /** A snapshot repeats this many bytes of payloads before it uses back-references, which earlier releases cannot read. */
+    private static final long REPEATED_BYTES_MAX = 4 << 20;
 
     private final BucketLimits limits;
     private final BucketState state;
@@ -80,13 +85,32 @@ public final class Bucket {
         // The owner's time counts, not the sender's: a sender with a fast clock would expire messages too early.
         long now = Math.max(timeMillis, standing.timeMillis());
         now += now == Step.TIME_OF_BATCH ? 1 : 0;
-        Step step = new Step(standing.self(), owner, version, after, limits, now, standing.room());
+        Step step = new Step(standing.self(), owner, version, after, limitsFor(batch), now, standing.room());
         state.ledger().watchBy(standing.watch());
         state.ledger().drops().start();
         BatchResult result = mutate(batch, step);
         state.ledger().drops().stop();
         state.ledger().watchBy(null); // a backup tells nothing
         return new BatchOutcome.Applied(result, step);
+    }
+
+    /**
+     * Returns the limits under which the owner applies a batch. The ledger counts a large payload once for each message that has it, such as a retained message
+     * queued for many subscribers, although memory and snapshots hold it once. The limit grows by that difference. It travels in the {@link Step}, so all
+     * replicas decide alike however they share their payloads.
+     */
+    private BucketLimits limitsFor(Batch batch) {
+        PayloadCounts held = state.ledger().payloads();
+        if (held.totalBytes() == 0) {
+            return limits;
+        }
+        long extra = duplicateBytes();
+        for (byte[] payload : batch.largePayloads()) {
+            extra += held.contains(payload) ? payload.length : 0;
+        }
+        return extra == 0
+                ? limits
+                : limits.withExtraBucketBytes(Math.min(extra, Long.MAX_VALUE - limits.bucketBytesMax()));
     }
 
     /**
@@ -193,6 +217,47 @@ public final class Bucket {
         ByteWriter out = new ByteWriter((int) Math.max(WRITTEN_BYTES_MIN, estimate));
         write(out);
         return out;
+    }
+
+    /**
+     * Returns what {@link #write} writes, without copying large payloads. The result stays valid when the bucket changes.
+     *
+     * @param backReferences whether the reader supports back-references to repeated payloads
+     * @throws IllegalStateException when an earlier batch failed half-way
+     */
+    public SplicedBytes snapshot(boolean backReferences) {
+        return snapshot(new PayloadReferences(backReferences ? REPEATED_BYTES_MAX : Long.MAX_VALUE));
+    }
+
+    /** Like {@link #snapshot(boolean)}, but the given references decide which payloads are written. */
+    public SplicedBytes snapshot(PayloadReferences references) {
+        long estimate = Math.min(state.ledger().bytes() - largePayloadBytes(), Integer.MAX_VALUE / 2);
+        SplicedBytes bytes = new SplicedBytes((int) Math.max(WRITTEN_BYTES_MIN, estimate), references);
+        write(bytes.writer());
+        if (references.isUsed()) {
+            bytes.writer().array()[0] = SnapshotWriter.FORMAT;
+        }
+        return bytes;
+    }
+
+    /** Returns how many of {@link BucketFigures#bytes} are large payloads. */
+    public long largePayloadBytes() {
+        return state.ledger().payloads().totalBytes();
+    }
+
+    /** Returns how many of {@link BucketFigures#bytes} are large payloads that this bucket counts more than once. */
+    public long duplicateBytes() {
+        return largePayloadBytes() - state.ledger().payloads().distinctBytes();
+    }
+
+    /** Reports this bucket's large payloads to the account, now and whenever they change. Replaces an earlier account. */
+    public void accountTo(PayloadAccount account) {
+        state.ledger().accountTo(account);
+    }
+
+    /** Returns whether this bucket reports to the account. */
+    public boolean isAccountedTo(PayloadAccount account) {
+        return state.ledger().isAccountedTo(account);
     }
 
     /**

@@ -72,6 +72,19 @@ public record BucketLimits(
                 handedAheadMin);
     }
 
+    /** Returns these limits with a larger {@link #bucketBytesMax}. */
+    BucketLimits withExtraBucketBytes(long extra) {
+        return new BucketLimits(
+                queueMessagesMax,
+                queueBytesMax,
+                queueOverflow,
+                bucketBytesMax + extra,
+                sessionsMax,
+                retainedMessagesMax,
+                retainedBytesMax,
+                handedAheadMin);
+    }
+
     /** Whether a queue with this many messages and bytes has room for one more entry of {@code entryBytes}. */
     boolean queueAdmits(int messages, long bytes, long entryBytes) {
         return messages < queueMessagesMax && bytes + entryBytes <= queueBytesMax;

@@ -30,6 +30,7 @@ final class HeldMessage {
     void hold(Ledger ledger) {
         if (holders++ == 0) {
             ledger.add(sizeBytes);
+            ledger.holdPayload(message);
         }
     }
 
@@ -37,6 +38,7 @@ final class HeldMessage {
     void letGo(Ledger ledger) {
         if (--holders == 0) {
             ledger.add(-sizeBytes);
+            ledger.releasePayload(message);
         }
     }
 

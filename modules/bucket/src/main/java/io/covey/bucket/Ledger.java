@@ -2,6 +2,7 @@ package io.covey.bucket;
 
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
+import io.covey.protocol.Message;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,8 @@ final class Ledger {
     private final DropRecorder drops = new DropRecorder();
     private @Nullable AbsentQueues absent;
     private @Nullable QueueWatch watch;
+    private final PayloadCounts payloads = new PayloadCounts();
+    private @Nullable PayloadAccount account;
     private BucketLimits limits;
     private NodeRoom room = NodeRoom.ALL;
     private long bytes;
@@ -94,6 +97,36 @@ final class Ledger {
 
     long bytes() {
         return bytes;
+    }
+
+    /** Records that {@link #bytes} includes this message's payload once more. Not part of the replicated state. */
+    void holdPayload(Message message) {
+        byte[] payload = message.payload();
+        if (Message.isLarge(payload) && payloads.add(payload) && account != null) {
+            account.add(payload);
+        }
+    }
+
+    /** Reverts one {@link #holdPayload}. */
+    void releasePayload(Message message) {
+        byte[] payload = message.payload();
+        if (Message.isLarge(payload) && payloads.remove(payload) && account != null) {
+            account.remove(payload);
+        }
+    }
+
+    PayloadCounts payloads() {
+        return payloads;
+    }
+
+    /** Reports all large payloads to this account, now and whenever they change. */
+    void accountTo(PayloadAccount next) {
+        account = next;
+        payloads.forEach(next::add);
+    }
+
+    boolean isAccountedTo(PayloadAccount other) {
+        return account == other;
     }
 
     void countQueued(long entryBytes) {

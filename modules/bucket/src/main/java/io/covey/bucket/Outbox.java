@@ -132,6 +132,7 @@ final class Outbox {
             OutboxEffect effect = entries.remove(number);
             if (effect != null) {
                 ledger.add(-bytes(effect));
+                effect.messages().forEach(ledger::releasePayload);
                 forgetWill(number, effect);
             }
         }
@@ -181,6 +182,7 @@ final class Outbox {
     void add(long number, OutboxEffect effect) {
         entries.put(number, effect);
         ledger.add(bytes(effect));
+        effect.messages().forEach(ledger::holdPayload);
         if (effect instanceof OutboxEffect.Publish will) {
             wills.computeIfAbsent(will.clientId(), id -> new TreeSet<>()).add(number);
         }

@@ -31,6 +31,16 @@ public sealed interface OutboxEffect {
     record GiveBack(String filter, String clientId, long incarnation, List<Message> messages, boolean left)
             implements OutboxEffect {}
 
+    /** Returns the messages that this effect carries. */
+    default List<Message> messages() {
+        if (this instanceof Publish publish) {
+            return List.of(publish.message);
+        } else if (this instanceof HandOver over) {
+            return List.of(over.message);
+        }
+        return List.of(((Offer) this).message); // GiveBack overrides this method with its accessor
+    }
+
     /** An estimate of this effect's bytes. */
     default long bytes() {
         if (this instanceof Publish publish) {

@@ -223,6 +223,7 @@ final class RetainedStore {
 
     private void count(RetainedValue value) {
         ledger.add(value.bytes());
+        ledger.holdPayload(value.message());
         bytes += value.bytes();
         if (value.message().expiresAtMillis() != Message.NEVER) {
             expiring.add(value);
@@ -231,6 +232,7 @@ final class RetainedStore {
 
     private void uncount(RetainedValue value) {
         ledger.add(-value.bytes());
+        ledger.releasePayload(value.message());
         bytes -= value.bytes();
         if (value.message().expiresAtMillis() != Message.NEVER) {
             expiring.remove(value);

@@ -21,7 +21,7 @@ final class SnapshotReader {
     private final List<Share> shares = new ArrayList<>();
 
     /**
-     * @param format the version of the snapshot's form: version 1 has no predecessors, versions 1 and 2 have no tickets, and only version 4 has limits of
+     * @param format the version of the snapshot's form: version 1 has no predecessors, versions 1 and 2 have no tickets, and only versions from 4 on have limits of
      *     single queues
      */
     SnapshotReader(ByteReader in, int format) {

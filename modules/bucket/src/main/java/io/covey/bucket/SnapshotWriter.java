@@ -12,8 +12,10 @@ import org.jspecify.annotations.Nullable;
  * only its index.
  */
 final class SnapshotWriter {
-    /** The newest version of the form. This release also reads the earlier ones. */
-    static final int FORMAT = 4;
+    /** The newest version of the form, used only if the snapshot has back-references to payloads. This release also reads the earlier ones. */
+    static final int FORMAT = 5;
+
+    private static final int FORMAT_WITH_QUEUE_LIMITS = 4;
 
     /** Stands where no session has limits of its own, so that earlier releases can read the bucket. */
     private static final int FORMAT_WITHOUT_QUEUE_LIMITS = 3;
@@ -34,7 +36,7 @@ final class SnapshotWriter {
     void write(BucketVersion version, long owner, long timeMillis, SenderTable senders, BucketState state) {
         out.u8(
                 state.sessions().sessions().stream().anyMatch(SnapshotWriter::hasQueueLimits)
-                        ? FORMAT
+                        ? FORMAT_WITH_QUEUE_LIMITS
                         : FORMAT_WITHOUT_QUEUE_LIMITS);
         version.write(out);
         out.i64(owner).i64(timeMillis);
