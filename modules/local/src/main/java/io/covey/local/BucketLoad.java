@@ -2,12 +2,14 @@ package io.covey.local;
 
 import io.covey.broker.DropReason;
 import io.covey.bucket.AbsentLosses;
+import io.covey.bucket.Batch;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketFigures;
 import io.covey.bucket.Drop;
 import io.covey.bucket.NodeRoom;
 import io.covey.bucket.QueueWatch;
 import io.covey.bucket.UpkeepCommand;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
@@ -37,7 +39,11 @@ public final class BucketLoad {
     private final ObjIntConsumer<DropReason> dropped;
     private final LongConsumer expired;
     private final AtomicReferenceArray<@Nullable Replica> replicas;
+    private final SharedPayloads payloads;
+
+    /** The bytes of all replicas without their large payloads. */
     private final AtomicLong bytes = new AtomicLong();
+
     private volatile boolean allKnowUpkeep;
     private volatile @Nullable QueueWatch watch;
     private volatile Consumer<Drop> dropLog = drop -> {};
@@ -64,10 +70,21 @@ public final class BucketLoad {
     /** @param oldestQueuedAtMillis when the oldest message was published, at the last search; -1 where the queues were empty */
     private record Replica(
             BucketFigures figures,
+            long largePayloadBytes,
+            long duplicateBytes,
             boolean owned,
             long oldestQueuedAtMillis,
             boolean beyondLimits,
-            long tickDueMillis) {}
+            long tickDueMillis) {
+        /** Returns the bytes that count towards the limit of one bucket. */
+        long bucketBytes() {
+            return figures.bytes() - duplicateBytes;
+        }
+
+        long unsharedBytes() {
+            return figures.bytes() - largePayloadBytes;
+        }
+    }
 
     /**
      * @param bytesMax memory for the buckets on this node. Beyond it they refuse new messages, and beyond a quarter more also new sessions
@@ -87,22 +104,42 @@ public final class BucketLoad {
         this.bytesMax = bytesMax;
         this.dropped = dropped;
         this.replicas = new AtomicReferenceArray<>(partitions);
+        this.payloads = new SharedPayloads(partitions);
         this.lookedAtNanos = new long[partitions];
         this.comparedAtNanos = new long[partitions];
     }
 
     /** What an owned bucket may take at this moment. */
     public NodeRoom room(int partition) {
-        long held = bytes.get();
+        return room(partition, bytes(), 0);
+    }
+
+    /**
+     * Returns what an owned bucket may take of this batch. Its large payloads must fit before they are stored, and count once: the result is the same for the first
+     * partition that gets a message and for the last.
+     */
+    public NodeRoom room(int partition, Batch batch) {
+        List<byte[]> carried = batch.largePayloads();
+        if (carried.isEmpty()) {
+            return room(partition);
+        }
+        List<byte[]> distinct = carried.stream().distinct().toList();
+        long added = distinct.stream().mapToLong(SharedPayloads::heapBytes).sum();
+        return room(partition, bytes.get() + payloads.bytesExcept(distinct), added);
+    }
+
+    private NodeRoom room(int partition, long held, long added) {
         if (held >= bytesMax + bytesMax / 4) {
             return NodeRoom.NOTHING;
         }
         boolean makesRoom = upkeep.makesRoom && allKnowUpkeep;
-        if (held >= bytesMax) {
-            return makesRoom ? NodeRoom.EXCHANGE : NodeRoom.SESSIONS;
+        if (held + added >= bytesMax) {
+            // Evicting a payload frees no memory while another bucket holds it, so an exchange needs a hard limit too.
+            boolean exchanges = makesRoom && added < bytesMax && held + added < bytesMax + bytesMax / 4;
+            return exchanges ? NodeRoom.EXCHANGE : NodeRoom.SESSIONS;
         }
         Replica replica = replicas.get(partition);
-        long inBucket = replica == null ? 0 : replica.figures.bytes();
+        long inBucket = replica == null ? 0 : replica.bucketBytes();
         return makesRoom && (isNearlyFull(held, bytesMax) || isNearlyFull(inBucket, upkeep.bucketBytesMax))
                 ? NodeRoom.TIGHT
                 : NodeRoom.ALL;
@@ -139,11 +176,14 @@ public final class BucketLoad {
             upkeep.lost.accept(losses);
         }
         bucket.takeDrops().forEach(dropLog);
+        payloads.track(partition, bucket);
         BucketFigures now = bucket.figures();
         BucketFigures before = note(
                 partition,
                 new Replica(
                         now,
+                        bucket.largePayloadBytes(),
+                        bucket.duplicateBytes(),
                         true,
                         oldest(partition, bucket, now),
                         isBeyondLimits(partition, bucket),
@@ -193,17 +233,22 @@ public final class BucketLoad {
 
     /** Notes a bucket that this node, as a backup, has brought up to date. On the partition's thread. */
     public void replicated(int partition, Bucket bucket) {
-        note(partition, new Replica(bucket.figures(), false, -1, false, 0));
+        payloads.track(partition, bucket);
+        note(
+                partition,
+                new Replica(
+                        bucket.figures(), bucket.largePayloadBytes(), bucket.duplicateBytes(), false, -1, false, 0));
     }
 
     /** This node has no replica of the partition any more. */
     public void gone(int partition) {
+        payloads.forget(partition);
         note(partition, null);
     }
 
     private @Nullable BucketFigures note(int partition, @Nullable Replica replica) {
         Replica before = replicas.getAndSet(partition, replica);
-        long added = (replica == null ? 0 : replica.figures.bytes()) - (before == null ? 0 : before.figures.bytes());
+        long added = (replica == null ? 0 : replica.unsharedBytes()) - (before == null ? 0 : before.unsharedBytes());
         if (added != 0) {
             bytes.addAndGet(added);
         }
@@ -222,8 +267,8 @@ public final class BucketLoad {
                 || replica.figures.queues().messages() == 0) {
             return 0;
         }
-        long held = replica.figures.bytes();
-        long onNode = bytes.get();
+        long held = replica.bucketBytes();
+        long onNode = bytes();
         double share = (double) held / Math.max(1, onNode);
         return Math.max(excess(held, upkeep.bucketBytesMax), (long) (share * excess(onNode, bytesMax)));
     }
@@ -244,9 +289,19 @@ public final class BucketLoad {
         return replica == null ? 0 : replica.tickDueMillis;
     }
 
-    /** How many bytes all replicas on this node take, as their buckets estimate it. */
+    /** How many bytes all replicas on this node take, as their buckets estimate it. A large payload counts once. */
     public long bytes() {
-        return bytes.get();
+        return bytes.get() + payloads.bytes();
+    }
+
+    /** Returns the estimated size of the largest replica on this node. */
+    public long largestBucketBytes() {
+        long largest = 0;
+        for (int partition = 0; partition < replicas.length(); partition++) {
+            Replica replica = replicas.get(partition);
+            largest = Math.max(largest, replica == null ? 0 : replica.bucketBytes());
+        }
+        return largest;
     }
 
     /** How many bytes the replicas on this node may take before they refuse new messages. */

@@ -11,6 +11,7 @@ import io.covey.bucket.Step;
 import io.covey.control.EventLoop;
 import io.covey.control.MembershipView;
 import io.covey.protocol.ByteWriter;
+import io.covey.protocol.SplicedBytes;
 import io.covey.storage.BucketJournal;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -51,7 +52,7 @@ public final class LocalBuckets implements AutoCloseable {
     private final Incarnations incarnations = new Incarnations();
 
     /** Used by the bucket thread only. */
-    private final ByteWriter encoded = new ByteWriter(ENCODED_BYTES);
+    private final SplicedBytes encoded = new SplicedBytes(ENCODED_BYTES);
 
     private final Thread thread = new Thread(this::run, "covey-buckets");
     private volatile long incarnation;
@@ -108,6 +109,7 @@ public final class LocalBuckets implements AutoCloseable {
             incarnations.update(Arrays.stream(earlier).boxed().toList());
         }
         load.setAllKnowUpkeep(true);
+
         thread.setDaemon(true);
         thread.start();
     }
@@ -250,7 +252,7 @@ public final class LocalBuckets implements AutoCloseable {
                 true,
                 node -> node == self,
                 clusterMillis.getAsLong(),
-                load.room(work.partition),
+                load.room(work.partition, work.batch),
                 load.watch());
         BatchOutcome outcome = bucket.apply(work.batch, standing);
         load.applied(work.partition, bucket);
@@ -262,7 +264,12 @@ public final class LocalBuckets implements AutoCloseable {
     }
 
     private boolean keep(Work work, Bucket bucket, Step step) {
-        BatchCodec.write(work.batch.at(step.timeOf(work.batch)).forLog(), encoded.clear());
-        return journal.appendBatch(work.partition, bucket, step, encoded.array(), encoded.size());
+        ByteWriter out = encoded.writer();
+        BatchCodec.write(work.batch.at(step.timeOf(work.batch)).forLog(), out);
+        boolean kept = encoded.splicedBytes() == 0
+                ? journal.appendBatch(work.partition, bucket, step, out.array(), out.size())
+                : journal.appendLargeBatch(work.partition, bucket, step, encoded);
+        encoded.clear();
+        return kept;
     }
 }

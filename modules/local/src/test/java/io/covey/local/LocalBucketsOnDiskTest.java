@@ -12,6 +12,7 @@ import io.covey.bucket.Step;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
+import io.covey.protocol.SplicedBytes;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.Subscription;
 import io.covey.storage.BucketJournal;
@@ -187,6 +188,11 @@ class LocalBucketsOnDiskTest {
 
         @Override
         public boolean appendBatch(int partition, Bucket bucket, Step step, byte[] batch, int length) {
+            return true;
+        }
+
+        @Override
+        public boolean appendLargeBatch(int partition, Bucket bucket, Step step, SplicedBytes batch) {
             return true;
         }
 

@@ -5,6 +5,7 @@ import io.covey.bucket.BucketLimits;
 import io.covey.bucket.UnknownFormatException;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
+import io.covey.protocol.SplicedBytes;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -74,7 +75,11 @@ public final class BackupFile {
 
     /** The part of a backup with one bucket. */
     public static byte[] part(int partition, Bucket bucket) {
-        return bytes(out -> write(partition, bucket, out));
+        SplicedBytes snapshot = bucket.snapshot(/* backReferences= */ true);
+        ByteWriter part = new ByteWriter(3 * Integer.BYTES + snapshot.length());
+        part.i32(partition).i32(snapshot.length()).i32(LogFormat.crc(snapshot));
+        snapshot.writeTo(part::raw);
+        return part.array();
     }
 
     private interface Written {

@@ -306,12 +306,12 @@ final class Compactor {
         }
         long before = System.nanoTime();
         SnapshotFile file = new SnapshotFile(partition, written.position(), true);
-        long bytes = file.bytes(written.length());
+        long bytes = file.bytes(written.bytes().length());
         if (disk.usableBytes() < bytes - reserve.held()) {
             // Without this check the reserve would shrink for a snapshot that does not fit anyway.
             throw new IOException("no room for a snapshot of " + bytes + " bytes");
         }
-        reserve.lendAll(bytes, () -> file.write(disk, written.version(), written.bytes(), written.length()));
+        reserve.lendAll(bytes, () -> file.write(disk, written.version(), written.bytes()));
         filesOf[partition].recordSnapshot(written.position(), bytes);
         writtenAtNanos[partition] = System.nanoTime();
         events.snapshotWritten(bytes, System.nanoTime() - before);

@@ -4,6 +4,7 @@ import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketVersion;
 import io.covey.bucket.Step;
 import io.covey.protocol.ByteWriter;
+import io.covey.protocol.SplicedBytes;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -28,6 +29,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
     private final Renewal renewal;
     private final PartitionFiles[] filesOf;
     private final Runnable release;
+    private final LogWrite flushLog;
 
     /** Asks the thread of a partition to put its bucket into bytes. The {@link Compactor} makes a snapshot of them. */
     static final class SnapshotRequest {
@@ -55,7 +57,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
     }
 
     /** The bytes of a bucket. Recovery applies to them the partition's records from this log position on. */
-    record Snapshot(long position, BucketVersion version, byte[] bytes, int length) {}
+    record Snapshot(long position, BucketVersion version, SplicedBytes bytes) {}
 
     DiskJournal(
             Disk disk,
@@ -69,6 +71,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
         this.settings = settings;
         this.events = events;
         this.log = log;
+        this.flushLog = log::flush;
         this.reserve = reserve;
         this.release = release;
         this.filesOf = new PartitionFiles[partitions];
@@ -124,12 +127,8 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
     public boolean appendBatch(int partition, Bucket bucket, Step step, byte[] batch, int length) {
         PartitionFiles files = filesOf[partition];
         if (!files.endAt(bucket.version(), bucket.owner())) {
-            if (files.endAt(step.before(), step.ownerBefore())
-                    && step.after().equals(bucket.version())
-                    && step.owner() == bucket.owner()) {
-                files.head().clear().varInt(partition);
-                step.write(files.head());
-                log.append(LogFormat.BATCH, partition, files.head(), batch, length);
+            if (continues(files, bucket, step)) {
+                log.append(LogFormat.BATCH, partition, head(partition, step), batch, length);
                 files.advanceTo(step.after(), step.owner());
             } else if (!writeWhole(partition, bucket)) {
                 return false;
@@ -140,15 +139,44 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
     }
 
     @Override
+    public boolean appendLargeBatch(int partition, Bucket bucket, Step step, SplicedBytes batch) {
+        PartitionFiles files = filesOf[partition];
+        boolean written;
+        if (files.endAt(bucket.version(), bucket.owner())) {
+            written = true;
+        } else if (continues(files, bucket, step)) {
+            files.advanceTo(step.after(), step.owner()); // the log keeps the record even if the write fails
+            written = flush(() -> log.appendAndFlush(LogFormat.BATCH, partition, head(partition, step), batch));
+        } else {
+            written = writeWhole(partition, bucket);
+        }
+        if (written) {
+            compactor.offer(partition, bucket, this::snapshot);
+        }
+        return written;
+    }
+
+    private static boolean continues(PartitionFiles files, Bucket bucket, Step step) {
+        return files.endAt(step.before(), step.ownerBefore())
+                && step.after().equals(bucket.version())
+                && step.owner() == bucket.owner();
+    }
+
+    private ByteWriter head(int partition, Step step) {
+        ByteWriter head = filesOf[partition].head().clear().varInt(partition);
+        step.write(head);
+        return head;
+    }
+
+    @Override
     public boolean writeWhole(int partition, Bucket bucket) {
         PartitionFiles files = filesOf[partition];
         files.trust(); // before the bucket is written: another sync may fail meanwhile
         Snapshot snapshot = snapshot(bucket);
         SnapshotFile file = new SnapshotFile(partition, snapshot.position(), false);
         try {
-            reserve.lend(
-                    snapshot.length(), () -> file.write(disk, snapshot.version(), snapshot.bytes(), snapshot.length()));
-            long bytes = file.bytes(snapshot.length());
+            reserve.lend(snapshot.bytes().length(), () -> file.write(disk, snapshot.version(), snapshot.bytes()));
+            long bytes = file.bytes(snapshot.bytes().length());
             files.advanceTo(bucket.version(), bucket.owner());
             synchronizer.addFile(file.name(), () -> compactor.snapshotSynced(file, bytes));
             return true;
@@ -163,8 +191,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
     private Snapshot snapshot(Bucket bucket) {
         // Read before the bucket: other partitions may add records meanwhile, which do no harm after this position.
         long position = log.end();
-        ByteWriter out = bucket.written();
-        return new Snapshot(position, bucket.version(), out.array(), out.size());
+        return new Snapshot(position, bucket.version(), bucket.snapshot(/* backReferences= */ true));
     }
 
     @Override
@@ -190,9 +217,18 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
 
     @Override
     public boolean flush() {
+        return flush(flushLog);
+    }
+
+    /** Writes to the log and returns the number of bytes. */
+    private interface LogWrite {
+        int run() throws IOException;
+    }
+
+    private boolean flush(LogWrite write) {
         try {
             long before = System.nanoTime();
-            int bytes = log.flush();
+            int bytes = write.run();
             if (bytes > 0) {
                 events.written(bytes, System.nanoTime() - before);
                 synchronizer.written();

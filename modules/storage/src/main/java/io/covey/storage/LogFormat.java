@@ -2,6 +2,7 @@ package io.covey.storage;
 
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
+import io.covey.protocol.SplicedBytes;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -116,10 +117,21 @@ final class LogFormat {
     static int recordCrc(int kind, long position, byte[] body, int offset, int length) {
         CRC32C crc = new CRC32C();
         crc.update(body, offset, length);
+        return recordCrc(kind, position, crc);
+    }
+
+    /** Completes the checksum of a record at a position, given the checksum of its body so far. */
+    static int recordCrc(int kind, long position, CRC32C crc) {
         crc.update(kind);
         for (int shift = 0; shift < 64; shift += 8) {
             crc.update((int) (position >>> shift));
         }
+        return (int) crc.getValue();
+    }
+
+    static int crc(SplicedBytes bytes) {
+        CRC32C crc = new CRC32C();
+        bytes.writeTo(crc::update);
         return (int) crc.getValue();
     }
 

@@ -1,6 +1,8 @@
 package io.covey.storage;
 
+import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.io.SyncFailedException;
 import java.nio.ByteBuffer;
@@ -23,6 +25,9 @@ final class NioDisk implements Disk {
     private static final String LOCK = "covey.lock";
 
     private static final int PROBE_BYTES = 64 << 10;
+
+    /** The JDK copies each read and write through native memory of the same size. */
+    private static final int PIECE_BYTES = 1 << 20;
 
     /** Linux draws a new random name at each start of the machine. */
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
@@ -98,7 +103,9 @@ final class NioDisk implements Disk {
         return new Output() {
             @Override
             public void write(byte[] bytes, int offset, int length) throws IOException {
-                file.write(bytes, offset, length);
+                for (int done = 0; done < length; done += PIECE_BYTES) {
+                    file.write(bytes, offset + done, Math.min(PIECE_BYTES, length - done));
+                }
             }
 
             @Override
@@ -153,7 +160,16 @@ final class NioDisk implements Disk {
 
     @Override
     public byte[] read(String name) throws IOException {
-        return Files.readAllBytes(directory.resolve(name));
+        try (InputStream in = Files.newInputStream(directory.resolve(name))) {
+            byte[] bytes = new byte[Math.toIntExact(size(name))];
+            for (int done = 0; done < bytes.length; done += PIECE_BYTES) {
+                int wanted = Math.min(PIECE_BYTES, bytes.length - done);
+                if (in.readNBytes(bytes, done, wanted) < wanted) {
+                    throw new EOFException(name + " was truncated while it was read");
+                }
+            }
+            return bytes;
+        }
     }
 
     @Override

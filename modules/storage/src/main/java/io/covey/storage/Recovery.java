@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,10 +25,20 @@ import org.jspecify.annotations.Nullable;
  * <p>If records of a partition are missing, the bucket ends before the gap and counts as damaged, since an acknowledged message may be lost.
  */
 final class Recovery implements LogReader.Visitor {
+    /**
+     * A larger snapshot is only verified at first, and loaded when the replay reaches its position. Snapshots date from different moments, so together they can
+     * hold far more payloads than the node ever did.
+     */
+    private static final int LOADED_EARLY_BYTES_MAX = 1 << 20;
+
     private final Disk disk;
     private final BucketLimits limits;
     private final LogReader log;
     private final Partition[] partitions;
+
+    /** By partition: the position of a snapshot that is not loaded yet, else -1. Used by the reading thread only. */
+    private final long[] loadedAt;
+
     private final List<Fault> faults = Collections.synchronizedList(new ArrayList<>());
     private final List<String> files;
     private final ReadProgress progress;
@@ -55,6 +66,7 @@ final class Recovery implements LogReader.Visitor {
         this.disk = disk;
         this.limits = limits;
         this.partitions = new Partition[partitionCount];
+        this.loadedAt = new long[partitionCount];
         this.progress = new ReadProgress(events, disk);
         this.cache = BootMark.read(disk);
         this.log = new LogReader(disk, partitionCount, cache, progress);
@@ -75,11 +87,21 @@ final class Recovery implements LogReader.Visitor {
         faults.addAll(log.faults());
         try (RecoveryThreads running = new RecoveryThreads()) {
             threads = running;
-            snapshots.forEach((partition, found) -> running.submit(partition, () -> {
-                restore(found);
-                progress.done(bytes(found));
-            }));
+            for (Map.Entry<Integer, List<SnapshotFile>> found : snapshots.entrySet()) {
+                long bytes = bytes(found.getValue());
+                running.submit(found.getKey(), bytes, () -> {
+                    restore(found.getValue());
+                    progress.done(bytes);
+                });
+            }
+            running.await();
+            for (int i = 0; i < partitions.length; i++) {
+                loadedAt[i] = partitions[i].bucket == null ? snapshotPosition(i) : -1;
+            }
             log.replay(this);
+            for (int i = 0; i < partitions.length; i++) {
+                loadIfDue(i, Long.MAX_VALUE);
+            }
             running.await();
         } catch (UncheckedIOException failure) {
             throw failure.getCause();
@@ -120,10 +142,12 @@ final class Recovery implements LogReader.Visitor {
         for (SnapshotFile file : ofPartition) {
             Partition partition = partitions[file.partition()];
             try {
-                byte[] bytes = file.read(disk);
-                partition.bucket = Bucket.restore(new ByteReader(bytes), limits);
+                ByteReader bytes = file.read(disk);
                 partition.snapshot = file;
-                partition.snapshotBytes = bytes.length;
+                partition.snapshotBytes = bytes.remaining();
+                if (bytes.remaining() <= LOADED_EARLY_BYTES_MAX) {
+                    partition.bucket = Bucket.restore(bytes, limits);
+                }
                 return;
             } catch (CorruptFileException corrupt) {
                 faults.add(new Fault(file.name(), String.valueOf(corrupt.getMessage()), !file.synced()));
@@ -136,6 +160,21 @@ final class Recovery implements LogReader.Visitor {
                 }
             }
         }
+    }
+
+    /** Loads the partition's snapshot if that was deferred and the replay has reached it. */
+    private void loadIfDue(int number, long position) {
+        if (loadedAt[number] < 0 || position < loadedAt[number]) {
+            return;
+        }
+        loadedAt[number] = -1;
+        Partition partition = partitions[number];
+        SnapshotFile file = Objects.requireNonNull(partition.snapshot);
+        running()
+                .submit(
+                        number,
+                        partition.snapshotBytes,
+                        () -> partition.bucket = Bucket.restore(file.read(disk), limits));
     }
 
     @Override
@@ -159,7 +198,8 @@ final class Recovery implements LogReader.Visitor {
                     + partitions.length + " partitions");
         }
         segment.note(number, position);
-        running().submit(number, () -> record(kind, position, number, body));
+        loadIfDue(number, position);
+        running().submit(number, body.remaining(), () -> record(kind, position, number, body));
     }
 
     private RecoveryThreads running() {
@@ -195,7 +235,7 @@ final class Recovery implements LogReader.Visitor {
         if (bucket.version().equals(step.after()) && bucket.owner() == step.owner()) {
             return;
         }
-        Batch batch = BatchCodec.readBatch(body);
+        Batch batch = BatchCodec.readBatch(body.with(PayloadPool.payloadReader()));
         if (!bucket.version().equals(step.before()) || !bucket.replicate(batch, step)) {
             if (partition.damage == null) {
                 partition.damage = "records between " + bucket.version() + " and " + step.before() + " are missing";

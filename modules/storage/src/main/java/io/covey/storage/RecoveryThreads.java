@@ -18,8 +18,12 @@ final class RecoveryThreads implements AutoCloseable {
     private static final int THREADS_MAX = 8;
     private static final int WAITING_MAX = 4_096;
 
+    /** Tasks keep the bytes of their files in memory, so only this many bytes are submitted at a time. */
+    private static final long PENDING_BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
+
     private final List<ThreadPoolExecutor> threads = new ArrayList<>();
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
+    private long pendingBytes;
 
     /** A task that may fail because it reads a file. */
     interface Task {
@@ -54,8 +58,16 @@ final class RecoveryThreads implements AutoCloseable {
         }
     }
 
-    /** Adds a task for a partition. */
-    void submit(int partition, Task task) {
+    /**
+     * Adds a task for a partition. First waits for all earlier tasks if they and this one need too much memory together.
+     *
+     * @param bytes how many bytes of files the task holds in memory
+     */
+    void submit(int partition, long bytes, Task task) {
+        if (pendingBytes > 0 && pendingBytes + bytes > PENDING_BYTES_MAX) {
+            awaitUnchecked();
+        }
+        pendingBytes += bytes;
         threads.get(partition % threads.size()).execute(() -> {
             try {
                 if (failure.get() == null) {
@@ -77,6 +89,7 @@ final class RecoveryThreads implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new StorageException("interrupted while the files are read", ending);
         }
+        pendingBytes = 0;
         Throwable thrown = failure.get();
         if (thrown instanceof IOException io) {
             throw io;

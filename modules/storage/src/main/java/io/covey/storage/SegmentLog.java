@@ -1,10 +1,12 @@
 package io.covey.storage;
 
 import io.covey.protocol.ByteWriter;
+import io.covey.protocol.SplicedBytes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +27,7 @@ final class SegmentLog {
     private static final int PART_FOR_ROOM = 4;
 
     private static final byte[] NOTHING = {};
+    private static final byte[] EMPTY_HEADER = new byte[LogFormat.RECORD_HEADER_BYTES];
 
     private static final Logger LOG = LoggerFactory.getLogger(SegmentLog.class);
 
@@ -67,8 +70,7 @@ final class SegmentLog {
     private final List<Segment> segments = new ArrayList<>();
     private final List<Disk.Output> unsynced = new ArrayList<>();
     private Disk.Output output;
-    private byte[] buffer = new byte[BUFFER_BYTES];
-    private int buffered;
+    private SplicedBytes buffer = new SplicedBytes(BUFFER_BYTES);
 
     /** The log position up to which all records are in the files. */
     private long written;
@@ -126,24 +128,41 @@ final class SegmentLog {
      */
     synchronized void append(int kind, int partition, ByteWriter head, byte[] rest, int restLength) {
         int length = head.size() + restLength;
-        reserve(LogFormat.RECORD_HEADER_BYTES + length);
-        int at = buffered;
-        int body = at + LogFormat.RECORD_HEADER_BYTES;
-        System.arraycopy(head.array(), 0, buffer, body, head.size());
-        System.arraycopy(rest, 0, buffer, body + head.size(), restLength);
+        int at = beginRecord(head);
+        byte[] bytes = buffer.writer().raw(rest, 0, restLength).array();
+        int crc = LogFormat.recordCrc(kind, end(), bytes, at + LogFormat.RECORD_HEADER_BYTES, length);
+        endRecord(at, kind, partition, length, crc);
+    }
+
+    /**
+     * Adds a record with large payloads and writes the buffer, as one step: recovery reads a segment into memory, so a segment must not collect several such
+     * records beyond its size. If the write fails, the record stays in the buffer.
+     *
+     * @return the number of bytes written
+     */
+    synchronized int appendAndFlush(int kind, int partition, ByteWriter head, SplicedBytes rest) throws IOException {
+        CRC32C body = new CRC32C();
+        body.update(head.array(), 0, head.size());
+        rest.writeTo(body::update);
+        int at = beginRecord(head);
+        buffer.append(rest);
+        endRecord(at, kind, partition, head.size() + rest.length(), LogFormat.recordCrc(kind, end(), body));
+        return flush();
+    }
+
+    /** Adds an empty record header and the first part of the body to the buffer. Returns the header's offset. */
+    private int beginRecord(ByteWriter head) {
+        int at = buffer.writer().size();
+        buffer.writer().raw(EMPTY_HEADER).raw(head.array(), 0, head.size());
+        return at;
+    }
+
+    private void endRecord(int at, int kind, int partition, int length, int crc) {
+        LogFormat.putRecordHeader(buffer.writer().array(), at, kind, length, crc);
         long position = newest().end();
-        LogFormat.putRecordHeader(buffer, at, kind, length, LogFormat.recordCrc(kind, position, buffer, body, length));
-        buffered += LogFormat.RECORD_HEADER_BYTES + length;
         newest().end(position + LogFormat.RECORD_HEADER_BYTES + length);
         if (partition >= 0) {
             newest().note(partition, position);
-        }
-    }
-
-    private void reserve(int more) {
-        int needed = Math.addExact(buffered, more);
-        if (needed > buffer.length) {
-            buffer = Arrays.copyOf(buffer, Math.max(needed, 2 * buffer.length));
         }
     }
 
@@ -158,20 +177,14 @@ final class SegmentLog {
     }
 
     private int flush(Lender lender) throws IOException {
-        int bytes = buffered;
+        int bytes = buffer.length();
         if (bytes == 0) {
             return 0;
         }
         Segment segment = newest();
-        try {
-            write(lender);
-        } finally {
-            if (buffer.length > 4 * BUFFER_BYTES && !broken) {
-                buffer = new byte[BUFFER_BYTES];
-            }
-        }
-        written += buffered;
-        buffered = 0;
+        write(lender);
+        written += bytes;
+        buffer = buffer.writer().array().length > 4 * BUFFER_BYTES ? new SplicedBytes(BUFFER_BYTES) : buffer.clear();
         if (written - segment.base >= segmentBytes) {
             roll(segment, lender);
         }
@@ -181,12 +194,12 @@ final class SegmentLog {
     private void write(Lender lender) throws IOException {
         long base = newest().base;
         try {
-            lender.lend(buffered, () -> {
+            lender.lend(buffer.length(), () -> {
                 if (broken) {
                     output.cut(written - base);
                 }
                 broken = true;
-                output.write(buffer, 0, buffered);
+                buffer.writeTo(output::write);
                 broken = false;
             });
         } catch (IOException failure) {
@@ -266,7 +279,7 @@ final class SegmentLog {
             }
             long end = written;
             reserve.lendToBegin(LogFormat.HEADER_BYTES, () -> output = begin(last.end(), end));
-            buffered = 0;
+            buffer.clear();
             broken = false;
             left = new ArrayList<>(unsynced);
             left.add(current);

@@ -3,8 +3,8 @@ package io.covey.storage;
 import io.covey.bucket.BucketVersion;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
+import io.covey.protocol.SplicedBytes;
 import java.io.IOException;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +19,7 @@ record SnapshotFile(int partition, long position, boolean synced) {
     private static final long MAGIC = 0x434F_5645_5953_4E50L; // "COVEYSNP"
     private static final int HEADER_BYTES = 52;
     private static final int LENGTH_AT = 40;
-    private static final int PIECE_BYTES = 1 << 20;
+
     private static final String SUFFIX = ".snap";
     private static final String UNSYNCED_SUFFIX = ".new";
 
@@ -55,6 +55,19 @@ record SnapshotFile(int partition, long position, boolean synced) {
 
     /** Writes the file completely or not at all. Also syncs it if {@link #synced} is true. */
     void write(Disk disk, BucketVersion version, byte[] bucket, int length) throws IOException {
+        write(disk, version, length, LogFormat.crc(bucket, 0, length), out -> out.write(bucket, 0, length));
+    }
+
+    /** Writes the file completely or not at all, without copying large payloads. Also syncs it if {@link #synced} is true. */
+    void write(Disk disk, BucketVersion version, SplicedBytes bucket) throws IOException {
+        write(disk, version, bucket.length(), LogFormat.crc(bucket), out -> bucket.writeTo(out::write));
+    }
+
+    private interface Body {
+        void writeTo(Disk.Output out) throws IOException;
+    }
+
+    private void write(Disk disk, BucketVersion version, int length, int crc, Body body) throws IOException {
         String unfinished = name() + UNFINISHED;
         ByteWriter header = new ByteWriter(HEADER_BYTES)
                 .i64(MAGIC)
@@ -64,12 +77,10 @@ record SnapshotFile(int partition, long position, boolean synced) {
                 .i64(version.generation())
                 .i64(version.number())
                 .i32(length);
-        header.i32(LogFormat.crc(bucket, 0, length)).i32(LogFormat.crc(header.array(), 0, header.size()));
+        header.i32(crc).i32(LogFormat.crc(header.array(), 0, header.size()));
         try (Disk.Output out = disk.create(unfinished)) {
             out.write(header.array(), 0, header.size());
-            for (int at = 0; at < length; at += PIECE_BYTES) {
-                out.write(bucket, at, Math.min(PIECE_BYTES, length - at));
-            }
+            body.writeTo(out);
             if (synced) {
                 out.force();
             }
@@ -102,7 +113,7 @@ record SnapshotFile(int partition, long position, boolean synced) {
      * @throws CorruptFileException if the file is damaged
      * @throws StorageException if a newer release wrote the file
      */
-    byte[] read(Disk disk) throws IOException {
+    ByteReader read(Disk disk) throws IOException {
         byte[] file = disk.read(name());
         if (file.length < HEADER_BYTES) {
             throw new CorruptFileException(name() + " is shorter than its header");
@@ -131,6 +142,6 @@ record SnapshotFile(int partition, long position, boolean synced) {
         if (crc != LogFormat.crc(file, HEADER_BYTES, length)) {
             throw new CorruptFileException(name() + " fails its checksum");
         }
-        return Arrays.copyOfRange(file, HEADER_BYTES, file.length);
+        return new ByteReader(file, HEADER_BYTES, length).with(PayloadPool.payloadReader());
     }
 }
