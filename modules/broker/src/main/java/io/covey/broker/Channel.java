@@ -33,6 +33,9 @@ final class Channel implements Congestion {
     /** After this time a batch that is not acknowledged is sent again. */
     static final int RESEND_MILLIS = 200;
 
+    /** A large batch gets one more millisecond for this many bytes, so that it is not resent while it is still in transit. */
+    private static final int RESEND_BYTES_PER_MILLI = 16 << 10;
+
     /** Publishers of QoS 0 do not pause for a receiver that has answered nothing for so long. */
     static final int PATIENCE_MILLIS = 1_000;
 
@@ -187,7 +190,8 @@ final class Channel implements Congestion {
         }
         int budget = RESEND_BATCHES_MAX;
         for (Sent sent : unacknowledged) {
-            if (nowMillis - sent.sentMillis < RESEND_MILLIS || budget-- == 0) {
+            int transitMillis = sent.bytes > BATCH_BYTES_MAX ? sent.bytes / RESEND_BYTES_PER_MILLI : 0;
+            if (nowMillis - sent.sentMillis < RESEND_MILLIS + transitMillis || budget-- == 0) {
                 return; // the batches behind this one were sent later
             }
             sent.sentMillis = nowMillis;

@@ -19,6 +19,9 @@ public interface ClientConnection extends PacketOutput {
     /** The name of the listener that accepted it, for metrics. */
     String listener();
 
+    /** Reports that this client's publishes in flight hold more bytes of large payloads, or fewer if negative. Also called after the connection has closed. */
+    default void addPublishBytes(int bytes) {}
+
     /** The client certificate, which the listener has verified, or null. */
     default @Nullable X509Certificate certificate() {
         return null;

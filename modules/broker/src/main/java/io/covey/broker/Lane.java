@@ -89,7 +89,7 @@ final class Lane implements BucketGateway.Answer, Congestion {
         handlers.add(handler);
         long bytes = command.sizeBytes();
         waitingBytes += bytes;
-        lanes.addWaiting(bytes);
+        lanes.addWaiting(command, bytes);
         arrived(urgent);
     }
 
@@ -205,11 +205,12 @@ final class Lane implements BucketGateway.Answer, Congestion {
                 break;
             }
             bytes += next;
+            lanes.removeWaiting(commands.element(), next);
             taken.add(commands.remove());
             awaiting.add(handlers.remove());
         }
         waitingBytes -= bytes;
-        lanes.addWaiting(-bytes);
+
         sentAtMicros = lanes.loop.monotonicMicros();
         // Commands that did not fit have waited long enough: they leave with the next batch.
         urgentDueMicros = commands.isEmpty() ? NEVER : sentAtMicros;
@@ -347,7 +348,7 @@ final class Lane implements BucketGateway.Answer, Congestion {
     void close() {
         closed = true;
         disarm();
-        lanes.addWaiting(-waitingBytes);
+        commands.forEach(command -> lanes.removeWaiting(command, command.sizeBytes()));
         waitingBytes = 0;
         commands.clear();
         handlers.clear();

@@ -1,12 +1,16 @@
 package io.covey.broker;
 
+import io.covey.bucket.Batch;
+import io.covey.bucket.Command;
 import io.covey.bucket.OutboxEntry;
 import io.covey.bucket.Partitions;
+import io.covey.bucket.PayloadCounts;
 import io.covey.bucket.Result;
 import io.covey.bucket.UpkeepCommand;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeState;
 import io.covey.control.RouteAnnouncer;
+import io.covey.protocol.Message;
 import io.covey.routing.ShardAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +32,10 @@ final class Lanes implements Congestion {
     private final Lane[] lanes;
     private final List<ShardConnection> paused = new ArrayList<>();
     private long waitingBytes;
+
+    /** The large payloads in {@link #waitingBytes}. One that waits in several lanes takes memory once. */
+    private final PayloadCounts waitingPayloads = new PayloadCounts();
+
     private final ArrayList<Lane> atTick = new ArrayList<>();
     private boolean tickComes;
     private boolean leaseSeen;
@@ -118,9 +126,24 @@ final class Lanes implements Congestion {
         return false;
     }
 
-    /** Bytes came into a lane's queue, or left it where negative. */
-    void addWaiting(long bytes) {
+    /** Counts a command of this size that enters a lane's queue. */
+    void addWaiting(Command command, long bytes) {
         waitingBytes += bytes;
+        if (bytes >= Message.LARGE_PAYLOAD_BYTES) {
+            for (byte[] payload : Batch.largePayloads(command)) {
+                waitingBytes -= waitingPayloads.add(payload) ? 0 : payload.length;
+            }
+        }
+    }
+
+    /** Reverts {@link #addWaiting} for a command that leaves a lane's queue. */
+    void removeWaiting(Command command, long bytes) {
+        waitingBytes -= bytes;
+        if (bytes >= Message.LARGE_PAYLOAD_BYTES) {
+            for (byte[] payload : Batch.largePayloads(command)) {
+                waitingBytes += waitingPayloads.remove(payload) ? 0 : payload.length;
+            }
+        }
     }
 
     /** Whether so much waits in all lanes together that publishers are to pause. */

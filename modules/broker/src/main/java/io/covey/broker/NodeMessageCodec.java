@@ -12,6 +12,7 @@ import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.ShardRoute;
+import java.util.List;
 import java.util.stream.LongStream;
 
 /**
@@ -107,6 +108,21 @@ public final class NodeMessageCodec {
         } else {
             writeForCore(message, out);
         }
+    }
+
+    /** Returns the large payloads that a message carries. Allocates nothing if there are none. */
+    public static List<byte[]> largePayloads(NodeMessage message) {
+        List<byte[]> found = List.of();
+        if (message instanceof ShardMessage.Hints hints) {
+            for (int i = 0; i < hints.hints().size(); i++) {
+                found = hints.hints().get(i).message().addIfLarge(found);
+            }
+        } else if (message instanceof ShardMessage.Publishes publishes) {
+            for (int i = 0; i < publishes.items().size(); i++) {
+                found = publishes.items().get(i).message().addIfLarge(found);
+            }
+        }
+        return found;
     }
 
     private static void writeBacked(ByteWriter out, ControlMessage.RouteConfirm.Backed backed) {

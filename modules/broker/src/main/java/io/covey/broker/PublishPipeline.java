@@ -124,6 +124,7 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
         if (tracer != null) {
             tracer.received(connection.name(), message);
         }
+        connection.countInFlight(message, true);
         inWork++;
         add(publication);
         if (shard.lanes.state.hasReturned(message.properties())) {
@@ -338,6 +339,7 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
         if (tracer != null) {
             tracer.done(connection.name(), publication.message, reason);
         }
+        connection.countInFlight(publication.message, false);
         inWork--;
         connection.published(publication.token, reason);
     }
@@ -381,6 +383,11 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
 
     /** Drops all publishes that wait: they must not overtake the one that a bucket has refused [order is kept]. The client gets no answer to them. */
     private void dropWaiting() {
+        for (Turn turn : waiting) {
+            if (turn instanceof Publication publication) {
+                connection.countInFlight(publication.message, false);
+            }
+        }
         inWork -= waiting.size();
         waiting.clear();
         ahead = null;

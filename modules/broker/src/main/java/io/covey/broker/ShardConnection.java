@@ -192,6 +192,14 @@ final class ShardConnection implements ClientInput, Subscriber {
         return qos == QoS.AT_MOST_ONCE ? output.isWritable() : connection.takesMore();
     }
 
+    /** Counts a large message of this client in the node's memory for publishes in flight, or stops counting it. */
+    void countInFlight(Message message, boolean inFlight) {
+        byte[] payload = message.payload();
+        if (Message.isLarge(payload)) {
+            output.addPublishBytes(inFlight ? payload.length : -payload.length);
+        }
+    }
+
     // From the wire.
 
     @Override

@@ -4,7 +4,7 @@ import io.covey.protocol.Message;
 import java.util.IdentityHashMap;
 
 /**
- * Bounds the memory of QoS 0 messages that wait until clients of a shard read on. A message counts once, however many clients it waits for. Owned by the
+ * Bounds the memory of QoS 0 messages, and of large messages of transient sessions, that wait until clients of a shard read on. A message counts once, however many clients it waits for. Owned by the
  * shard's loop.
  */
 final class UnreadMessages {
@@ -21,7 +21,9 @@ final class UnreadMessages {
     /** The message waits for one more client; false when there is no room. */
     boolean hold(Message message) {
         if (!clients.containsKey(message)) {
-            if (bytes + message.sizeBytes() > bytesMax) {
+            // On a node with many shards, one large message can exceed a shard's share of the limit.
+            boolean first = bytes == 0 && Message.isLarge(message.payload());
+            if (bytes + message.sizeBytes() > bytesMax && !first) {
                 return false;
             }
             bytes += message.sizeBytes();

@@ -49,6 +49,11 @@ final class WireOutput implements PacketOutput {
         progress.sent(delivery, dup);
     }
 
+    /** See {@link ClientConnection#addPublishBytes}. */
+    void addPublishBytes(int bytes) {
+        wire.addPublishBytes(bytes);
+    }
+
     /** Whether the client takes more. */
     boolean isWritable() {
         return wire.isWritable();

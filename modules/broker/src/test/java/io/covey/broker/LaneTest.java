@@ -286,4 +286,22 @@ class LaneTest {
         assertThat(results).hasSize(1);
         assertThat(over).containsExactly("the lease is lost");
     }
+
+    @Test
+    void aLargePayloadThatWaitsSeveralTimesCountsOnceForTheShard() {
+        Lane bounded = lane(SETTINGS.with(new NodeSettings.Waiting(16_384, 1L << 40, 300_000, 1L << 40)));
+        Message shared = new Message("t", new byte[200_000], QoS.AT_LEAST_ONCE, false, Properties.EMPTY, 0, 1);
+        Message other = new Message("t", new byte[200_000], QoS.AT_LEAST_ONCE, false, Properties.EMPTY, 0, 1);
+        for (int round = 0; round < 2; round++) {
+            time.turn(() -> {
+                for (int i = 0; i < 5; i++) {
+                    bounded.submit(new Command.Append(shared, "p", null), true, result -> {});
+                }
+                assertThat(bounded.congestion()).isNull();
+                bounded.submit(new Command.Append(other, "p", null), true, result -> {});
+                assertThat(bounded.congestion()).isNotNull();
+            });
+            time.pass(100);
+        }
+    }
 }

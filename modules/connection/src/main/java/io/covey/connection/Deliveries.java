@@ -13,7 +13,10 @@ import io.covey.protocol.PubRel;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +42,9 @@ final class Deliveries {
     private @Nullable ArrayDeque<QueueEntry> waiting;
     /** Bytes in the queue of a transient session. A persistent session's queue is bounded by its bucket. */
     private long waitingBytes;
+    /** The entries of a transient session's queue whose large messages count towards the shard's limit. Null before the first. */
+    private @Nullable Set<QueueEntry> counted;
+
     /** QoS 0 that waits for the client to read on. */
     private @Nullable UnreadQueue unread;
 
@@ -153,11 +159,40 @@ final class Deliveries {
             throw new IllegalArgumentException("QoS above 0 comes to a persistent session through its queue");
         } else if (waiting() == 0 && hasRoom()) {
             sendNumbered(delivery, nowMillis);
-        } else if (makeRoom(delivery.message())) {
-            await(new QueueEntry(NOT_NUMBERED, delivery, QueueEntry.State.HANDED, false));
-            waitingBytes += delivery.message().sizeBytes();
-        } else {
+        } else if (!makeRoom(delivery.message())) {
             reportFull(delivery.message());
+        } else if (!queueTransient(delivery, null)) {
+            effects.reportDropped(ConnectionEvent.DROPPED_QUEUE_FULL, ReasonCode.QUOTA_EXCEEDED, delivery.message());
+            reportLoss(Drop.Cause.NODE_UNREAD_BYTES, 0, delivery.message());
+        }
+    }
+
+    /**
+     * Queues a message for a transient session. Returns false if it is large and the shard has no memory for it: the limits of single queues do not bound
+     * their sum.
+     */
+    private boolean queueTransient(Delivery delivery, @Nullable SharedReceipt receipt) {
+        QueueEntry entry = new QueueEntry(NOT_NUMBERED, delivery, QueueEntry.State.HANDED, false);
+        if (Message.isLarge(delivery.message().payload())) {
+            if (!effects.hold(delivery.message())) {
+                return false;
+            }
+            counted = counted == null ? Collections.newSetFromMap(new IdentityHashMap<>()) : counted;
+            counted.add(entry);
+        }
+        if (receipt != null) {
+            shared.waits(entry, receipt);
+        }
+        await(entry);
+        waitingBytes += delivery.message().sizeBytes();
+        return true;
+    }
+
+    /** Stops counting an entry that has left a transient session's queue. */
+    private void dequeued(QueueEntry entry) {
+        waitingBytes -= entry.message().sizeBytes();
+        if (counted != null && counted.remove(entry)) {
+            effects.letGo(entry.message());
         }
     }
 
@@ -174,8 +209,8 @@ final class Deliveries {
             }
             return writable;
         }
-        if (!takesMore() && !queueAdmits(delivery.message())) {
-            return false;
+        if (!takesMore()) {
+            return queueAdmits(delivery.message()) && queueTransient(delivery, receipt);
         }
         deliverLent(receipt, delivery, nowMillis);
         return true;
@@ -207,6 +242,10 @@ final class Deliveries {
         if (unread != null) {
             unread.clear();
         }
+        if (counted != null) {
+            counted.forEach(entry -> effects.letGo(entry.message()));
+            counted = null;
+        }
         List<SharedReceipt> returned = shared.end(waiting == null ? List.of() : waiting);
         int lost = persistent ? 0 : waiting() + window.unacknowledged() - returned.size();
         if (lost > 0) {
@@ -235,7 +274,7 @@ final class Deliveries {
             }
             reportFull(oldest.message());
             entries.remove();
-            waitingBytes -= oldest.message().sizeBytes();
+            dequeued(oldest);
         }
         return true;
     }
@@ -293,7 +332,7 @@ final class Deliveries {
         while (entries != null && !entries.isEmpty() && hasRoom()) {
             QueueEntry entry = entries.remove();
             if (entry.sequence() == NOT_NUMBERED) {
-                waitingBytes -= entry.message().sizeBytes();
+                dequeued(entry);
                 shared.sends(entry, lastSent + 1);
                 sendNumbered(entry.delivery(), nowMillis);
             } else {
