@@ -22,10 +22,18 @@ sealed interface BatchAnswer {
     /** Applied, but while the backups were sent a replica left or the lease ran out: not to be acted on. */
     record Unconfirmed() implements BatchAnswer {}
 
+    /**
+     * Applied, but the result has too many large payloads for this answer. The sender reserves memory and repeats the batch.
+     *
+     * @param bytes the size of the result's payloads
+     */
+    record Oversized(long bytes) implements BatchAnswer {}
+
     int APPLIED = 0;
     int REFUSED = 1;
     int MISSING = 2;
     int UNCONFIRMED = 3;
+    int OVERSIZED = 4;
     int CAPACITY = 256;
 
     static BatchAnswer of(BatchOutcome outcome) {
@@ -46,6 +54,8 @@ sealed interface BatchAnswer {
             BatchCodec.write(applied.result, out.u8(APPLIED));
         } else if (this instanceof Refused refused) {
             out.u8(REFUSED).u8(refused.refusal.ordinal());
+        } else if (this instanceof Oversized oversized) {
+            out.u8(OVERSIZED).varLong(oversized.bytes);
         } else {
             out.u8(this instanceof Missing ? MISSING : UNCONFIRMED);
         }
@@ -67,6 +77,7 @@ sealed interface BatchAnswer {
             case REFUSED -> new Refused(Refusal.values()[in.u8()]);
             case MISSING -> new Missing();
             case UNCONFIRMED -> new Unconfirmed();
+            case OVERSIZED -> new Oversized(in.varLong());
             default -> throw new IllegalArgumentException("no answer of kind " + kind);
         };
     }

@@ -4,11 +4,11 @@ import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
 import com.hazelcast.nio.serialization.StreamSerializer;
 import io.covey.bucket.Bucket;
-import io.covey.bucket.BucketLimits;
 import io.covey.bucket.BucketVersion;
 import io.covey.bucket.Step;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
+import io.covey.protocol.SplicedBytes;
 import java.io.IOException;
 
 /** Writes and reads whole buckets, for partitions that move and replicas that are copied anew. Runs on the partition's thread, or while no batch may run. */
@@ -17,10 +17,10 @@ final class BucketSerializer implements StreamSerializer<BucketHolder> {
     private static final int STEP_CAPACITY = 64;
     private static final int VERSION_CAPACITY = 32;
 
-    private final BucketLimits limits;
+    private final BucketTransfer transfer;
 
-    BucketSerializer(BucketLimits limits) {
-        this.limits = limits;
+    BucketSerializer(BucketTransfer transfer) {
+        this.transfer = transfer;
     }
 
     @Override
@@ -33,17 +33,24 @@ final class BucketSerializer implements StreamSerializer<BucketHolder> {
         Bucket bucket = holder.bucket();
         out.writeBoolean(bucket != null);
         if (bucket != null) {
-            write(out, bucket);
+            write(out, transfer.encode(bucket));
         }
     }
 
     @Override
     public BucketHolder read(ObjectDataInput in) throws IOException {
-        return new BucketHolder(in.readBoolean() ? Bucket.restore(new ByteReader(bytes(in)), limits) : null);
+        return new BucketHolder(in.readBoolean() ? transfer.decode(bytes(in)) : null);
     }
 
     static void write(ObjectDataOutput out, Bucket bucket) throws IOException {
-        write(out, bucket.written());
+        write(out, bucket.snapshot(/* backReferences= */ false));
+    }
+
+    /** Writes the length and the bytes. */
+    static void write(ObjectDataOutput out, SplicedBytes bytes) throws IOException {
+        out.writeInt(bytes.length());
+
+        bytes.writeTo(out::write);
     }
 
     static void write(ObjectDataOutput out, Step step) throws IOException {

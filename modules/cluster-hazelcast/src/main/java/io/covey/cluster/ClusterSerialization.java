@@ -22,6 +22,8 @@ final class ClusterSerialization implements DataSerializableFactory {
     static final int MEMBER_BACKUPS = 11;
     static final int FOLLOW_PROCESSOR = 12;
     static final int LOOK_PROCESSOR = 13;
+    static final int MEMBER_BATCHES_WITH_LARGE_ANSWER = 14;
+    static final int PAYLOAD_QUERY = 15;
 
     @Override
     public IdentifiedDataSerializable create(int typeId) {
@@ -34,10 +36,11 @@ final class ClusterSerialization implements DataSerializableFactory {
             case FORMATION_BACKUP -> new FormationProcessor.Backup();
             case RESTORE_PROCESSOR, KEPT_PROCESSOR -> new KeepProcessor(typeId);
             case SYNC_OPERATION -> new SyncOperation();
-            case MEMBER_BATCHES -> new MemberBatches();
+            case MEMBER_BATCHES, MEMBER_BATCHES_WITH_LARGE_ANSWER -> new MemberBatches(typeId);
             case MEMBER_BACKUPS -> new MemberBackups();
             case FOLLOW_PROCESSOR -> new FollowProcessor();
             case LOOK_PROCESSOR -> new LookProcessor();
+            case PAYLOAD_QUERY -> new PayloadQuery();
             default -> throw new IllegalArgumentException("no type with the id " + typeId);
         };
     }

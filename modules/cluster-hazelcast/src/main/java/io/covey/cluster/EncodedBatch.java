@@ -6,12 +6,18 @@ import io.covey.bucket.Batch;
 import io.covey.bucket.BatchCodec;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
+import io.covey.protocol.Message;
+import io.covey.protocol.PayloadReader;
+import io.covey.protocol.PayloadReferences;
+import io.covey.protocol.SplicedBytes;
+import io.covey.storage.PayloadPool;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A batch and its bytes, each made from the other once and only when needed: a batch for an owner in this process is written only for its
- * backups, and an owner elsewhere passes on the bytes that it got. Handed from thread to thread with its operation, used by one at a time.
+ * backups, and an owner elsewhere passes on the bytes that it got. The bytes of a batch with large payloads are never kept, since they would be one copy per partition.
+ * Handed from thread to thread with its operation, used by one at a time.
  */
 final class EncodedBatch {
     private static final int CAPACITY = 512;
@@ -30,7 +36,31 @@ final class EncodedBatch {
     }
 
     static EncodedBatch read(ObjectDataInput in) throws IOException {
-        return new EncodedBatch(BucketSerializer.bytes(in));
+        return read(in, PayloadPool.payloadReader());
+    }
+
+    /** @param payloads shared by all batches of one message, since a batch may refer to a payload of an earlier one */
+    static EncodedBatch read(ObjectDataInput in, PayloadReader payloads) throws IOException {
+        byte[] bytes = BucketSerializer.bytes(in);
+        EncodedBatch read = new EncodedBatch(bytes);
+        if (bytes.length >= Message.LARGE_PAYLOAD_BYTES || !payloads.isEmpty()) {
+            Batch decoded = BatchCodec.readBatch(new ByteReader(bytes).with(payloads));
+            read.batch = decoded;
+            return decoded.largePayloads().isEmpty() ? read : new EncodedBatch(decoded);
+        }
+        return read;
+    }
+
+    /** Returns whether the batch has large payloads. Then {@link #spliced} must be used instead of {@link #encoded}. */
+    boolean isLarge() {
+        return bytes == null && !batch().largePayloads().isEmpty();
+    }
+
+    /** Encodes the batch without copying its large payloads. */
+    SplicedBytes spliced(@Nullable PayloadReferences references) {
+        SplicedBytes spliced = new SplicedBytes(CAPACITY, references);
+        BatchCodec.write(batch(), spliced.writer());
+        return spliced;
     }
 
     Batch batch() {
@@ -64,6 +94,15 @@ final class EncodedBatch {
     }
 
     void write(ObjectDataOutput out) throws IOException {
+        write(out, null);
+    }
+
+    /** @param references shared by all batches of one message; null to write every payload in full */
+    void write(ObjectDataOutput out, @Nullable PayloadReferences references) throws IOException {
+        if (isLarge()) {
+            BucketSerializer.write(out, spliced(references));
+            return;
+        }
         byte[] encoded = encoded();
         out.writeInt(length);
         out.write(encoded, 0, length);

@@ -4,8 +4,8 @@ import io.covey.broker.NodeMessageCodec;
 import io.covey.control.NodeLink;
 import io.covey.control.NodeMessage;
 import io.covey.protocol.ByteReader;
-import io.covey.protocol.ByteWriter;
 import io.covey.routing.ShardAddress;
+import io.covey.storage.PayloadPool;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -27,12 +27,8 @@ import org.slf4j.LoggerFactory;
  * event loop sends them together, as a frame. The link drops and counts messages that find no room, or whose node is gone [store first].
  */
 final class EventBusNodeLink implements NodeLink {
-    /** How many bytes may wait for one node, in this link and in the event bus. */
-    static final int WAITING_BYTES_MAX = 16 << 20;
 
     private static final String NAME = "covey";
-    private static final int CAPACITY = 4 << 10;
-    private static final int KEPT_CAPACITY_MAX = 1 << 20;
 
     /** How often a frame goes to each node, even without messages. */
     private static final long HELLO_MILLIS = 3_000;
@@ -118,7 +114,7 @@ final class EventBusNodeLink implements NodeLink {
             dropped.increment();
             return;
         }
-        ByteReader in = new ByteReader(frame);
+        ByteReader in = PayloadPool.reader(frame);
         Peer peer = peer(in.i64());
         if (peer != null && !peer.isNew(number)) {
             dropped.increment();
@@ -165,9 +161,9 @@ final class EventBusNodeLink implements NodeLink {
     private final class Peer {
         private final long node;
         private final MessageProducer<Buffer> producer;
-        private ByteWriter gathered;
+        private final PendingFrame pending;
         private boolean flushComes;
-        private int writtenBytes;
+
         private volatile long heardNanos = System.nanoTime();
         private boolean silent;
         private final String nodeId;
@@ -178,22 +174,16 @@ final class EventBusNodeLink implements NodeLink {
         Peer(long node, String nodeId) {
             this.node = node;
             this.nodeId = nodeId;
-            this.gathered = begun(new ByteWriter(CAPACITY));
+            this.pending = new PendingFrame(node, host::incarnation, host::allReadBackReferences);
             this.producer = vertx.eventBus().sender(EventBusCluster.address(NAME, nodeId));
         }
 
-        private ByteWriter begun(ByteWriter empty) {
-            NodeMessageCodec.begin(node, empty.i64(host.incarnation()));
-            return empty;
-        }
-
         synchronized void add(ShardAddress target, NodeMessage message) {
-            if (gathered.size() + writtenBytes > WAITING_BYTES_MAX) {
+            if (pending.add(target.shard(), message)) {
+                flushSoon();
+            } else {
                 dropped.increment();
-                return;
             }
-            NodeMessageCodec.write(target.shard(), message, gathered);
-            flushSoon();
         }
 
         synchronized void greet() {
@@ -208,30 +198,29 @@ final class EventBusNodeLink implements NodeLink {
         }
 
         private void flush() {
-            Buffer frame = take();
+            PendingFrame.Frame taken = take();
+            Buffer frame = taken.bytes();
+            long payloadBytes = taken.payloadBytes();
             int length = frame.length();
             try {
                 if (seals.areUsed()) {
                     producer.deliveryOptions(seals.sealed(nodeId, frame.getBytes()));
                 }
-                producer.write(frame).onComplete(done -> written(length));
+                producer.write(frame).onComplete(done -> written(length, payloadBytes));
             } catch (RuntimeException connectionEnds) {
                 // Vert.x throws where the connection ends at this moment, and never completes the write.
                 dropped.increment();
-                written(length);
+                written(length, payloadBytes);
             }
         }
 
-        private synchronized Buffer take() {
+        private synchronized PendingFrame.Frame take() {
             flushComes = false;
-            Buffer frame = Buffer.buffer(gathered.toByteArray());
-            writtenBytes += frame.length();
-            gathered = gathered.size() > KEPT_CAPACITY_MAX ? begun(new ByteWriter(CAPACITY)) : begun(gathered.clear());
-            return frame;
+            return pending.take();
         }
 
-        private synchronized void written(int length) {
-            writtenBytes -= length;
+        private synchronized void written(int length, long payloadBytes) {
+            pending.written(length, payloadBytes);
         }
 
         /** Whether a frame was not received before. Somebody who records frames could send them again. */

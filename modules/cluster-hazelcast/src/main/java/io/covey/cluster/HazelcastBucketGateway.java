@@ -6,6 +6,7 @@ import io.covey.broker.BucketGateway;
 import io.covey.bucket.Batch;
 import io.covey.bucket.BatchResult;
 import io.covey.control.EventLoop;
+import io.covey.storage.PayloadPool;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,6 +29,9 @@ final class HazelcastBucketGateway implements BucketGateway {
      * earlier, because a partition that moves does not confirm for a while either.
      */
     static final int COMPARED_AFTER_MICROS = 500_000;
+
+    /** How often batches with large payloads check whether the node's budget for transfers has capacity again. */
+    private static final int BUDGET_POLL_MICROS = 2_000;
 
     private final HazelcastBuckets buckets;
     private final EventLoop loop;
@@ -63,11 +67,20 @@ final class HazelcastBucketGateway implements BucketGateway {
         private final int partition;
         private final Batch batch;
         private final Answer answer;
+        private final List<byte[]> largePayloads;
+
+        /** The size of the answer if the owner has reported it as oversized, else 0. */
+        private long answerBytes;
 
         Attempt(int partition, Batch batch, Answer answer) {
             this.partition = partition;
             this.batch = batch;
             this.answer = answer;
+            this.largePayloads = batch.largePayloads();
+        }
+
+        boolean isLarge() {
+            return answerBytes > 0 || !largePayloads.isEmpty();
         }
     }
 
@@ -76,8 +89,9 @@ final class HazelcastBucketGateway implements BucketGateway {
         private final PartitionPlaces.Place place;
         private final List<Attempt> waiting = new ArrayList<>();
         private @Nullable List<Attempt> sent;
-        private long sentAtMicros;
+        private long deadlineMicros;
         private boolean sendComes;
+        private boolean pollComes;
 
         Bundle(PartitionPlaces.Place place) {
             this.place = place;
@@ -120,6 +134,7 @@ final class HazelcastBucketGateway implements BucketGateway {
     @Override
     public void submit(int partition, Batch batch, Answer answer) {
         Attempt attempt = new Attempt(partition, batch, answer);
+        attempt.largePayloads.forEach(PayloadPool::register);
         inFlight[partition] = attempt;
         if (sequences[partition] != batch.sequence()) {
             sequences[partition] = batch.sequence();
@@ -154,28 +169,78 @@ final class HazelcastBucketGateway implements BucketGateway {
         if (bundle.sent != null || bundle.waiting.isEmpty()) {
             return;
         }
-        List<Attempt> next = bundle.waiting.subList(0, Math.min(MemberBatches.BATCHES_MAX, bundle.waiting.size()));
-        List<Attempt> sent = List.copyOf(next);
-        next.clear();
+        LargeTransfer transfer = hasLarge(bundle.waiting) ? buckets.newTransfer() : null;
+        List<Attempt> sent = take(bundle, transfer);
+        if (sent.isEmpty()) {
+            pollBudget(bundle);
+            return;
+        }
         List<MemberBatches.Part> parts = new ArrayList<>(sent.size());
         sent.forEach(attempt -> parts.add(new MemberBatches.Part(attempt.partition, new EncodedBatch(attempt.batch))));
         bundle.sent = sent;
-        bundle.sentAtMicros = loop.monotonicMicros();
+        bundle.deadlineMicros =
+                loop.monotonicMicros() + patienceMicros + (transfer == null ? 0 : transfer.extraTimeoutMicros());
         awaited.add(bundle);
         watch();
         underWay.incrementAndGet();
         try {
-            var unused = buckets.send(bundle.place, parts)
+            var unused = buckets.send(bundle.place, parts, transfer)
                     .whenCompleteAsync(
-                            (value, failure) -> arrived(() -> answered(bundle, sent, value, failure)), Runnable::run);
+                            (value, failure) -> arrived(transfer, () -> answered(bundle, sent, value, failure)),
+                            Runnable::run);
         } catch (RuntimeException refusedHere) {
-            arrived(() -> answered(bundle, sent, null, refusedHere));
+            arrived(transfer, () -> answered(bundle, sent, null, refusedHere));
+        }
+    }
+
+    private static boolean hasLarge(List<Attempt> attempts) {
+        for (int i = 0; i < attempts.size(); i++) {
+            if (attempts.get(i).isLarge()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Removes the batches for the next message from those that wait. Large batches stay if the transfer has no capacity for them. */
+    private List<Attempt> take(Bundle bundle, @Nullable LargeTransfer transfer) {
+        if (transfer == null) {
+            List<Attempt> next = bundle.waiting.subList(0, Math.min(MemberBatches.BATCHES_MAX, bundle.waiting.size()));
+            List<Attempt> taken = List.copyOf(next);
+            next.clear();
+            return taken;
+        }
+        bundle.waiting.removeIf(attempt -> inFlight[attempt.partition] != attempt);
+        List<Attempt> taken = new ArrayList<>();
+        for (Attempt attempt : bundle.waiting) {
+            if (taken.size() < MemberBatches.BATCHES_MAX
+                    && transfer.tryAdd(attempt.largePayloads, attempt.answerBytes)) {
+                taken.add(attempt);
+            }
+        }
+        bundle.waiting.removeAll(taken);
+        return taken;
+    }
+
+    private void pollBudget(Bundle bundle) {
+        if (!bundle.pollComes) {
+            bundle.pollComes = true;
+            loop.schedule(BUDGET_POLL_MICROS, () -> {
+                bundle.pollComes = false;
+                send(bundle);
+            });
         }
     }
 
     /** Hands an answer to the loop, from the thread that read it. The last answer that is under way ends the rest of the loop. */
-    private void arrived(Runnable answer) {
-        loop.submit(answer);
+    private void arrived(@Nullable LargeTransfer transfer, Runnable answer) {
+        loop.submit(
+                transfer == null
+                        ? answer
+                        : () -> {
+                            transfer.release(); // on the loop, so that answers which wait for it still count
+                            answer.run();
+                        });
         if (underWay.decrementAndGet() == 0) {
             loop.endRest();
         }
@@ -193,7 +258,10 @@ final class HazelcastBucketGateway implements BucketGateway {
             if (inFlight[attempt.partition] != attempt) {
                 continue;
             }
-            if (answers != null) {
+            if (answers != null && answers[i] instanceof BatchAnswer.Oversized oversized) {
+                attempt.answerBytes = oversized.bytes();
+                bundle.waiting.add(attempt);
+            } else if (answers != null) {
                 completed(attempt, answers[i]);
             } else {
                 // A backup that stands still keeps back the answer to all batches of the message, so they go apart next
@@ -219,7 +287,7 @@ final class HazelcastBucketGateway implements BucketGateway {
         long now = loop.monotonicMicros();
         for (Bundle bundle : new ArrayList<>(awaited)) {
             List<Attempt> sent = bundle.sent;
-            if (sent != null && now - bundle.sentAtMicros >= patienceMicros) {
+            if (sent != null && now >= bundle.deadlineMicros) {
                 answered(bundle, sent, null, null);
             } else if (sent != null) {
                 watch();

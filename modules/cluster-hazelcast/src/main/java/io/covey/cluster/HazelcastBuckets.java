@@ -28,6 +28,8 @@ final class HazelcastBuckets {
     private final PartitionPlaces places;
     private final int patienceMillis;
     private final boolean synced;
+    private final LargeTransfer.Budget transfers =
+            new LargeTransfer.Budget(Runtime.getRuntime().maxMemory() / 32);
     private final List<HazelcastBucketGateway> gateways = new CopyOnWriteArrayList<>();
 
     /**
@@ -106,7 +108,7 @@ final class HazelcastBuckets {
      * it. Blocks.
      */
     boolean restore(int partition, Bucket bucket) {
-        byte[] bytes = bucket.written().toByteArray();
+        byte[] bytes = PartitionHost.of(member()).transfer().encode(bucket).toByteArray();
         return map.executeOnKey(entries.key(partition), KeepProcessor.restore(partition, bytes));
     }
 
@@ -161,9 +163,19 @@ final class HazelcastBuckets {
         return places.replica(partition, 0);
     }
 
+    /** Creates an empty transfer of large payloads. */
+    LargeTransfer newTransfer() {
+        return new LargeTransfer(transfers, PartitionHost.of(member()).allReadBackReferences());
+    }
+
     /** Sends batches to one member, once. The future's value is what {@link #readAll} reads. */
-    CompletableFuture<Object> send(PartitionPlaces.Place place, List<MemberBatches.Part> batches) {
-        return member.askOnce(place.address(), new MemberBatches(batches));
+    CompletableFuture<Object> send(
+            PartitionPlaces.Place place, List<MemberBatches.Part> batches, @Nullable LargeTransfer transfer) {
+        return member.askOnce(
+                place.address(),
+                transfer == null
+                        ? new MemberBatches(batches)
+                        : new MemberBatches(batches, transfer.usesBackReferences(), transfer.expectsLargeAnswer()));
     }
 
     BatchAnswer[] readAll(Object answer) {

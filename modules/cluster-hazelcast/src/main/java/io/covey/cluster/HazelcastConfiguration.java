@@ -41,6 +41,9 @@ final class HazelcastConfiguration {
     /** Member attribute: the newest {@link UpkeepCommand}s that the member knows. Members of earlier releases lack the attribute. */
     static final String UPKEEP = "covey.upkeep";
 
+    /** Member attribute: present if the member reads back-references to payloads, {@link BatchAnswer.Oversized} and {@link PayloadQuery}. */
+    static final String BACK_REFERENCES = "covey.back-references";
+
     /** Member attribute that Vert.x reads its node id from. */
     static final String NODE_ID = "__vertx.nodeId";
 
@@ -231,6 +234,7 @@ final class HazelcastConfiguration {
         host.storage().allowance().tell(config.getMemberAttributeConfig());
         config.getMemberAttributeConfig()
                 .setAttribute(NODE_ID, nodeId)
+                .setAttribute(BACK_REFERENCES, "1")
                 .setAttribute(PARTITION_THREADS, Integer.toString(ownPartitionThreads()))
                 .setAttribute(UPKEEP, Integer.toString(UpkeepCommand.RELEASE))
                 .setAttribute(INCARNATION, Long.toString(incarnation))
@@ -243,7 +247,6 @@ final class HazelcastConfiguration {
                 .addDataSerializableFactory(ClusterSerialization.FACTORY_ID, new ClusterSerialization())
                 .addSerializerConfig(new SerializerConfig()
                         .setTypeClass(BucketHolder.class)
-                        .setImplementation(
-                                new BucketSerializer(settings.buckets().limits())));
+                        .setImplementation(new BucketSerializer(host.transfer())));
     }
 }

@@ -4,7 +4,6 @@ import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
 import io.covey.bucket.Bucket;
-import io.covey.protocol.ByteReader;
 import java.io.IOException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +69,7 @@ final class KeepProcessor extends BucketProcessor<Boolean> {
     private boolean take(Map.Entry<Integer, BucketHolder> entry, byte[] bytes, PartitionHost host) {
         BucketHolder holder = entry.getValue();
         Bucket present = holder == null ? null : holder.bucket();
-        Bucket restored = Bucket.restore(new ByteReader(bytes), host.limits());
+        Bucket restored = host.transfer().decode(bytes);
         if (present != null && present.version().compareTo(restored.version()) >= 0) {
             return true;
         }

@@ -4,8 +4,8 @@ import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.Step;
-import io.covey.protocol.ByteReader;
 import io.covey.storage.BucketJournal;
+import io.covey.storage.PayloadPool;
 import java.io.IOException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +49,7 @@ final class LegacyBatchBackup extends BucketProcessor<byte[]> {
         if (shipped == null) {
             replicate(host, holder);
         } else {
-            take(host, entry, holder, Bucket.restore(new ByteReader(shipped), host.limits()));
+            take(host, entry, holder, Bucket.restore(PayloadPool.reader(shipped), host.limits()));
         }
         return null;
     }

@@ -6,6 +6,9 @@ import io.covey.bucket.Batch;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.Step;
 import io.covey.grid.MemberOperation;
+import io.covey.protocol.PayloadReader;
+import io.covey.protocol.PayloadReferences;
+import io.covey.storage.PayloadPool;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +24,7 @@ final class MemberBackups extends MemberOperation {
     private static final Logger LOG = LoggerFactory.getLogger(MemberBackups.class);
 
     private final List<Part> parts;
+    private final boolean backReferences;
 
     /** An applied batch and what it did to its partition's version. */
     record Part(int partition, EncodedBatch batch, Step step) {}
@@ -28,9 +32,12 @@ final class MemberBackups extends MemberOperation {
     /** For reading. */
     MemberBackups() {
         parts = new ArrayList<>();
+        backReferences = false;
     }
 
-    MemberBackups(List<Part> parts) {
+    /** @param backReferences whether a payload that several batches share is sent once */
+    MemberBackups(List<Part> parts, boolean backReferences) {
+        this.backReferences = backReferences;
         this.parts = parts;
         onThreadOf(parts.get(0).partition);
     }
@@ -100,21 +107,23 @@ final class MemberBackups extends MemberOperation {
 
     @Override
     protected void writeInternal(ObjectDataOutput out) throws IOException {
+        PayloadReferences references = backReferences ? new PayloadReferences(0) : null;
         out.writeInt(parts.size());
         for (Part part : parts) {
             out.writeInt(part.partition);
             BucketSerializer.write(out, part.step);
-            part.batch.write(out);
+            part.batch.write(out, references);
         }
     }
 
     @Override
     protected void readInternal(ObjectDataInput in) throws IOException {
+        PayloadReader payloads = PayloadPool.payloadReader();
         int count = in.readInt();
         for (int i = 0; i < count; i++) {
             int partition = in.readInt();
             Step step = BucketSerializer.step(in);
-            parts.add(new Part(partition, EncodedBatch.read(in), step));
+            parts.add(new Part(partition, EncodedBatch.read(in, payloads), step));
         }
     }
 }

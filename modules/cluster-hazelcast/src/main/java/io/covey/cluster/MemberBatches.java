@@ -6,6 +6,9 @@ import com.hazelcast.spi.exception.RetryableHazelcastException;
 import io.covey.bucket.BatchOutcome;
 import io.covey.bucket.Bucket;
 import io.covey.grid.MemberOperation;
+import io.covey.protocol.PayloadReader;
+import io.covey.protocol.PayloadReferences;
+import io.covey.storage.PayloadPool;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,16 +24,30 @@ final class MemberBatches extends MemberOperation {
     static final int BATCHES_MAX = Long.SIZE;
 
     private final List<Part> parts;
+    private final boolean backReferences;
+    private final boolean largeAnswer;
 
     /** A batch and the partition that it is for. */
     record Part(int partition, EncodedBatch batch) {}
 
     /** For reading. */
-    MemberBatches() {
+    MemberBatches(int classId) {
         parts = new ArrayList<>();
+        backReferences = false;
+        largeAnswer = classId == ClusterSerialization.MEMBER_BATCHES_WITH_LARGE_ANSWER;
     }
 
     MemberBatches(List<Part> parts) {
+        this(parts, false, false);
+    }
+
+    /**
+     * @param backReferences whether a payload that several batches share is sent once
+     * @param largeAnswer whether the sender has reserved memory for an answer that was {@link BatchAnswer.Oversized} before
+     */
+    MemberBatches(List<Part> parts, boolean backReferences, boolean largeAnswer) {
+        this.backReferences = backReferences;
+        this.largeAnswer = largeAnswer;
         this.parts = parts;
         onThreadOf(parts.get(0).partition); // where each batch is checked by itself
     }
@@ -42,7 +59,7 @@ final class MemberBatches extends MemberOperation {
         if (places == null) {
             throw new RetryableHazelcastException("this member is not ready");
         }
-        Replication replication = new Replication(this, host, places, parts.size());
+        Replication replication = new Replication(this, host, places, parts.size(), largeAnswer);
         for (int i = 0; i < parts.size(); i++) {
             Part part = parts.get(i);
             if (!places.isServedHere(part.partition)
@@ -83,23 +100,27 @@ final class MemberBatches extends MemberOperation {
 
     @Override
     public int getClassId() {
-        return ClusterSerialization.MEMBER_BATCHES;
+        return largeAnswer
+                ? ClusterSerialization.MEMBER_BATCHES_WITH_LARGE_ANSWER
+                : ClusterSerialization.MEMBER_BATCHES;
     }
 
     @Override
     protected void writeInternal(ObjectDataOutput out) throws IOException {
+        PayloadReferences references = backReferences ? new PayloadReferences(0) : null;
         out.writeInt(parts.size());
         for (Part part : parts) {
             out.writeInt(part.partition);
-            part.batch.write(out);
+            part.batch.write(out, references);
         }
     }
 
     @Override
     protected void readInternal(ObjectDataInput in) throws IOException {
+        PayloadReader payloads = PayloadPool.payloadReader();
         int count = in.readInt();
         for (int i = 0; i < count; i++) {
-            parts.add(new Part(in.readInt(), EncodedBatch.read(in)));
+            parts.add(new Part(in.readInt(), EncodedBatch.read(in, payloads)));
         }
     }
 }

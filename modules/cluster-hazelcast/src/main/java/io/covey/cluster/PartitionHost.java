@@ -50,6 +50,8 @@ final class PartitionHost {
     private final AtomicLongArray missingReportedAt;
     private final SteadyClock clock = new SteadyClock(this::agreedMillis, System::nanoTime);
     private volatile @Nullable GridMember member;
+    private final PayloadPeers peers = new PayloadPeers(() -> member);
+    private final BucketTransfer transfer;
     private volatile long aheadMillis;
     private volatile long incarnation;
     private volatile LongUnaryOperator bucketTerm = NO_BUCKET_TERM;
@@ -67,6 +69,7 @@ final class PartitionHost {
         this.storage = storage;
         this.backupsRequired = settings.buckets().backupsRequired();
         this.limits = settings.buckets().limits();
+        this.transfer = new BucketTransfer(limits, Runtime.getRuntime().maxMemory() / 64, peers);
         this.haltSwitch = haltSwitch;
         this.incarnation = incarnation;
         this.missingReportedAt = new AtomicLongArray(settings.buckets().partitionCount());
@@ -187,7 +190,7 @@ final class PartitionHost {
     }
 
     /** The circumstances under which this member, as the owner, applies a batch at this moment. */
-    Standing standing(HazelcastInstance hazelcast, int partition) {
+    private Standing standing(HazelcastInstance hazelcast, int partition, Batch batch) {
         Members present = members;
         return new Standing(
                 incarnation,
@@ -195,8 +198,18 @@ final class PartitionHost {
                 replicasPresent(hazelcast, partition),
                 present::contain,
                 clock.millis(),
-                load.room(partition),
+                load.room(partition, batch),
                 load.watch());
+    }
+
+    /** Returns whether every member reads back-references to payloads. Iterates over the members, so only paths with large payloads call it. */
+    boolean allReadBackReferences() {
+        return peers.allReadBackReferences();
+    }
+
+    /** Returns the codec for whole buckets. */
+    BucketTransfer transfer() {
+        return transfer;
     }
 
     BucketLoad load() {
@@ -219,7 +232,7 @@ final class PartitionHost {
             return new BatchOutcome.Refused(Refusal.DISK_UNWRITABLE);
         }
         try {
-            BatchOutcome outcome = bucket.apply(batch, standing(hazelcast, partition));
+            BatchOutcome outcome = bucket.apply(batch, standing(hazelcast, partition, batch));
             load.applied(partition, bucket);
             if (outcome instanceof BatchOutcome.Applied applied) {
                 carried.at(applied.step().timeOf(batch));
@@ -269,6 +282,9 @@ final class PartitionHost {
             return true;
         }
         EncodedBatch logged = batch.forLog();
+        if (logged.isLarge()) {
+            return journal.appendLargeBatch(partition, bucket, step, logged.spliced(null));
+        }
         byte[] encoded = logged.encoded();
         return journal.appendBatch(partition, bucket, step, encoded, logged.length())
                 && (logged.length() < LARGE_BATCH_BYTES || journal.flush());

@@ -33,6 +33,8 @@ final class Replication {
     /** One for this thread while it sends, and one for each group of backups. */
     private final AtomicInteger awaited = new AtomicInteger(1);
 
+    private final boolean largeAnswer;
+    private boolean anyLarge;
     private boolean anyApplied;
 
     /** Whether the owner's log has the applied batches. Set before {@link #awaited} is counted down, read after. */
@@ -52,8 +54,10 @@ final class Replication {
 
     /**
      * @param count how many batches the request carries
+     * @param largeAnswer whether the sender has reserved memory for a large answer
      */
-    Replication(MemberOperation request, PartitionHost host, PartitionPlaces places, int count) {
+    Replication(MemberOperation request, PartitionHost host, PartitionPlaces places, int count, boolean largeAnswer) {
+        this.largeAnswer = largeAnswer;
         this.request = request;
         this.host = host;
         this.places = places;
@@ -71,6 +75,7 @@ final class Replication {
     void applied(int index, MemberBatches.Part part, BatchOutcome.Applied outcome, int assignmentVersion) {
         answers[index] = BatchAnswer.of(outcome);
         anyApplied = true;
+        anyLarge |= part.batch().isLarge();
         applied[index] = new Applied(part.partition(), assignmentVersion);
         for (int replica = 1; replica <= host.backupCount(); replica++) {
             // A replica that is not there is the owner's to judge: it refused already where too few are.
@@ -91,9 +96,10 @@ final class Replication {
             return;
         }
         awaited.addAndGet(groups.size());
+        boolean backReferences = anyLarge && host.allReadBackReferences();
         groups.forEach((place, group) -> {
             var unused = places.member()
-                    .askOnce(place.address(), new MemberBackups(group.parts))
+                    .askOnce(place.address(), new MemberBackups(group.parts, backReferences))
                     .whenCompleteAsync((held, failure) -> backedUp(group, held, failure), Runnable::run);
         });
         countDown();
@@ -122,7 +128,10 @@ final class Replication {
                 answers[i] = new BatchAnswer.Unconfirmed();
             }
         }
-        request.answer(request.isAskedHere() ? answers : MemberAnswers.toBytes(answers));
+        request.answer(
+                request.isAskedHere()
+                        ? answers
+                        : MemberAnswers.toBytes(answers, largeAnswer, host::allReadBackReferences));
     }
 
     private void withdrawUnheld(Group group) {

@@ -157,7 +157,7 @@ class MemberBatchesTest {
             parts.add(new MemberBatches.Part(partition, new EncodedBatch(batch)));
         }
         PartitionPlaces.Place receiver = buckets.owner(ownedByReceiver);
-        return buckets.readAll(buckets.send(receiver, parts)
+        return buckets.readAll(buckets.send(receiver, parts, null)
                 .orTimeout(TestMember.WAIT_SECONDS, TimeUnit.SECONDS)
                 .join());
     }

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class MovePaceTest {
     private volatile boolean allServed = true;
-    private final MovePace pace = new MovePace(() -> allServed);
+    private long largestBucketBytes;
+    private final MovePace pace = new MovePace(() -> allServed, () -> largestBucketBytes);
     private long now = Long.MAX_VALUE - 1_000; // it overflows, as the clock may
 
     private void moved(long millis) {
@@ -94,5 +95,14 @@ class MovePaceTest {
                     .as("Covey's, not Hazelcast's own that does nothing")
                     .isEqualTo(GridMember.class.getPackage());
         }
+    }
+
+    @Test
+    void largeReplicasAreRepairedOneAfterTheOther() {
+        allServed = false;
+        pace.memberLeft();
+        largestBucketBytes = Runtime.getRuntime().maxMemory() / 10;
+
+        assertThat(pace.isRepairing()).isFalse();
     }
 }

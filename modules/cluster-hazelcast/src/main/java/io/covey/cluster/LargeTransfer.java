@@ -1,0 +1,81 @@
+package io.covey.cluster;
+
+import io.covey.bucket.PayloadCounts;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The large payloads of one message to a partition owner and of its answer. Hazelcast copies a message several times, so a transfer first reserves its bytes
+ * from a budget of the whole node. Owned by the shard's loop.
+ */
+final class LargeTransfer {
+    /** A message carries this many bytes of large payloads, or those of one batch. */
+    static final long BYTES_MAX = 2 << 20;
+
+    /** The timeout allows for networks and disks as slow as 4 MB/s. */
+    private static final int BYTES_PER_MICRO = 4;
+
+    private final Budget budget;
+    private final boolean backReferences;
+    private final PayloadCounts payloads = new PayloadCounts();
+    private long answerBytes;
+    private long reserved;
+
+    /** The bytes that the transfers of a node may have in flight. The transfer that exceeds them is the last one admitted. Thread-safe. */
+    static final class Budget {
+        private final long bytesMax;
+        private final AtomicLong bytes = new AtomicLong();
+
+        Budget(long bytesMax) {
+            this.bytesMax = bytesMax;
+        }
+
+        private boolean tryReserve(long more) {
+            return bytes.getAndUpdate(used -> used < bytesMax ? used + more : used) < bytesMax;
+        }
+    }
+
+    /** @param backReferences whether a payload that several batches share is sent once */
+    LargeTransfer(Budget budget, boolean backReferences) {
+        this.budget = budget;
+        this.backReferences = backReferences;
+    }
+
+    /**
+     * Adds a batch if the message and the budget have capacity for it.
+     *
+     * @param carried the batch's large payloads
+     * @param expectedBytes the size of the batch's answer if that is known to be large, else 0
+     */
+    boolean tryAdd(List<byte[]> carried, long expectedBytes) {
+        carried.forEach(payloads::add);
+        // The owner sends one large result, and further ones only if they add no payload.
+        long answer = Math.max(answerBytes, expectedBytes);
+        long needed = answer + (backReferences ? payloads.distinctBytes() : payloads.totalBytes());
+        if (needed > reserved && (reserved > 0 && needed > BYTES_MAX || !budget.tryReserve(needed - reserved))) {
+            carried.forEach(payloads::remove);
+            return false;
+        }
+        reserved = needed;
+        answerBytes = answer;
+        return true;
+    }
+
+    boolean usesBackReferences() {
+        return backReferences;
+    }
+
+    boolean expectsLargeAnswer() {
+        return answerBytes > 0;
+    }
+
+    /** Returns how much longer than usual the answer may take. Each batch's payloads are written to the log, shared or not. */
+    long extraTimeoutMicros() {
+        return (payloads.totalBytes() + answerBytes) / BYTES_PER_MICRO;
+    }
+
+    /** Returns the reserved bytes to the budget. To be called once, when Hazelcast has completed the request. */
+    void release() {
+        budget.bytes.addAndGet(-reserved);
+    }
+}

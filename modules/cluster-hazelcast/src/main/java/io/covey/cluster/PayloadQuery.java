@@ -1,0 +1,52 @@
+package io.covey.cluster;
+
+import com.hazelcast.nio.ObjectDataInput;
+import com.hazelcast.nio.ObjectDataOutput;
+import io.covey.grid.MemberQuery;
+import java.io.IOException;
+import java.util.Objects;
+
+/** Requests one chunk of a payload that a member has named in a bucket ({@link BucketTransfer}). The answer is empty if the member no longer has it. */
+final class PayloadQuery extends MemberQuery {
+    static final int CHUNK_BYTES = 1 << 20;
+
+    private String digest;
+    private int offset;
+
+    /** For reading. */
+    PayloadQuery() {
+        this("", 0);
+    }
+
+    PayloadQuery(String digest, int offset) {
+        this.digest = digest;
+        this.offset = offset;
+    }
+
+    @Override
+    protected void begin() {
+        answer(PartitionHost.of(here()).transfer().chunk(digest, offset));
+    }
+
+    @Override
+    public int getFactoryId() {
+        return ClusterSerialization.FACTORY_ID;
+    }
+
+    @Override
+    public int getClassId() {
+        return ClusterSerialization.PAYLOAD_QUERY;
+    }
+
+    @Override
+    protected void writeInternal(ObjectDataOutput out) throws IOException {
+        out.writeString(digest);
+        out.writeInt(offset);
+    }
+
+    @Override
+    protected void readInternal(ObjectDataInput in) throws IOException {
+        digest = Objects.requireNonNull(in.readString());
+        offset = in.readInt();
+    }
+}

@@ -1,0 +1,101 @@
+package io.covey.cluster;
+
+import io.covey.broker.NodeMessageCodec;
+import io.covey.control.NodeMessage;
+import io.covey.protocol.PayloadReferences;
+import io.covey.protocol.SplicedBytes;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The messages that wait to be sent to one node as one frame, and the bytes of earlier frames that the event bus has not written yet. Large payloads have a
+ * limit of their own, so that they cannot displace lease renewals. Not thread-safe.
+ */
+final class PendingFrame {
+    /** How many bytes of large payloads may wait, and how many other bytes. A single message may exceed it. */
+    static final int WAITING_BYTES_MAX = 16 << 20;
+
+    private static final int CAPACITY = 4 << 10;
+    private static final int KEPT_CAPACITY_MAX = 1 << 20;
+
+    private final long node;
+    private final LongSupplier incarnation;
+    private final BooleanSupplier backReferences;
+    private SplicedBytes gathered = new SplicedBytes(CAPACITY);
+
+    /** Null unless this frame uses back-references. */
+    private @Nullable PayloadReferences references;
+
+    private long unwrittenBytes;
+    private long unwrittenPayloadBytes;
+
+    /** A complete frame, of which {@code payloadBytes} are large payloads. */
+    record Frame(Buffer bytes, long payloadBytes) {}
+
+    /**
+     * @param node the incarnation that receives the frames
+     * @param incarnation this node's incarnation
+     * @param backReferences whether the receiver reads back-references to payloads
+     */
+    PendingFrame(long node, LongSupplier incarnation, BooleanSupplier backReferences) {
+        this.node = node;
+        this.incarnation = incarnation;
+        this.backReferences = backReferences;
+        begin();
+    }
+
+    private void begin() {
+        NodeMessageCodec.begin(node, gathered.writer().i64(incarnation.getAsLong()));
+    }
+
+    /** Adds a message. Returns false, and drops it, if too many bytes wait. */
+    boolean add(int shard, NodeMessage message) {
+        if (gathered.writer().size() + unwrittenBytes > WAITING_BYTES_MAX) {
+            return false;
+        }
+        List<byte[]> payloads = NodeMessageCodec.largePayloads(message);
+        if (!payloads.isEmpty() && !admit(payloads)) {
+            return false;
+        }
+        NodeMessageCodec.write(shard, message, gathered.writer());
+        return true;
+    }
+
+    private boolean admit(List<byte[]> payloads) {
+        if (references == null && gathered.splicedBytes() == 0 && backReferences.getAsBoolean()) {
+            references = new PayloadReferences(0);
+            SplicedBytes before = gathered;
+            gathered = new SplicedBytes(CAPACITY, references);
+            gathered.append(before);
+        }
+        long added = 0;
+        for (byte[] payload : payloads) {
+            added += references != null && references.contains(payload) ? 0 : payload.length;
+        }
+        long waiting = gathered.splicedBytes() + unwrittenPayloadBytes;
+        return added == 0 || waiting == 0 || waiting + added <= WAITING_BYTES_MAX;
+    }
+
+    /** Completes the frame and begins the next one. The frame counts as waiting until {@link #written}. */
+    Frame take() {
+        Buffer bytes = Buffer.buffer(gathered.length());
+        gathered.writeTo(bytes::appendBytes);
+        Frame frame = new Frame(bytes, gathered.splicedBytes());
+        unwrittenBytes += gathered.writer().size();
+        unwrittenPayloadBytes += frame.payloadBytes;
+        boolean reusable = references == null && gathered.writer().size() <= KEPT_CAPACITY_MAX;
+        gathered = reusable ? gathered.clear() : new SplicedBytes(CAPACITY);
+        references = null;
+        begin();
+        return frame;
+    }
+
+    /** Records that the event bus has written or dropped a frame of this length. */
+    void written(int length, long payloadBytes) {
+        unwrittenBytes -= length - payloadBytes;
+        unwrittenPayloadBytes -= payloadBytes;
+    }
+}

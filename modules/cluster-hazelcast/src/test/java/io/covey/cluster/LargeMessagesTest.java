@@ -1,0 +1,119 @@
+package io.covey.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.covey.broker.NodeMessageCodec;
+import io.covey.broker.ShardMessage;
+import io.covey.bucket.BatchResult;
+import io.covey.bucket.Result;
+import io.covey.bucket.RouteDelta;
+import io.covey.control.ControlMessage;
+import io.covey.control.NodeLink;
+import io.covey.control.NodeMessage;
+import io.covey.protocol.ByteReader;
+import io.covey.protocol.Message;
+import io.covey.protocol.Properties;
+import io.covey.protocol.QoS;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Messages between nodes carry a large payload once, and a bounded number of different ones. */
+class LargeMessagesTest {
+    private static final int BYTES = 10_000_000;
+    private static final Message FIRST = message(1);
+    private static final Message SECOND = message(2);
+
+    private static Message message(int mark) {
+        byte[] payload = new byte[BYTES];
+        payload[0] = (byte) mark;
+        return new Message("t", payload, QoS.AT_LEAST_ONCE, false, Properties.EMPTY, 0, Message.NEVER);
+    }
+
+    private static BatchAnswer page(Message message) {
+        Result page = new Result.RetainedPage(List.of(message), false, "");
+        return new BatchAnswer.Applied(
+                new BatchResult(List.of(page), new RouteDelta(0, false, List.of(), List.of()), List.of()));
+    }
+
+    private static NodeMessage hint(Message message) {
+        return new ShardMessage.Hints(List.of(new ShardMessage.Hints.Hint(message, List.of())));
+    }
+
+    @Test
+    void aLargeAnswerNeedsAReservation() {
+        BatchAnswer[] answers = {page(FIRST), new BatchAnswer.Missing()};
+
+        assertThat(MemberAnswers.read(MemberAnswers.toBytes(answers, false, () -> true)))
+                .containsExactly(new BatchAnswer.Oversized(BYTES), new BatchAnswer.Missing());
+    }
+
+    @Test
+    void aReservedAnswerHasAllResultsWithTheSamePayload() {
+        byte[] bytes =
+                MemberAnswers.toBytes(new BatchAnswer[] {page(FIRST), page(SECOND), page(FIRST)}, true, () -> true);
+
+        assertThat(bytes.length).isLessThan(BYTES + 1_000);
+        assertThat(MemberAnswers.read(bytes))
+                .hasExactlyElementsOfTypes(
+                        BatchAnswer.Applied.class, BatchAnswer.Oversized.class, BatchAnswer.Applied.class);
+    }
+
+    @Test
+    void anEarlierReleaseGetsOneLargeResultAndRepeatsTheOthers() {
+        byte[] bytes = MemberAnswers.toBytes(new BatchAnswer[] {page(FIRST), page(FIRST)}, false, () -> false);
+
+        assertThat(MemberAnswers.read(bytes))
+                .hasExactlyElementsOfTypes(BatchAnswer.Applied.class, BatchAnswer.Unconfirmed.class);
+    }
+
+    @Test
+    void transfersShareTheNodesBudgetAndNeverHoldUpSmallBatches() {
+        LargeTransfer.Budget budget = new LargeTransfer.Budget(BYTES);
+        LargeTransfer first = new LargeTransfer(budget, true);
+        LargeTransfer second = new LargeTransfer(budget, true);
+
+        assertThat(first.tryAdd(List.of(FIRST.payload()), 0)).isTrue();
+        assertThat(first.tryAdd(List.of(FIRST.payload()), 0)).isTrue();
+        assertThat(first.tryAdd(List.of(SECOND.payload()), 0)).isFalse();
+        assertThat(second.tryAdd(List.of(), BYTES)).isFalse();
+        assertThat(second.tryAdd(List.of(), 0)).isTrue();
+        assertThat(second.expectsLargeAnswer()).isFalse();
+
+        first.release();
+        assertThat(second.tryAdd(List.of(), 5L * BYTES))
+                .as("larger than the whole budget")
+                .isTrue();
+        assertThat(second.expectsLargeAnswer()).isTrue();
+    }
+
+    @Test
+    void withoutBackReferencesEachLargeBatchTravelsAlone() {
+        LargeTransfer transfer = new LargeTransfer(new LargeTransfer.Budget(Long.MAX_VALUE), false);
+
+        assertThat(transfer.tryAdd(List.of(FIRST.payload()), 0)).isTrue();
+        assertThat(transfer.tryAdd(List.of(FIRST.payload()), 0)).isFalse();
+    }
+
+    @Test
+    void largePayloadsOnTheEventBusAreBoundedAndDoNotDisplaceLeaseRenewals() {
+        PendingFrame pending = new PendingFrame(2, () -> 1, () -> true);
+        NodeMessage grant = new ControlMessage.LeaseGrant(1, 1, 1);
+        assertThat(pending.add(NodeLink.CONTROL, grant)).isTrue();
+        assertThat(pending.add(0, hint(FIRST))).isTrue();
+        assertThat(pending.add(1, hint(FIRST))).isTrue();
+        PendingFrame.Frame frame = pending.take();
+
+        assertThat(frame.bytes().length()).isLessThan(BYTES + 1_000);
+        List<NodeMessage> received = new ArrayList<>();
+        ByteReader in = new ByteReader(frame.bytes().getBytes());
+        assertThat(in.i64()).isEqualTo(1);
+        NodeMessageCodec.read(in, (target, message) -> received.add(message));
+        assertThat(received).hasSize(3).startsWith(grant);
+
+        assertThat(pending.add(0, hint(SECOND))).isFalse();
+        assertThat(pending.add(NodeLink.CONTROL, grant)).isTrue();
+        pending.written(frame.bytes().length(), frame.payloadBytes());
+        assertThat(pending.add(0, hint(SECOND))).isTrue();
+    }
+}
