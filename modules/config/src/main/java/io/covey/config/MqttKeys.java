@@ -194,6 +194,14 @@ final class MqttKeys {
                     "bytes of this node's large packets (16 KiB and more) that have not come whole; beyond, clients are disconnected whose"
                             + " packet began first; 0: a quarter of the network's buffers"),
             Setting.number(
+                    "mqtt.large-publish-bytes",
+                    0L,
+                    0,
+                    1L << 50,
+                    "bytes",
+                    "bytes of this node's large publishes (64 KiB and more) that are received but not stored yet; beyond, further large"
+                            + " packets wait; 0: a sixteenth of the heap"),
+            Setting.number(
                             "mqtt.send-timeout",
                             60L,
                             1,
@@ -302,7 +310,7 @@ final class MqttKeys {
                             0,
                             1L << 40,
                             "bytes",
-                            "bytes queued for a session that ends with its connection")
+                            "bytes queued for a session that ends with its connection; the default is for each MiB of mqtt.max-packet-size")
                     .knownAs("", "", "max_queued_bytes"),
             Setting.number(
                             "mqtt.queue.unread-bytes",
@@ -311,7 +319,7 @@ final class MqttKeys {
                             1L << 40,
                             "bytes",
                             "bytes of QoS 0 messages that may wait for a client that does not read, beyond 64 KiB on their way to it;"
-                                    + " all clients of a node together may use half of mqtt.output-bytes")
+                                    + " all clients of a node together may use half of mqtt.output-bytes; the default is for each MiB of mqtt.max-packet-size")
                     .knownAs("", "", "max_queued_bytes"),
             Setting.choice(
                             "mqtt.queue.overflow",

@@ -73,7 +73,7 @@ public enum Metric {
             "mqtt_clients_slowed_total",
             "how often a client had to wait because it did too much",
             "`publish_rate`: a client publishes faster than `mqtt.client.message-rate` or `byte-rate`. `takeovers`: clients fight over one"
-                    + " client id, which the log names.",
+                    + " client id, which the log names. `large_publishes`: a large packet waits for memory (`mqtt.large-publish-bytes`, `mqtt.input-bytes`).",
             "listener",
             "reason"),
     SLOW_READERS_CLOSED(

@@ -32,6 +32,11 @@ final class ConnectionReport implements ConnectionGate.Observer {
     }
 
     @Override
+    public void throttled(String listener) {
+        metrics.countSlowed(listener, "large_publishes");
+    }
+
+    @Override
     public void closed(String listener, ConnectionGate.Slowness reason) {
         metrics.countSlowReader(listener, reason.name().toLowerCase(Locale.ROOT));
     }

@@ -14,6 +14,8 @@ import java.util.Locale;
 
 /** Reads from the configuration what sessions, connections, clients and buckets may take. A running node takes changes of the first three. */
 final class LimitReader {
+    private static final long MIB = 1 << 20;
+
     private LimitReader() {}
 
     private static List<String> automaticFilters(Configuration configuration) {
@@ -54,14 +56,20 @@ final class LimitReader {
                 refusedBeyond(configuration),
                 new SessionSettings.Queue(
                         configuration.integer("mqtt.queue.transient-messages"),
-                        configuration.number("mqtt.queue.transient-bytes"),
-                        configuration.number("mqtt.queue.unread-bytes"),
+                        queueBytes(configuration, "mqtt.queue.transient-bytes"),
+                        queueBytes(configuration, "mqtt.queue.unread-bytes"),
                         overflow(configuration.text("mqtt.queue.overflow"))),
                 configuration.integer("mqtt.subscriptions-per-client"),
                 new ClientIdPatterns(configuration.list("mqtt.retain-as-published-clients")),
                 automaticFilters(configuration),
                 new SessionSettings.Information(
                         configuration.text("mqtt.response-information"), configuration.text("mqtt.server-reference")));
+    }
+
+    /** Returns the limit of a connection's queue. The default grows with the packet size, so that it holds the same number of the largest messages. */
+    private static long queueBytes(Configuration configuration, String key) {
+        long packetMib = (configuration.number("mqtt.max-packet-size") + MIB - 1) / MIB;
+        return configuration.number(key) * ("default".equals(configuration.source(key)) ? packetMib : 1);
     }
 
     static ConnectionGate.Limits connections(Configuration configuration) {
@@ -71,7 +79,8 @@ final class LimitReader {
                 configuration.integer("mqtt.half-open-connections"),
                 outputLimit(configuration),
                 inputLimit(configuration),
-                configuration.integer("mqtt.send-timeout"));
+                configuration.integer("mqtt.send-timeout"),
+                largePublishLimit(configuration));
     }
 
     static ClientLimits clients(Configuration configuration) {
@@ -110,6 +119,11 @@ final class LimitReader {
     private static long inputLimit(Configuration configuration) {
         long configured = configuration.number("mqtt.input-bytes");
         return configured > 0 ? configured : MemoryDivision.buffersBytesMax() / 4;
+    }
+
+    private static long largePublishLimit(Configuration configuration) {
+        long configured = configuration.number("mqtt.large-publish-bytes");
+        return configured > 0 ? configured : Runtime.getRuntime().maxMemory() / 16;
     }
 
     private static int orUnlimited(int limit) {

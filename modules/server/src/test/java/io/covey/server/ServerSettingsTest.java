@@ -208,6 +208,17 @@ class ServerSettingsTest {
                 to("mqtt.client.byte-rate", "9", s -> s.clients().bytesPerSecond(), 9),
                 to("mqtt.client.too-fast", "refuse", s -> s.clients().tooFast(), ClientLimits.TooFast.REFUSE),
                 to("mqtt.half-open-connections", "9", s -> s.connections().halfOpenMax(), 9),
+                to("mqtt.large-publish-bytes", "4000000", s -> s.connections().publishBytesMax(), 4_000_000L),
+                to(
+                        "mqtt.max-packet-size",
+                        "20000000",
+                        s -> s.node().session().queue().bytesMax(),
+                        20L * (8 << 20)),
+                to(
+                        "mqtt.max-packet-size",
+                        "20000000",
+                        s -> s.node().session().queue().unreadBytesMax(),
+                        20L * (16 << 20)),
                 to("mqtt.input-bytes", "3000000", s -> s.connections().inputBytesMax(), 3_000_000L),
                 to("mqtt.output-bytes", "2000000", s -> s.connections().outputBytesMax(), 2_000_000L),
                 to("mqtt.output-bytes", "2000000", s -> s.node().waiting().unreadBytesMax() * s.shards(), 1_000_000L),

@@ -1,5 +1,6 @@
 package io.covey.wire;
 
+import io.covey.bucket.PayloadCounts;
 import io.covey.protocol.Connect;
 import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
@@ -30,6 +31,8 @@ public final class ConnectionGate {
     private volatile int affordable = Integer.MAX_VALUE;
     private final AtomicLong outputBytes = new AtomicLong();
     private final AtomicLong inputBytes = new AtomicLong();
+    private final PayloadCounts outputPayloads = new PayloadCounts();
+    private volatile AtomicLong publishBytes = new AtomicLong();
     private final Map<VertxEventLoop, SlowReaders> slowReaders = new ConcurrentHashMap<>();
     private final Map<VertxEventLoop, UnfinishedPackets> unfinishedPackets = new ConcurrentHashMap<>();
 
@@ -65,6 +68,7 @@ public final class ConnectionGate {
      * @param outputBytesMax bytes that wait for clients that do not read. Beyond it the node closes clients, those first for which bytes have waited longest
      * @param inputBytesMax bytes of large packets that are not whole yet. Beyond it the node disconnects clients, those first whose packet began first
      * @param sendTimeoutSeconds the node closes a client that reads none of the waiting bytes for this long
+     * @param publishBytesMax bytes of large publishes in flight. Beyond it the node stops reading further large packets
      */
     public record Limits(
             int connectionsMax,
@@ -72,7 +76,26 @@ public final class ConnectionGate {
             int halfOpenMax,
             long outputBytesMax,
             long inputBytesMax,
-            int sendTimeoutSeconds) {
+            int sendTimeoutSeconds,
+            long publishBytesMax) {
+        /** Creates limits that do not bound large publishes in flight. */
+        public Limits(
+                int connectionsMax,
+                int perSecondMax,
+                int halfOpenMax,
+                long outputBytesMax,
+                long inputBytesMax,
+                int sendTimeoutSeconds) {
+            this(
+                    connectionsMax,
+                    perSecondMax,
+                    halfOpenMax,
+                    outputBytesMax,
+                    inputBytesMax,
+                    sendTimeoutSeconds,
+                    Long.MAX_VALUE);
+        }
+
         /** No limits. */
         public static final Limits NONE = new Limits(
                 Integer.MAX_VALUE,
@@ -88,10 +111,11 @@ public final class ConnectionGate {
                     || halfOpenMax < 1
                     || outputBytesMax < 1
                     || inputBytesMax < 1
-                    || sendTimeoutSeconds < 1) {
-                throw new IllegalArgumentException(
-                        "a limit is too small: " + connectionsMax + ", " + perSecondMax + ", " + halfOpenMax + ", "
-                                + outputBytesMax + ", " + inputBytesMax + ", " + sendTimeoutSeconds);
+                    || sendTimeoutSeconds < 1
+                    || publishBytesMax < 1) {
+                throw new IllegalArgumentException("a limit is too small: " + connectionsMax + ", " + perSecondMax
+                        + ", " + halfOpenMax + ", " + outputBytesMax + ", " + inputBytesMax + ", " + sendTimeoutSeconds
+                        + ", " + publishBytesMax);
             }
         }
     }
@@ -106,6 +130,9 @@ public final class ConnectionGate {
 
     /** Hears of every connection that the node refuses, or closes because the client does not read. Called on any loop. */
     public interface Observer {
+        /** Reports that a client's large packet has to wait for memory. */
+        default void throttled(String listener) {}
+
         /** A connection was closed as it was accepted. */
         void refused(String listener, Refusal reason);
 
@@ -310,6 +337,41 @@ public final class ConnectionGate {
         if (bytes != 0) {
             outputBytes.addAndGet(bytes);
         }
+    }
+
+    /** Records that a connection streams another large payload, or none. A payload counts once, however many connections stream it. */
+    void replaceOutputPayload(byte @Nullable [] before, byte @Nullable [] now) {
+        synchronized (outputPayloads) {
+            if (before != null && outputPayloads.remove(before)) {
+                addOutput(-before.length);
+            }
+            if (now != null && outputPayloads.add(now)) {
+                addOutput(now.length);
+            }
+        }
+    }
+
+    /** Starts a new count of large publishes in flight. Those of an earlier incarnation of the node are discarded without completing. */
+    void resetPublishBytes() {
+        publishBytes = new AtomicLong();
+    }
+
+    /** Returns the counter of the bytes of large publishes in flight. */
+    AtomicLong publishBytes() {
+        return publishBytes;
+    }
+
+    long publishBytesMax() {
+        return limits.publishBytesMax;
+    }
+
+    boolean isInputAboveHalf() {
+        return inputBytes.get() > limits.inputBytesMax / 2;
+    }
+
+    /** Reports that a client is not read because large publishes use all their memory. */
+    void throttled(String listener) {
+        observer.throttled(listener);
     }
 
     boolean isOutputAboveMax() {

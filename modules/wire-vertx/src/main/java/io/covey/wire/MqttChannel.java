@@ -6,6 +6,7 @@ import io.covey.protocol.ConnAck;
 import io.covey.protocol.Connect;
 import io.covey.protocol.ControlPacket;
 import io.covey.protocol.Delivery;
+import io.covey.protocol.Message;
 import io.covey.protocol.PacketDecoder;
 import io.covey.protocol.PacketType;
 import io.covey.protocol.ProtocolVersion;
@@ -59,6 +60,9 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
      */
     private static final int CHOKED_MARKS = 4;
 
+    /** How often a large packet checks whether there is memory for it. */
+    private static final long THROTTLE_POLL_MILLIS = 10;
+
     private enum Phase {
         OPEN,
         VIOLATED,
@@ -102,6 +106,11 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
     private boolean answered;
     private boolean heldUntilAnswered;
     private boolean tooFast;
+
+    /** Null before the first large packet. */
+    private @Nullable LargePacketThrottle throttle;
+
+    private boolean throttled;
     private @Nullable PublishRate publishRate;
     private boolean toldWritable = true;
     private boolean turnEndAwaited;
@@ -194,7 +203,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
         ClientInput client = input;
         decoding = true;
         try {
-            while (client != null && mayRead()) {
+            while (client != null && mayRead() && admitsNext()) {
                 ControlPacket packet = decodeNext(client);
                 if (packet == null) {
                     break;
@@ -205,12 +214,14 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
                 if (named != null) {
                     client.packet(named);
                 }
+                releaseReservation();
                 if (publishRate != null && packet instanceof Publish publish) {
                     slowDown(client, publishRate.publish(publish, gate.nanos()));
                 }
             }
         } finally {
             decoding = false;
+            releaseReservation();
         }
         if (phase != Phase.OPEN) {
             receiveBuffer.release();
@@ -218,6 +229,48 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
             receiveBuffer.settle();
         }
         countUnfinished();
+    }
+
+    /** Returns whether the next packet may be read. If it is large and there is no memory for it, pauses reading. */
+    private boolean admitsNext() {
+        int available = receiveBuffer.bytes();
+        if (available < Message.LARGE_PAYLOAD_BYTES || !receiveBuffer.hasArrived()) {
+            return true;
+        }
+        int bytes = receiveBuffer.nextPacketBytes();
+        boolean leftToDecoder = halfOpen || bytes > settings.limits().packetBytesMax();
+        if (bytes < Message.LARGE_PAYLOAD_BYTES || leftToDecoder || throttle().admits(bytes, available >= bytes)) {
+            return true;
+        }
+        throttled = true;
+        readOrNot();
+        var unused = loop.eventLoop().schedule(this::retryThrottled, THROTTLE_POLL_MILLIS, TimeUnit.MILLISECONDS);
+        return false;
+    }
+
+    private void retryThrottled() {
+        throttled = false;
+        decodeRest();
+        readOrNot();
+    }
+
+    private LargePacketThrottle throttle() {
+        if (throttle == null) {
+            throttle = new LargePacketThrottle(
+                    gate, listener(), () -> gate.unfinishedPackets(loop).hasOlder(this));
+        }
+        return throttle;
+    }
+
+    private void releaseReservation() {
+        if (throttle != null) {
+            throttle.decoded();
+        }
+    }
+
+    @Override
+    public void addPublishBytes(int bytes) {
+        throttle().add(bytes);
     }
 
     /** More bytes of a WebSocket frame have come. */
@@ -228,7 +281,8 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
     /** To be called whenever bytes have come, and at the end. */
     void countUnfinished() {
         int before = unfinishedBytes;
-        int now = phase == Phase.OPEN ? UnfinishedPackets.counted(frameBytes + receiveBuffer.heldBytes()) : 0;
+        int held = throttled ? receiveBuffer.bytes() : receiveBuffer.heldBytes();
+        int now = phase == Phase.OPEN ? UnfinishedPackets.counted(frameBytes + held) : 0;
         if (now != before) {
             unfinishedBytes = now;
             gate.unfinishedPackets(loop).changed(this, before, now);
@@ -289,7 +343,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
     }
 
     private boolean mayRead() {
-        return phase == Phase.OPEN && readingWanted && !choked && !heldUntilAnswered && !tooFast;
+        return phase == Phase.OPEN && readingWanted && !choked && !heldUntilAnswered && !tooFast && !throttled;
     }
 
     @Override
@@ -538,6 +592,12 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
     long pendingBytes() {
         ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
         return buffer == null ? 0 : buffer.totalPendingWriteBytes(); // null where the channel is closed
+    }
+
+    /** Returns the handler that streams large payloads; null before the first one. */
+    @Nullable
+    PayloadStream payloadStream() {
+        return sendBuffer.payloadStream();
     }
 
     /** {@link SlowReaders} does not watch this connection any more. */

@@ -43,6 +43,7 @@ public final class MqttListeners {
      */
     public static Future<MqttListeners> open(
             VertxEventLoops loops, List<ListenerSettings> settings, ConnectionAcceptor acceptor, ConnectionGate gate) {
+        gate.resetPublishBytes();
         List<ChannelTakeover> takeovers = settings.stream()
                 .map(each -> new ChannelTakeover(each, acceptor, gate, loops.eventLoops()))
                 .toList();

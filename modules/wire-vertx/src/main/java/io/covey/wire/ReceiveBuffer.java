@@ -4,6 +4,7 @@ import io.covey.protocol.ControlPacket;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,32 @@ final class ReceiveBuffer {
     /** How many bytes of an incomplete packet this buffer holds. */
     int heldBytes() {
         return held == null ? 0 : held.readableBytes();
+    }
+
+    /** Returns how many undecoded bytes this buffer holds. */
+    int bytes() {
+        return heldBytes() + (view == null ? 0 : view.remaining());
+    }
+
+    /** Returns the length of the next packet, or 0 if that is malformed. At least five {@link #bytes} must be there. */
+    int nextPacketBytes() {
+        int remainingLength = 0;
+        for (int i = 1; i < HEADER_BYTES_MAX; i++) {
+            int next = byteAt(i);
+            remainingLength |= (next & 0x7F) << 7 * (i - 1);
+            if (next >= 0) {
+                return 1 + i + remainingLength;
+            }
+        }
+        return 0;
+    }
+
+    private byte byteAt(int index) {
+        if (held != null && index < held.readableBytes()) {
+            return held.getByte(held.readerIndex() + index);
+        }
+        ByteBuffer undecoded = Objects.requireNonNull(view);
+        return undecoded.get(undecoded.position() + index - heldBytes());
     }
 
     /** Adds bytes from the socket, and takes over their buffer. */

@@ -28,6 +28,7 @@ final class SendBuffer {
     private final Channel channel;
     private final VertxEventLoop loop;
     private @Nullable ByteBuf open;
+    private @Nullable PayloadStream stream;
     private int unflushedBytes;
     private int lastBytes;
 
@@ -71,9 +72,27 @@ final class SendBuffer {
             out.writeBytes(payload);
         } else {
             writeOpen();
-            write(loop.shared(payload, channel.alloc()));
+            if (Message.isLarge(payload)) {
+                stream(payload);
+            } else {
+                write(loop.shared(payload, channel.alloc()));
+            }
         }
         added(bytes.length + payload.length);
+    }
+
+    private void stream(byte[] payload) {
+        if (stream == null) {
+            stream = new PayloadStream(channel);
+            channel.pipeline().addLast(stream);
+        }
+        write(payload);
+    }
+
+    /** Returns the handler that streams large payloads; null before the first one. */
+    @Nullable
+    PayloadStream payloadStream() {
+        return stream;
     }
 
     private void added(int bytes) {
@@ -115,7 +134,7 @@ final class SendBuffer {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // failures come to MqttChannel.exceptionCaught
-    private void write(ByteBuf bytes) {
+    private void write(Object bytes) {
         channel.write(bytes, channel.voidPromise());
     }
 

@@ -30,12 +30,23 @@ final class SlowReaders {
 
         private long takenOfNext;
 
+        /** The large payload that is being streamed, and the stream's progress. */
+        private byte @Nullable [] payload;
+
+        private long streamed;
+
         private Reader(MqttChannel channel) {
             this.channel = channel;
         }
 
-        /** Looks again. Returns how many more bytes wait now; negative where fewer do. */
-        private long look(long nowNanos) {
+        /** Looks again, and updates the gate's count of waiting bytes. */
+        private void look(ConnectionGate gate, long nowNanos) {
+            PayloadStream stream = channel.payloadStream();
+            if (stream != null && stream.progress() != streamed) {
+                streamed = stream.progress();
+                sinceNanos = nowNanos;
+            }
+            hold(gate, stream == null ? null : stream.payload());
             long before = pendingBytes;
             pendingBytes = channel.pendingBytes();
             ChannelOutboundBuffer buffer = channel.channel().unsafe().outboundBuffer();
@@ -48,7 +59,14 @@ final class SlowReaders {
             }
             next = nextNow;
             takenOfNext = taken;
-            return pendingBytes - before;
+            gate.addOutput(pendingBytes - before);
+        }
+
+        private void hold(ConnectionGate gate, byte @Nullable [] now) {
+            if (now != payload) {
+                gate.replaceOutputPayload(payload, now);
+                payload = now;
+            }
         }
     }
 
@@ -60,7 +78,7 @@ final class SlowReaders {
     /** Begins to watch a connection. */
     void list(MqttChannel channel) {
         Reader reader = new Reader(channel);
-        gate.addOutput(reader.look(gate.nanos()));
+        reader.look(gate, gate.nanos());
         waiting.add(reader);
         if (!sweeping) {
             sweeping = true;
@@ -78,8 +96,9 @@ final class SlowReaders {
         List<Reader> left = new ArrayList<>(swept.size());
         waiting = left;
         for (Reader reader : swept) {
-            gate.addOutput(reader.look(now));
+            reader.look(gate, now);
             if (reader.pendingBytes == 0) {
+                reader.hold(gate, null);
                 reader.channel.waitsNoMore();
             } else {
                 left.add(reader);
@@ -108,6 +127,7 @@ final class SlowReaders {
 
     private void close(Reader reader, ConnectionGate.Slowness reason) {
         gate.addOutput(-reader.pendingBytes);
+        reader.hold(gate, null);
         reader.channel.waitsNoMore();
         gate.closed(reader.channel.listener(), reason);
         MqttChannel.closeNow(reader.channel.channel());

@@ -23,6 +23,11 @@ final class UnfinishedPackets {
         return unfinishedBytes < LARGE_BYTES ? 0 : unfinishedBytes;
     }
 
+    /** Returns whether another client's unfinished packet began before this one's. */
+    boolean hasOlder(MqttChannel channel) {
+        return !oldestFirst.isEmpty() && oldestFirst.iterator().next() != channel;
+    }
+
     /** More bytes of a client's packet have come, or it is whole, and perhaps the next one has begun. */
     void changed(MqttChannel channel, int before, int now) {
         if (now < before) {

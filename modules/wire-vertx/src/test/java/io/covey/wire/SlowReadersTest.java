@@ -218,7 +218,7 @@ class SlowReadersTest {
 
             awaitSweep(reads);
             assertThat(closed).isEmpty();
-            assertThat(pending(reads)).isGreaterThan(8 << 20);
+            assertThat(gate.outputBytes()).isGreaterThan(8 << 20);
         }
     }
 

@@ -289,7 +289,10 @@ class WebSocketTest {
         byte[] expected = encode(ProtocolVersion.V5, connAck, new PingResp(), publish("a", large));
         byte[] small = receive(FINAL | BINARY);
         assertThat(small).isEqualTo(Arrays.copyOf(expected, expected.length - large.length));
-        assertThat(receive(FINAL | BINARY)).isEqualTo(large);
+        for (int at = 0; at < large.length; at += PayloadStream.CHUNK_BYTES) {
+            assertThat(receive(FINAL | BINARY))
+                    .isEqualTo(Arrays.copyOfRange(large, at, Math.min(large.length, at + PayloadStream.CHUNK_BYTES)));
+        }
     }
 
     @Test
