@@ -6,6 +6,7 @@ import io.covey.tls.ServerCertificate;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Set;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
@@ -53,6 +54,12 @@ final class ManagementAddress {
     /** A client for the node that the options name. */
     ManagementClient client() {
         return new ManagementClient(base(), ManagementCredentials.header(credentials, System.getenv()), trust());
+    }
+
+    /** Starts a GET request for a large response from the node that the options name. */
+    Download download(String path, Duration idleTimeout) {
+        return Download.open(
+                base() + path, ManagementCredentials.header(credentials, System.getenv()), trust(), idleTimeout);
     }
 
     /** What is trusted at an https address, or null for the authorities of Java. */

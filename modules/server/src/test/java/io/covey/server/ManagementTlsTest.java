@@ -105,6 +105,14 @@ class ManagementTlsTest {
                 .as(told.toString())
                 .isZero();
         assertThat(run("health", "live", "--management", address)).isEqualTo(1);
+        String backup = directory.resolve("backup").toString();
+        assertThat(run("backup", "--to", backup, "--management", address)).isEqualTo(2);
+        assertThat(told.toString()).contains("cannot connect to " + address);
+        assertThat(run("backup", "--to", backup, "--management", address, "--ca-file", authority.toString()))
+                .isEqualTo(2);
+        assertThat(told.toString())
+                .as("this server has no backup, but TLS succeeds")
+                .contains("the response of " + address);
         assertThat(run(
                         "health",
                         "live",

@@ -1,21 +1,15 @@
 package io.covey.storage;
 
 import io.covey.bucket.Bucket;
-import io.covey.bucket.BucketLimits;
-import io.covey.bucket.UnknownFormatException;
-import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.SplicedBytes;
 import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
 import java.io.DataOutputStream;
-import java.io.EOFException;
 import java.io.IOException;
-import java.io.OutputStream;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -26,51 +20,80 @@ import java.util.List;
  * length, CRC32C and bytes. All numbers have four bytes.
  */
 public final class BackupFile {
-    private static final long MAGIC = 0x434F_5645_5942_414BL; // "COVEYBAK"
+    static final long MAGIC = 0x434F_5645_5942_414BL; // "COVEYBAK"
 
     private BackupFile() {}
 
     /**
-     * Writes a backup to a new file.
+     * Writes a backup of stopped nodes to a new file. After a failure, the file does not exist.
      *
-     * @return one line about its contents, for the operator
      * @throws StorageException if a partition is damaged in all directories, the directories do not belong together, or the file exists
      */
-    public static String write(List<Path> directories, Path file) {
+    public static BackupContents write(List<Path> directories, Path file) {
+        if (Files.exists(file)) {
+            throw new StorageException("cannot write " + file + ": it exists");
+        }
         List<RecoveredCopy> newest = newest(directories);
-        try (OutputStream raw =
-                        Files.newOutputStream(Files.createFile(file, OwnerOnly.file()), StandardOpenOption.WRITE);
-                DataOutputStream out = new DataOutputStream(raw)) {
-            List<RecoveredCopy> present =
-                    newest.stream().filter(copy -> copy.bucket() != null).toList();
-            writeHead(newest.size(), present.size(), out);
-            long sessions = 0;
-            long retained = 0;
-            for (RecoveredCopy copy : present) {
+        try (PendingFile pending = new PendingFile(file)) {
+            int present =
+                    (int) newest.stream().filter(copy -> copy.bucket() != null).count();
+            writeHead(LogFormat.VERSION, newest.size(), present, pending.out());
+            BackupContents contents = BackupContents.empty(newest.size());
+            for (RecoveredCopy copy : newest) {
                 Bucket bucket = copy.bucket();
                 if (bucket != null) {
-                    sessions += bucket.figures().sessions().all();
-                    retained += bucket.figures().retained().messages();
-                    write(copy.partition(), bucket, out);
+                    contents = contents.plus(bucket);
+                    write(copy.partition(), bucket, pending.out());
                 }
             }
-            return sessions + " sessions and " + retained + " retained messages in " + present.size() + " of "
-                    + newest.size() + " partitions";
+            pending.commit();
+            return contents;
         } catch (IOException failure) {
             throw new StorageException("cannot write " + file + ": " + NioDisk.reason(failure), failure);
         }
     }
 
-    private static void writeHead(int partitions, int buckets, DataOutputStream out) throws IOException {
+    /**
+     * Verifies the backup of a running cluster while it arrives, and then replaces the file atomically. After a failure,
+     * the file is unchanged.
+     *
+     * @param source the backup; an {@link IOException} from it is reported as a failure to write the file
+     * @param name what error messages call the source
+     * @throws StorageException if the source is not a valid backup with all partitions, or the file cannot be written
+     */
+    public static BackupContents save(InputStream source, String name, Path file) {
+        try (PendingFile pending = new PendingFile(file)) {
+            BackupContents contents = new BackupReader(source, name).readTo(new BackupReader.Sink() {
+                @Override
+                public void head(int format, int partitions, int buckets) throws IOException {
+                    if (buckets < partitions) {
+                        throw new StorageException(name + " has only " + buckets + " of " + partitions + " partitions");
+                    }
+                    writeHead(format, partitions, buckets, pending.out());
+                }
+
+                @Override
+                public void bucket(int partition, Bucket bucket, byte[] bytes) throws IOException {
+                    write(partition, bytes, bytes.length, pending.out());
+                }
+            });
+            pending.commit();
+            return contents;
+        } catch (IOException failure) {
+            throw new StorageException("cannot write " + file + ": " + NioDisk.reason(failure), failure);
+        }
+    }
+
+    private static void writeHead(int format, int partitions, int buckets, DataOutputStream out) throws IOException {
         out.writeLong(MAGIC);
-        out.writeInt(LogFormat.VERSION);
+        out.writeInt(format);
         out.writeInt(partitions);
         out.writeInt(buckets);
     }
 
     /** The first bytes of a backup that has a bucket for every partition. {@link #part} makes what follows, partition by partition. */
     public static byte[] head(int partitions) {
-        return bytes(out -> writeHead(partitions, partitions, out));
+        return bytes(out -> writeHead(LogFormat.VERSION, partitions, partitions, out));
     }
 
     /** The part of a backup with one bucket. */
@@ -98,16 +121,27 @@ public final class BackupFile {
 
     private static void write(int partition, Bucket bucket, DataOutputStream out) throws IOException {
         ByteWriter bytes = bucket.written();
+        write(partition, bytes.array(), bytes.size(), out);
+    }
+
+    private static void write(int partition, byte[] bucket, int length, DataOutputStream out) throws IOException {
         out.writeInt(partition);
-        out.writeInt(bytes.size());
-        out.writeInt(LogFormat.crc(bytes.array(), 0, bytes.size()));
-        out.write(bytes.array(), 0, bytes.size());
+        out.writeInt(length);
+        out.writeInt(LogFormat.crc(bucket, 0, length));
+        out.write(bucket, 0, length);
     }
 
     private static List<RecoveredCopy> newest(List<Path> directories) {
         List<RecoveredCopy> newest = new ArrayList<>();
+        String formation = "";
         for (Path directory : directories) {
-            List<RecoveredCopy> copies = Doctor.examine(directory).copies();
+            Doctor doctor = Doctor.examine(directory);
+            if (!formation.isEmpty() && !doctor.formation().isEmpty() && !formation.equals(doctor.formation())) {
+                throw new StorageException(directory + " belongs to another formation of the cluster than the"
+                        + " directories before it; back up each formation to a file of its own");
+            }
+            formation = formation.isEmpty() ? doctor.formation() : formation;
+            List<RecoveredCopy> copies = doctor.copies();
             if (!newest.isEmpty() && newest.size() != copies.size()) {
                 throw new StorageException(directory + " was made for " + copies.size()
                         + " partitions, the one before for " + newest.size());
@@ -138,59 +172,5 @@ public final class BackupFile {
         return other == null
                 || !than.isSound() && mine.version().compareTo(other.version()) >= 0
                 || mine.version().compareTo(other.version()) > 0;
-    }
-
-    /**
-     * Fills the directory of one node from a backup. To restore a cluster, start one node with this directory and the others with empty ones.
-     *
-     * @param cluster the cluster's name, or the empty string for a node without a cluster
-     * @throws StorageException if the directory is not empty, or the file is not a complete backup
-     */
-    public static void restore(Path file, Path directory, String node, String cluster) {
-        try (DataInputStream in = new DataInputStream(Files.newInputStream(file));
-                NioDisk disk = NioDisk.open(directory)) {
-            if (!disk.list().isEmpty()) {
-                throw new StorageException(directory + " is not empty; a backup is restored to an empty directory");
-            }
-            if (in.readLong() != MAGIC) {
-                throw new StorageException(file + " is not a backup");
-            }
-            int format = in.readInt();
-            if (format > LogFormat.VERSION) {
-                throw new StorageException(
-                        file + " has format " + format + ", this release reads up to " + LogFormat.VERSION);
-            }
-            int partitions = in.readInt();
-            for (int left = in.readInt(); left > 0; left--) {
-                restore(in, file, disk);
-            }
-            new NodeIdentity(node, cluster, partitions).write(disk);
-        } catch (EOFException cut) {
-            throw new StorageException(file + " is cut short", cut);
-        } catch (IOException failure) {
-            throw new StorageException("cannot restore " + file + ": " + NioDisk.reason(failure), failure);
-        }
-    }
-
-    private static void restore(DataInputStream in, Path file, Disk disk) throws IOException {
-        int partition = in.readInt();
-        int length = in.readInt();
-        int crc = in.readInt();
-        if (length < 0) {
-            throw new StorageException(file + " is corrupt at partition " + partition);
-        }
-        byte[] bytes = in.readNBytes(length);
-        if (bytes.length < length) {
-            throw new EOFException();
-        }
-        if (crc != LogFormat.crc(bytes, 0, length)) {
-            throw new StorageException(file + " fails its checksum at partition " + partition);
-        }
-        try {
-            Bucket bucket = Bucket.restore(new ByteReader(bytes), BucketLimits.DEFAULT);
-            new SnapshotFile(partition, 0, true).write(disk, bucket.version(), bytes, length);
-        } catch (UnknownFormatException newer) {
-            throw new StorageException(file + ": " + newer.getMessage() + "; restore it with the newer release", newer);
-        }
     }
 }

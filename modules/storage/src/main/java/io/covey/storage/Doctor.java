@@ -15,8 +15,10 @@ import java.util.List;
  * @param faults the damage that was found
  * @param copies the bucket of each partition
  * @param node the name of the node that owns the directory
+ * @param formation the id of the cluster formation that the directory belongs to, or the empty string
  */
-public record Doctor(List<String> lines, List<Fault> faults, List<RecoveredCopy> copies, String node) {
+public record Doctor(
+        List<String> lines, List<Fault> faults, List<RecoveredCopy> copies, String node, String formation) {
     /**
      * Reads all files of a directory.
      *
@@ -59,7 +61,7 @@ public record Doctor(List<String> lines, List<Fault> faults, List<RecoveredCopy>
         lines.add("");
         lines.add(recovery.faults().isEmpty() ? "no faults" : recovery.faults().size() + " faults:");
         recovery.faults().forEach(fault -> lines.add((fault.harmless() ? "harmless  " : "damage    ") + fault));
-        return new Doctor(lines, List.copyOf(recovery.faults()), copies, identity.node());
+        return new Doctor(lines, List.copyOf(recovery.faults()), copies, identity.node(), identity.formation());
     }
 
     private static String line(RecoveredCopy copy) {

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 
 /** A directory of the operating system, locked for this process. */
 final class NioDisk implements Disk {
-    private static final String LOCK = "covey.lock";
+    static final String LOCK = "covey.lock";
 
     private static final int PROBE_BYTES = 64 << 10;
 

@@ -72,7 +72,8 @@ public final class StorageDirectory {
             for (String name : files) {
                 if (LogFormat.base(name) >= 0 || SnapshotFile.of(name) != null) {
                     throw new StorageException("storage.directory: " + disk + " holds data, but its "
-                            + NodeIdentity.FILE + " is missing; put that back, or choose another directory");
+                            + NodeIdentity.FILE + " is missing; put that back, or choose another directory."
+                            + " If covey restore was interrupted, empty the directory and run it again");
                 }
             }
             mine.write(disk);
@@ -81,11 +82,14 @@ public final class StorageDirectory {
         NodeIdentity found = NodeIdentity.read(disk);
         if (!found.cluster().equals(mine.cluster())) {
             throw new StorageException("storage.directory: " + disk + " belongs to " + clusterOf(found)
-                    + ", and this is " + clusterOf(mine));
+                    + ", and this is " + clusterOf(mine)
+                    + ". If it was just restored, move it away and run covey restore "
+                    + (mine.cluster().isEmpty() ? "without --cluster" : "with --cluster " + mine.cluster()));
         }
         if (!found.node().equals(mine.node())) {
             throw new StorageException("storage.directory: " + disk + " belongs to the node '" + found.node()
-                    + "', and this is '" + mine.node() + "'; give each node a directory of its own");
+                    + "', and this is '" + mine.node() + "'; give each node a directory of its own, or set node.name="
+                    + found.node());
         }
         if (found.partitions() != mine.partitions()) {
             throw new StorageException("storage.directory: " + disk + " was made for " + found.partitions()

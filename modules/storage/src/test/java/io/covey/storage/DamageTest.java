@@ -283,9 +283,10 @@ class DamageTest {
                 .isInstanceOf(StorageException.class)
                 .hasMessage(
                         "storage.directory: memory belongs to the node 'node-1', and this is 'node-2'; give each node"
-                                + " a directory of its own");
+                                + " a directory of its own, or set node.name=node-1");
         assertThatThrownBy(() -> StorageDirectory.open(disk, TestNode.NAME, "shop", PARTITIONS))
-                .hasMessageContaining("belongs to a node alone, and this is a node of the cluster 'shop'");
+                .hasMessageContaining("belongs to a node alone, and this is a node of the cluster 'shop'")
+                .hasMessageEndingWith("run covey restore with --cluster shop");
         assertThatThrownBy(() -> StorageDirectory.open(disk, TestNode.NAME, "", 5))
                 .hasMessageContaining("was made for 3 partitions, and cluster.partitions says 5");
     }

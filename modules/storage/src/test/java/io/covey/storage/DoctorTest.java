@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.covey.bucket.BucketLimits;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -98,10 +100,10 @@ class DoctorTest {
         behind.abandon();
         Path file = temporary.resolve("backup");
 
-        assertThat(BackupFile.write(List.of(older, data), file)).contains("in 3 of 3 partitions");
+        assertThat(BackupFile.write(List.of(older, data), file).summary()).contains("in 3 of 3 partitions");
         assertThatThrownBy(() -> BackupFile.write(List.of(data), file)).hasMessageStartingWith("cannot write " + file);
         Path restored = temporary.resolve("restored");
-        BackupFile.restore(file, restored, "node-1", "");
+        BackupRestore.restore(file, restored, "node-1", "");
 
         List<RecoveredCopy> expected = Doctor.examine(data).copies();
         StorageDirectory directory = StorageDirectory.open(restored, "node-1", "", 3);
@@ -111,31 +113,57 @@ class DoctorTest {
             assertThat(copies.get(i).bucket().digest())
                     .isEqualTo(expected.get(i).bucket().digest());
         }
-        assertThatThrownBy(() -> BackupFile.restore(file, restored, "node-1", ""))
+        assertThatThrownBy(() -> BackupRestore.restore(file, restored, "node-1", ""))
                 .hasMessageContaining("is not empty");
     }
 
     @Test
-    void aBackupThatIsNotWholeIsRefused() throws Exception {
+    void directoriesOfDifferentFormationsAreNotMixedIntoOneBackup() throws Exception {
+        List<Path> directories = List.of(temporary.resolve("a"), temporary.resolve("b"));
+        for (Path each : directories) {
+            StorageDirectory directory = StorageDirectory.open(each, "n", "shop", 3);
+            directory.recordFormation(each.toString());
+            directory.close();
+        }
+        Path file = temporary.resolve("backup");
+
+        assertThatThrownBy(() -> BackupFile.write(directories, file)).hasMessageContaining("another formation");
+        assertThat(file).doesNotExist();
+    }
+
+    private void assertRejected(byte[] content, String message) throws Exception {
+        Path file = Files.write(temporary.resolve("invalid"), content);
+        Path volume = Files.createDirectories(temporary.resolve("volume"));
+        for (Path directory : List.of(volume, volume.resolve("new/data"))) {
+            assertThatThrownBy(() -> BackupRestore.restore(file, directory, "n", ""))
+                    .isInstanceOf(StorageException.class)
+                    .hasMessageContaining(message);
+            assertThat(volume).isEmptyDirectory();
+        }
+    }
+
+    private static byte[] withInt(byte[] bytes, int offset, int value) {
+        return ByteBuffer.wrap(bytes.clone()).putInt(offset, value).array();
+    }
+
+    @Test
+    void anInvalidBackupIsRejectedAndLeavesNothingBehind() throws Exception {
         Path data = temporary.resolve("data");
         filled(data).abandon();
         Path file = temporary.resolve("backup");
         BackupFile.write(List.of(data), file);
         byte[] bytes = Files.readAllBytes(file);
-        bytes[bytes.length - 5] ^= 1;
-        Files.write(file, bytes);
-        assertThatThrownBy(() -> BackupFile.restore(file, temporary.resolve("a"), "n", ""))
-                .hasMessageContaining("fails its checksum");
-        byte[] negative = bytes.clone();
-        negative[24] |= (byte) 0x80; // the length of the first bucket
-        Files.write(file, negative);
-        assertThatThrownBy(() -> BackupFile.restore(file, temporary.resolve("d"), "n", ""))
-                .hasMessageContaining("is corrupt at partition 0");
-        Files.write(file, java.util.Arrays.copyOf(bytes, bytes.length - 1));
-        assertThatThrownBy(() -> BackupFile.restore(file, temporary.resolve("b"), "n", ""))
-                .hasMessageContaining("is cut short");
-        Files.write(file, "something else".getBytes(java.nio.charset.StandardCharsets.UTF_8));
-        assertThatThrownBy(() -> BackupFile.restore(file, temporary.resolve("c"), "n", ""))
-                .hasMessageContaining("is not a backup");
+
+        assertRejected(withInt(bytes, bytes.length - 8, 0x1234_5678), "fails its checksum at partition 2");
+        assertRejected(Arrays.copyOf(bytes, bytes.length - 1), "is truncated");
+        assertRejected(Arrays.copyOf(bytes, bytes.length + 1), "data after the last partition");
+        assertRejected(withInt(bytes, 8, 999), "has format 999");
+        assertRejected(withInt(bytes, 12, -1), "has a corrupt header"); // the partition count
+        assertRejected(withInt(bytes, 20, 1), "unexpected partition 1"); // the first bucket's partition
+        assertRejected(withInt(bytes, 20, 3), "unexpected partition 3");
+        assertRejected(withInt(bytes, 24, -1), "is corrupt at partition 0"); // its length
+        assertRejected(withInt(withInt(bytes, 24, 0), 28, 0), "is corrupt at partition 0"); // no bytes, valid checksum
+        assertRejected(new byte[0], "is not a backup");
+        assertRejected(new byte[] {(byte) 0xFD, '7', 'z'}, "is not a backup; decompress it first");
     }
 }

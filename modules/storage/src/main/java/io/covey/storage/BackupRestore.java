@@ -1,0 +1,80 @@
+package io.covey.storage;
+
+import io.covey.bucket.Bucket;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Creates a node's directory from a {@link BackupFile}. */
+public final class BackupRestore {
+    private BackupRestore() {}
+
+    /**
+     * Restores a backup into an empty or new directory. After a failure, the directory is as it was before.
+     *
+     * @param cluster the cluster's name, or the empty string for a standalone node
+     * @throws StorageException if the directory is not empty or not writable, or the file is not a valid backup
+     */
+    public static BackupContents restore(Path file, Path directory, String node, String cluster) {
+        if (!Files.exists(file)) {
+            throw new StorageException("cannot restore " + file + ": no such file");
+        }
+        List<Path> created = missingPaths(directory.toAbsolutePath().resolve(NioDisk.LOCK));
+        try (InputStream in = Files.newInputStream(file);
+                NioDisk disk = NioDisk.open(directory)) {
+            try {
+                return restore(new BackupReader(in, file.toString()), disk, node, cluster);
+            } catch (IOException | RuntimeException | OutOfMemoryError failure) {
+                for (Path path : created) {
+                    Files.delete(path);
+                }
+                throw failure;
+            }
+        } catch (IOException failure) {
+            throw new StorageException(
+                    "cannot restore " + file + " to " + directory + ": " + NioDisk.reason(failure), failure);
+        }
+    }
+
+    /** Returns the path and its ancestors as far as they do not exist, the deepest first. */
+    private static List<Path> missingPaths(Path deepest) {
+        List<Path> missing = new ArrayList<>();
+        Path path = deepest.normalize();
+        while (path != null && Files.notExists(path, LinkOption.NOFOLLOW_LINKS)) {
+            missing.add(path);
+            path = path.getParent();
+        }
+        return missing;
+    }
+
+    private static BackupContents restore(BackupReader reader, Disk disk, String node, String cluster)
+            throws IOException {
+        if (!disk.list().isEmpty()) {
+            throw new StorageException(disk + " is not empty; move it away, or restore to another directory");
+        }
+        try {
+            BackupContents contents = reader.readTo(new BackupReader.Sink() {
+                @Override
+                public void head(int format, int partitions, int buckets) {
+                    // The identity is written last, so that no node starts from an interrupted restore.
+                }
+
+                @Override
+                public void bucket(int partition, Bucket bucket, byte[] bytes) throws IOException {
+                    new SnapshotFile(partition, 0, true).write(disk, bucket.version(), bytes, bytes.length);
+                }
+            });
+            new NodeIdentity(node, cluster, contents.partitions()).write(disk);
+            return contents;
+        } catch (IOException | RuntimeException | OutOfMemoryError failure) {
+            for (String name : disk.list()) { // the directory was empty and is locked, so all files are ours
+                disk.delete(name);
+            }
+            throw failure;
+        }
+    }
+}
