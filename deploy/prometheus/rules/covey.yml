@@ -102,7 +102,7 @@ groups:
           severity: page
         annotations:
           summary: "{{ $labels.instance }} waits for other nodes' disks"
-          description: "/health/ready says whose. Start these nodes, or say with cluster.recovery-members that fewer are enough."
+          description: "/health/ready says whose. Start these nodes, or say with cluster.recovery-members that fewer are enough. That loses data if more than cluster.backup-count nodes are missing."
 
       - alert: CoveyDamagedPartitions
         expr: covey_recovery_partitions{job="covey", state="damaged"} > 0

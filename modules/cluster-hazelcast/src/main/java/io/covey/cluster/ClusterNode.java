@@ -136,7 +136,8 @@ public final class ClusterNode {
                 storage,
                 nodeId,
                 gone -> onThread(() -> membership.earlier(gone)),
-                () -> onThread(this::mayBegin));
+                () -> onThread(this::mayBegin),
+                formation::mayStay);
         leftovers = new Leftovers(buckets, host, lostBuckets::counts);
         replicas = new ReplicaCheck(buckets, host);
         replicaWatch = new Recurring("covey-replicas", REPLICA_LOOK_MILLIS, replicas::lookAtOwned);
@@ -182,7 +183,7 @@ public final class ClusterNode {
         ClusterNode node = new ClusterNode(settings, incarnation, storage, load, haltSwitch);
         try {
             CommonSettings.of(settings).check(node.hazelcast);
-            node.promotion.whereNotFormed();
+            node.promotion.whereNotFormed(node.formation::checkDirectory);
             node.startVertx(options, extras);
         } catch (RuntimeException failure) {
             node.terminate();

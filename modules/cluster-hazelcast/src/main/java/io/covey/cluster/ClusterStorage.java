@@ -1,6 +1,7 @@
 package io.covey.cluster;
 
 import io.covey.bucket.Bucket;
+import io.covey.bucket.BucketVersion;
 import io.covey.storage.BucketJournal;
 import io.covey.storage.DiskJournal;
 import io.covey.storage.Durability;
@@ -88,6 +89,15 @@ public final class ClusterStorage {
         return directory == null ? "" : directory.formation();
     }
 
+    /** Returns whether the disk has data but belongs to no formation, which is how {@code covey restore} leaves it. */
+    boolean isRestored() {
+        return !copies.isEmpty()
+                && formation().isEmpty()
+                && copies.stream()
+                        .map(RecoveredCopy::bucket)
+                        .anyMatch(bucket -> bucket != null && !bucket.version().equals(BucketVersion.ZERO));
+    }
+
     /** Notes on the disk which formation the directory belongs to; blocks. */
     void recordFormation(String formation) {
         if (directory != null && !directory.formation().equals(formation)) {
@@ -126,7 +136,8 @@ public final class ClusterStorage {
      * partition's thread.
      */
     boolean isWritable(int partition, Bucket bucket) {
-        return !hasLeft() && journal().isWritable(partition, bucket);
+        // A restored disk takes no batches until a recovery has adopted its data, or they would overwrite it.
+        return !hasLeft() && !isRestored() && journal().isWritable(partition, bucket);
     }
 
     /** The copies that were on the disk at the start, one for each partition; empty without a disk, or once the cluster needs none of them. */

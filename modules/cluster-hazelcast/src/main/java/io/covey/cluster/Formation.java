@@ -59,6 +59,7 @@ final class Formation implements Runnable {
     private boolean told;
     private byte @Nullable [] done;
     private long reportedNanos = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(REPORT_MILLIS);
+    private long changedNanos;
     private final long begunNanos = System.nanoTime();
     private volatile String status = "the cluster is not formed yet";
     private volatile boolean stopped;
@@ -138,6 +139,9 @@ final class Formation implements Runnable {
                 return true;
             }
             tellWhatTheDiskHolds();
+            if (storage.isRestored()) {
+                RecoveryPlan.formation(inventories.all()); // before this member takes part in any plan
+            }
             if (mark != null) {
                 takePart();
             }
@@ -151,10 +155,10 @@ final class Formation implements Runnable {
         } catch (HazelcastInstanceNotActiveException ended) {
             throw ended;
         } catch (ForeignDirectoryException foreign) {
-            foreignDirectory.accept(foreign);
+            reject(foreign);
             return false;
         } catch (RecoveryPlan.NotYet waiting) {
-            report(String.valueOf(waiting.getMessage()));
+            report(waiting);
             return false;
         } catch (RuntimeException failure) {
             LOG.info("the cluster is not formed yet: {}", failure.toString());
@@ -189,6 +193,19 @@ final class Formation implements Runnable {
                 : "the cluster is not formed yet: its oldest member, " + oldest.getAddress() + ", does that";
     }
 
+    /** Logs a routine step only once it has stalled, so that its line does not delay one that needs the operator. */
+    private void report(RecoveryPlan.NotYet waiting) {
+        String what = String.valueOf(waiting.getMessage());
+        long now = System.nanoTime();
+        if (!what.equals(status)) {
+            status = what;
+            changedNanos = now;
+        }
+        if (!waiting.isRoutine() || now - changedNanos >= TimeUnit.MILLISECONDS.toNanos(REPORT_MILLIS)) {
+            report(what);
+        }
+    }
+
     private void report(String what) {
         status = what;
         long now = System.nanoTime();
@@ -198,18 +215,62 @@ final class Formation implements Runnable {
         }
     }
 
+    /**
+     * Checks that joining discards no data: a member replaces the buckets on its disk with those of the cluster, which is
+     * safe only if the cluster descends from them. Blocks.
+     *
+     * @throws ForeignDirectoryException if the cluster was formed, or is forming, without this disk's data
+     */
+    void checkDirectory() {
+        if (storage.isRestored() && marks.get(MARK) != null) {
+            throw new ForeignDirectoryException("storage.directory was restored from a backup, but the cluster was"
+                    + " formed without it; this node does not join, and its data is unchanged. To use the backup, stop"
+                    + " all nodes, move the directories of the other nodes away and start this node first. To keep the"
+                    + " cluster's current data instead, start this node with an empty directory");
+        }
+        if (marks.get(ID) instanceof String formation) {
+            requireSame(formation);
+        }
+    }
+
+    /** Ends this member and returns false if a merge has brought it into another formation. Blocks; from any thread. */
+    boolean mayStay() {
+        try {
+            checkDirectory();
+            return true;
+        } catch (ForeignDirectoryException foreign) {
+            reject(foreign);
+            return false;
+        }
+    }
+
+    private void reject(ForeignDirectoryException foreign) {
+        stopped = true;
+        status = String.valueOf(foreign.getMessage());
+        foreignDirectory.accept(foreign);
+    }
+
+    private void requireSame(String formation) {
+        String mine = storage.formation();
+        if (!mine.isEmpty() && !mine.equals(formation)) {
+            throw new ForeignDirectoryException("storage.directory belongs to another formation of this cluster; this"
+                    + " node does not join. To use its data, stop the running nodes, move their directories away and"
+                    + " start the nodes of this formation first. To keep the cluster's current data instead, start"
+                    + " this node with an empty directory");
+        }
+    }
+
+    /** Records the formation on this member's disk, unless the disk belongs to another one. */
+    private void adopt(String formation) {
+        requireSame(formation);
+        storage.recordFormation(formation);
+    }
+
     /** Lets the node use the buckets. A disk of another formation must stay as it is, so its member ends. */
     private void join() {
-        Object id = marks.get(ID);
-        if (id instanceof String formation) {
-            String mine = storage.formation();
-            if (!mine.isEmpty() && !mine.equals(formation)) {
-                stopped = true;
-                status =
-                        "storage.directory belongs to another formation of this cluster: move it away to join with an empty one";
-                throw new ForeignDirectoryException(status);
-            }
-            storage.recordFormation(formation);
+        checkDirectory();
+        if (marks.get(ID) instanceof String formation) {
+            adopt(formation);
         }
         storage.recordLeft(false);
         takeTime();
@@ -240,8 +301,8 @@ final class Formation implements Runnable {
                 marks.set(DONE_PREFIX + nodeId, plan);
                 done = plan;
             }
-        } else if (marks.get(ID) instanceof String id && done == null) {
-            storage.recordFormation(id);
+        } else if (marks.get(ID) instanceof String id && done == null && !storage.isRestored()) {
+            adopt(id);
             byte[] noted = id.getBytes(StandardCharsets.UTF_8);
             marks.set(DONE_PREFIX + nodeId, noted);
             done = noted;
@@ -249,8 +310,10 @@ final class Formation implements Runnable {
     }
 
     private boolean restore(RecoveryPlan plan) {
-        if (!plan.formation().isEmpty()) {
-            storage.recordFormation(plan.formation());
+        // Every member records the formation before the mark FORMED. So a disk that is still restored then took no
+        // part.
+        if (marks.get(ID) instanceof String formation) {
+            adopt(formation);
         }
         for (int partition = 0; partition < buckets.partitionCount(); partition++) {
             Bucket bucket = storage.copy(partition);
@@ -311,7 +374,11 @@ final class Formation implements Runnable {
                     "the cluster is formed again from the members' disks; members={} partitions={}",
                     disks.size(),
                     buckets.partitionCount());
-            marks.set(ID, plan.formation().isEmpty() ? UUID.randomUUID().toString() : plan.formation());
+            if (plan.formation().isEmpty()) {
+                marks.putIfAbsent(ID, UUID.randomUUID().toString()); // members may have recorded it for an earlier plan
+            } else {
+                marks.set(ID, plan.formation());
+            }
             tellTime(disks.values());
             marks.set(PLAN, bytes);
         }
@@ -321,7 +388,7 @@ final class Formation implements Runnable {
         takePart();
         int ready = areDone(disks, bytes);
         if (ready < disks.size()) {
-            throw new RecoveryPlan.NotYet(
+            throw RecoveryPlan.NotYet.routine(
                     "recovery: " + ready + " of " + disks.size() + " members have brought back what their disks hold");
         }
         return areAllThere(partition -> plan.sources().get(partition).isEmpty());
@@ -374,7 +441,7 @@ final class Formation implements Runnable {
         return buckets.map().executeOnKey(buckets.key(partition), new FormationProcessor(partition, create));
     }
 
-    /** This member's disk belongs to another formation of the cluster. */
+    /** This member's disk has data that the cluster does not have: a restored backup, or another formation. */
     static final class ForeignDirectoryException extends IllegalStateException {
         private static final long serialVersionUID = 1L;
 

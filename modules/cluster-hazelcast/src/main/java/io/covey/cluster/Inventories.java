@@ -52,7 +52,8 @@ final class Inventories {
         for (Member member : hazelcast.getCluster().getMembers()) {
             Inventory told = of(member);
             if (told == null) {
-                throw new RecoveryPlan.NotYet("the member " + member.getAddress() + " has not told yet what it holds");
+                throw RecoveryPlan.NotYet.routine(
+                        "the member " + member.getAddress() + " has not told yet what it holds");
             }
             all.put(name.apply(member), told);
         }

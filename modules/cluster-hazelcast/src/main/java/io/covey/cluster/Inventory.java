@@ -58,6 +58,27 @@ record Inventory(String formation, List<Long> nodes, List<Copy> copies, long agr
                 storage.formation(), List.copyOf(nodes), copies, storage.agreed(), storage.hasLeft(), timeMillis);
     }
 
+    /** Returns whether the disk has data but belongs to no formation, which is how {@code covey restore} leaves it. */
+    boolean isRestored() {
+        return formation.isEmpty() && copies.stream().anyMatch(Inventory::isUsed);
+    }
+
+    /** Returns whether both disks have data of some partition, at different versions. */
+    boolean differsFrom(Inventory other) {
+        for (int partition = 0; partition < Math.min(copies.size(), other.copies.size()); partition++) {
+            Copy mine = copies.get(partition);
+            Copy theirs = other.copies.get(partition);
+            if (isUsed(mine) && isUsed(theirs) && !mine.version().equals(theirs.version())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isUsed(Copy copy) {
+        return !copy.version().equals(BucketVersion.ZERO);
+    }
+
     boolean isEmpty() {
         return formation.isEmpty() && copies.stream().allMatch(copy -> copy.state() == Copy.ABSENT);
     }

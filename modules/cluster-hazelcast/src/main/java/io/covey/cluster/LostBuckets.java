@@ -15,6 +15,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -63,6 +64,7 @@ final class LostBuckets {
     private final Recurring loop = new Recurring("covey-lost-buckets", this::periodMillis, this::runOnce);
     private final BroughtCopies brought;
     private final Runnable counting;
+    private final BooleanSupplier sameFormation;
     /** How often this member has begun to go over to another side of a split. */
     private final AtomicInteger merges = new AtomicInteger();
 
@@ -84,6 +86,7 @@ final class LostBuckets {
     /**
      * @param departed hears of incarnations that a brought bucket knows and that are no members any more
      * @param counting runs when this node begins to count: the owners have all that this member has brought
+     * @param sameFormation asked before brought copies are compared, since versions of different formations are unrelated
      */
     LostBuckets(
             HazelcastBuckets buckets,
@@ -92,7 +95,9 @@ final class LostBuckets {
             ClusterStorage storage,
             String nodeId,
             Consumer<List<Long>> departed,
-            Runnable counting) {
+            Runnable counting,
+            BooleanSupplier sameFormation) {
+        this.sameFormation = sameFormation;
         this.brought = new BroughtCopies(buckets, storage);
         this.counting = counting;
         this.hazelcast = buckets.member();
@@ -198,7 +203,7 @@ final class LostBuckets {
 
     private void runOnce() throws InterruptedException {
         int merge = merges.get();
-        if (merging) {
+        if (merging || !counts() && !sameFormation.getAsBoolean()) {
             return;
         }
         UUID self = hazelcast.getCluster().getLocalMember().getUuid();
@@ -354,8 +359,7 @@ final class LostBuckets {
         if (here < needed) {
             throw new RecoveryPlan.NotYet(here + " of " + needed
                     + " members are here whose copies must be known" + RecoveryPlan.drained(drained)
-                    + "; cluster.recovery-members=" + here
-                    + " goes on without the others");
+                    + RecoveryPlan.remedy(here, rules));
         }
     }
 

@@ -47,18 +47,22 @@ final class Promotion implements Runnable {
     /**
      * Takes partitions at once where this member is needed for a cluster to be formed. Blocks until it is clear whether it is, within bounds.
      *
-     * @throws IllegalStateException where that does not become clear
+     * @param checkDirectory runs first, since a member with partitions overwrites their files
+     * @throws IllegalStateException where that does not become clear, or the directory must not join this cluster
      */
-    void whereNotFormed() {
+    void whereNotFormed(Runnable checkDirectory) {
         RuntimeException last = null;
         try {
             for (long tries = 0; tries < TimeUnit.SECONDS.toMillis(DECISION_SECONDS_MAX) / PAUSE_MILLIS; tries++) {
                 try {
+                    if (!isOnlyOne()) { // without a member that has partitions, there are no marks to compare with
+                        checkDirectory.run();
+                    }
                     if (isOnlyOne() || !Formation.isFormed(hazelcast)) {
                         promote();
                     }
                     return;
-                } catch (HazelcastInstanceNotActiveException ended) {
+                } catch (HazelcastInstanceNotActiveException | Formation.ForeignDirectoryException ended) {
                     throw ended;
                 } catch (HazelcastException | IllegalStateException notNow) {
                     last = notNow;

@@ -25,8 +25,24 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
     static final class NotYet extends Exception {
         private static final long serialVersionUID = 1L;
 
+        private final boolean routine;
+
         NotYet(String message) {
+            this(message, false);
+        }
+
+        private NotYet(String message, boolean routine) {
             super(message);
+            this.routine = routine;
+        }
+
+        /** Returns a wait that every recovery passes through, and that normally ends without the operator. */
+        static NotYet routine(String message) {
+            return new NotYet(message, true);
+        }
+
+        boolean isRoutine() {
+            return routine;
         }
     }
 
@@ -58,10 +74,14 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
         if (tooFew || holders < enough) {
             int here = tooFew ? counted.size() : holders;
             int empty = counted.size() - holders;
+            if (formation.isEmpty() && counted.values().stream().anyMatch(Inventory::isRestored)) {
+                throw new NotYet("the restore waits for all members: " + here + " of " + rules.membersNeeded()
+                        + " are here; start the others with empty directories");
+            }
             throw new NotYet("recovery waits for the members that hold the data: " + here + " of "
                     + rules.membersNeeded() + " are here" + (empty == 0 ? "" : ", " + empty + " with an empty disk")
                     + drained(inventories.size() - counted.size())
-                    + "; cluster.recovery-members=" + here + " goes on without the others");
+                    + remedy(holders, rules));
         }
         List<String> sources = new ArrayList<>();
         Set<Long> earlier = new TreeSet<>();
@@ -72,6 +92,19 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
             sources.add(source(counted, partition, rules));
         }
         return new RecoveryPlan(formation, sources, List.copyOf(earlier));
+    }
+
+    /** Returns the advice for missing members, which says whether {@code cluster.recovery-members} loses data. */
+    static String remedy(int holders, Rules rules) {
+        int missing = rules.expectedMembers() - holders;
+        String start = "; start the missing members";
+        if (holders == 0) {
+            return start;
+        }
+        return start + ". If they are gone for good, cluster.recovery-members=" + holders + " continues without them"
+                + (missing <= rules.backupsRequired()
+                        ? " and loses no data, since every partition has a replica here"
+                        : " and LOSES DATA: the sessions and acknowledged messages that only the missing members have");
     }
 
     /** Leaves out nodes that were drained. One that is back must not count in place of a member that is missing. */
@@ -95,7 +128,21 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
         return members == 0 ? "" : ", and " + members + " that were drained, whose disks do not count";
     }
 
-    private static String formation(Map<String, Inventory> inventories) throws NotYet {
+    /**
+     * Returns the formation that the disks belong to, or the empty string if none has one yet.
+     *
+     * @throws NotYet if the disks have unrelated data. Versions of unrelated buckets cannot be compared, so choosing the
+     *     highest would discard data
+     */
+    static String formation(Map<String, Inventory> inventories) throws NotYet {
+        for (Inventory disk : inventories.values()) {
+            if (disk.isRestored() && inventories.values().stream().anyMatch(disk::differsFrom)) {
+                throw new NotYet("one member was restored from a backup, but another has different data; nothing was"
+                        + " changed. To use the backup, stop all nodes, move the directories of the other nodes away and"
+                        + " start the restored node first. To keep their data instead, start the restored node with an"
+                        + " empty directory");
+            }
+        }
         Set<String> formations = new TreeSet<>();
         inventories.values().forEach(inventory -> formations.add(inventory.formation()));
         formations.remove("");

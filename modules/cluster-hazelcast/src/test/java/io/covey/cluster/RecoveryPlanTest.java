@@ -45,6 +45,33 @@ class RecoveryPlanTest {
     }
 
     @Test
+    void aRestoreWaitsForEmptyMembersAndAcceptsTheSameBackupTwice() throws Exception {
+        disk("empty", "", ABSENT, ABSENT);
+        disk("restored", "", sound(1, 5), sound(1, 7));
+
+        assertThatThrownBy(() -> RecoveryPlan.of(disks, 2, THREE))
+                .hasMessage(
+                        "the restore waits for all members: 2 of 3 are here; start the others with empty directories");
+        disk("same", "", sound(1, 5), sound(1, 7));
+        assertThat(RecoveryPlan.of(disks, 2, THREE).sources()).containsExactly("restored", "restored");
+    }
+
+    @Test
+    void aRestoreIsNeverMixedWithOtherData() {
+        disk("restored", "", sound(1, 5), sound(1, 7));
+        disk("empty", "", ABSENT, ABSENT);
+        for (String formation : List.of("f", "")) {
+            for (Copy other : List.of(sound(1, 6), sound(1, 8), damaged(2, 1))) {
+                disk("other", formation, ABSENT, other);
+
+                assertThatThrownBy(() -> RecoveryPlan.of(disks, 2, THREE))
+                        .hasMessageStartingWith(
+                                "one member was restored from a backup, but another has different data");
+            }
+        }
+    }
+
+    @Test
     void whatADiskHoldsIsReadAsItWasWritten() {
         Inventory inventory = new Inventory(
                 "f", List.of(5L, -7L), List.of(ABSENT, sound(3, 4), damaged(1, 2)), 77, true, 1_800_000_000_000L);
@@ -60,7 +87,8 @@ class RecoveryPlanTest {
 
         assertThatThrownBy(() -> RecoveryPlan.of(disks, 1, THREE))
                 .hasMessage("recovery waits for the members that hold the data: 2 of 3 are here;"
-                        + " cluster.recovery-members=2 goes on without the others");
+                        + " start the missing members. If they are gone for good, cluster.recovery-members=2 continues"
+                        + " without them and loses no data, since every partition has a replica here");
         assertThat(RecoveryPlan.of(disks, 1, TWO_ARE_ENOUGH).sources()).containsExactly("b");
     }
 
@@ -112,9 +140,10 @@ class RecoveryPlanTest {
         disks.put("too", new Inventory("f", List.of(8L), List.of(ABSENT, ABSENT), 0, true, 0));
 
         assertThatThrownBy(() -> RecoveryPlan.of(disks, 2, THREE))
-                .hasMessage(
+                .hasMessageStartingWith(
                         "recovery waits for the members that hold the data: 1 of 3 are here, and 2 that were drained,"
-                                + " whose disks do not count; cluster.recovery-members=1 goes on without the others");
+                                + " whose disks do not count;")
+                .hasMessageContaining("cluster.recovery-members=1 continues without them and LOSES DATA");
         disk("b", "f", ABSENT, sound(1, 3));
         disk("c", "f", sound(1, 4), sound(1, 3));
 
@@ -132,8 +161,9 @@ class RecoveryPlanTest {
         disk("newer", "", ABSENT, ABSENT);
 
         assertThatThrownBy(() -> RecoveryPlan.of(disks, 2, THREE))
-                .hasMessage("recovery waits for the members that hold the data: 1 of 3 are here, 2 with an empty disk;"
-                        + " cluster.recovery-members=1 goes on without the others");
+                .hasMessageStartingWith(
+                        "recovery waits for the members that hold the data: 1 of 3 are here, 2 with an empty disk;")
+                .hasMessageContaining("cluster.recovery-members=1 continues without them and LOSES DATA");
         disks.put("b", new Inventory("f", List.of(), List.of(ABSENT, sound(1, 3)), three, false, 0));
         assertThat(RecoveryPlan.of(disks, 2, THREE).sources())
                 .as("all but one, and each partition has a copy on two")

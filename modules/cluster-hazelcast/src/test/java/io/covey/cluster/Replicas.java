@@ -146,7 +146,7 @@ final class Replicas {
     }
 
     /** Does nothing while the member merges or compares what it brings: another merge would begin then. */
-    private static void look(TestMember member) {
+    static void look(TestMember member) {
         ClusterServiceImpl cluster = (ClusterServiceImpl) engine(member).getClusterService();
         boolean merges = !member.node.waitsFor().isEmpty();
         if (!merges && cluster.isJoined() && cluster.isMaster()) {

@@ -72,7 +72,8 @@ final class ClusterKeys {
                     0,
                     100,
                     "",
-                    "after all nodes were down: how many must be back before they continue from their disks; 0: all"),
+                    "after all nodes were down: how many must be back before they continue from their disks; 0: all."
+                            + " Loses data if more than cluster.backup-count nodes are missing"),
             Setting.number(
                             "cluster.partitions",
                             0L,
