@@ -190,10 +190,10 @@ class ReadmeTest {
         started.get(0).destroy();
         assertThat(started.get(0).waitFor(60, TimeUnit.SECONDS)).isTrue();
         StringBuilder printed = new StringBuilder();
-        for (String command : commandsOf("Keep a copy")) {
+        for (String command : commandsOf("Back up and restore")) {
             printed.append(run(command.replaceAll(" (data2?|covey\\.backup)\\b", " " + directory + "/$1")));
         }
-        assertPrinted("## Keep a copy", printed.toString());
+        assertPrinted("## Back up and restore", printed.toString().replace(directory + "/", ""));
         assertThat(directory.resolve("data2")).isDirectory();
     }
 

@@ -45,7 +45,49 @@ class ReleasedDataTest {
 
     @Test
     void ofThreeNodes() throws Exception {
-        Path data = unpack("three-nodes");
+        startCluster(unpack("three-nodes"));
+        assertNothingIsMissing();
+    }
+
+    /** Follows docs/backup.md: backs up a running node, and restores the file to one node of a new cluster. */
+    @Test
+    void ofOneNodeAfterABackupAndARestoreToACluster() throws Exception {
+        Path data = NodeProcess.newData("restored");
+        Files.createDirectories(data);
+        String file = data.resolve("covey.backup").toString();
+        int[] ports = LoopbackPorts.free(2);
+        NodeProcess source = NodeProcess.start("n0", ports[0], ports[1], unpack("one-node"), List.of());
+        try {
+            source.awaitReady();
+            assertThat(covey("backup", "--management", "http://127.0.0.1:" + ports[1], "--to", file))
+                    .contains("in 31 of 31 partitions");
+        } finally {
+            source.kill();
+        }
+
+        String first = data.resolve("data0").toString();
+        assertThat(covey("restore", "--from", file, "--data", first, "--node", "n0", "--cluster", "probe"))
+                .containsPattern("restored [1-9]\\d* sessions, [1-9]\\d* queued messages");
+        startCluster(data);
+        assertNothingIsMissing();
+    }
+
+    private static String covey(String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("covey.dist") + "/*",
+                "io.covey.server.Main"));
+        command.addAll(List.of(arguments));
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(printed).isZero();
+        return printed;
+    }
+
+    /** Starts the first node before the others, as a restore requires. */
+    private void startCluster(Path data) throws IOException, InterruptedException {
         int[][] ports = LoopbackPorts.free(3, 4);
         String members = String.join(
                 ",", Arrays.stream(ports).map(node -> "127.0.0.1:" + node[2]).toList());
@@ -58,8 +100,12 @@ class ReleasedDataTest {
                     "cluster.event-bus-port=" + ports[i][3],
                     "cluster.members=" + members);
             nodes.add(NodeProcess.start("n" + i, ports[i][0], ports[i][1], data.resolve("data" + i), cluster));
+            if (i == 0) {
+                Waiting.until(
+                        "the first node waits for the others",
+                        () -> nodes.get(0).get("/health/ready").contains("1 of 2 members are here"));
+            }
         }
-        assertNothingIsMissing();
     }
 
     private static Path unpack(String name) throws IOException {
