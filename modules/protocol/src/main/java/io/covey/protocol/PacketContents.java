@@ -86,6 +86,10 @@ enum PacketContents {
     // a client.
     PUBACK("3.4.2.2", comment(), "MQTT-3.4.2-1", new int[] {0x00, 0x10, 0x80, 0x83, 0x87, 0x90, 0x91, 0x97, 0x99}),
     PUBREC("3.5.2.2", comment(), "MQTT-3.5.2-1", new int[] {0x00, 0x10, 0x80, 0x83, 0x87, 0x90, 0x91, 0x97, 0x99}),
+    // PUBACK and PUBREC as real brokers send them, with codes of DISCONNECT: Mosquitto reports its size limit as 0x95.
+    PUBLISH_RESPONSE_LENIENT("3.4.2.2", comment(), "MQTT-3.4.2-1", new int[] {
+        0x00, 0x10, 0x80, 0x81, 0x82, 0x83, 0x87, 0x88, 0x89, 0x90, 0x91, 0x93, 0x95, 0x96, 0x97, 0x98, 0x99, 0x9A, 0x9B
+    }),
     PUBREL("3.6.2.2", comment(), "MQTT-3.6.2-1", new int[] {0x00, 0x92}),
     PUBCOMP("3.7.2.2", comment(), "MQTT-3.7.2-1", new int[] {0x00, 0x92}),
     SUBSCRIBE("3.8.2.1", properties(SUBSCRIPTION_IDENTIFIER, USER_PROPERTY)),

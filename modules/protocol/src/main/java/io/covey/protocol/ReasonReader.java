@@ -5,15 +5,23 @@ final class ReasonReader {
     private ReasonReader() {}
 
     static PubAck pubAck(PacketReader in, ProtocolVersion version) {
+        return pubAck(in, version, PacketContents.PUBACK);
+    }
+
+    static PubAck pubAck(PacketReader in, ProtocolVersion version, PacketContents contents) {
         int packetId = in.packetId();
-        ReasonCode reason = reason(in, version, PacketContents.PUBACK);
-        return new PubAck(packetId, reason, properties(in, version, PacketContents.PUBACK));
+        ReasonCode reason = reason(in, version, contents);
+        return new PubAck(packetId, reason, properties(in, version, contents));
     }
 
     static PubRec pubRec(PacketReader in, ProtocolVersion version) {
+        return pubRec(in, version, PacketContents.PUBREC);
+    }
+
+    static PubRec pubRec(PacketReader in, ProtocolVersion version, PacketContents contents) {
         int packetId = in.packetId();
-        ReasonCode reason = reason(in, version, PacketContents.PUBREC);
-        return new PubRec(packetId, reason, properties(in, version, PacketContents.PUBREC));
+        ReasonCode reason = reason(in, version, contents);
+        return new PubRec(packetId, reason, properties(in, version, contents));
     }
 
     static PubRel pubRel(PacketReader in, ProtocolVersion version) {

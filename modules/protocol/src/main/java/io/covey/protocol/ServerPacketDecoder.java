@@ -24,6 +24,8 @@ public final class ServerPacketDecoder {
     private final ProtocolVersion version;
     private final PacketReader reader = new PacketReader("MQTT-3.1.2-24", Integer.MAX_VALUE); // [MQTT-3.1.2-24]
     private final int maximumPacketSizeBytes;
+    private final PacketContents pubAck;
+    private final PacketContents pubRec;
     private final PublishReader publishReader = new PublishReader(PacketContents.PUBLISH_FROM_SERVER);
 
     /**
@@ -31,8 +33,19 @@ public final class ServerPacketDecoder {
      * @param maximumPacketSizeBytes larger packets are refused with 0x95 before they take memory
      */
     public ServerPacketDecoder(ProtocolVersion version, int maximumPacketSizeBytes) {
+        this(version, maximumPacketSizeBytes, false);
+    }
+
+    private ServerPacketDecoder(ProtocolVersion version, int maximumPacketSizeBytes, boolean lenient) {
         this.version = version;
         this.maximumPacketSizeBytes = maximumPacketSizeBytes;
+        pubAck = lenient ? PacketContents.PUBLISH_RESPONSE_LENIENT : PacketContents.PUBACK;
+        pubRec = lenient ? PacketContents.PUBLISH_RESPONSE_LENIENT : PacketContents.PUBREC;
+    }
+
+    /** Returns a decoder that also accepts the error codes that other brokers put into PUBACK and PUBREC. */
+    public static ServerPacketDecoder lenient(ProtocolVersion version, int maximumPacketSizeBytes) {
+        return new ServerPacketDecoder(version, maximumPacketSizeBytes, true);
     }
 
     /**
@@ -65,8 +78,8 @@ public final class ServerPacketDecoder {
         return switch (type) {
             case CONNACK -> connAck();
             case PUBLISH -> publishReader.read(firstByte, reader, version);
-            case PUBACK -> ReasonReader.pubAck(reader, version);
-            case PUBREC -> ReasonReader.pubRec(reader, version);
+            case PUBACK -> ReasonReader.pubAck(reader, version, pubAck);
+            case PUBREC -> ReasonReader.pubRec(reader, version, pubRec);
             case PUBREL -> ReasonReader.pubRel(reader, version);
             case PUBCOMP -> ReasonReader.pubComp(reader, version);
             case SUBACK -> subAck();

@@ -23,6 +23,9 @@ final class RemoteChannel extends ChannelInboundHandlerAdapter implements Remote
     /** A bridge is one connection for the messages of many clients, so more may wait for it than for a client. */
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(1 << 18, 1 << 19);
 
+    /** A remote broker that does not read would otherwise keep the socket and its buffers for ever. */
+    private static final long CLOSE_MICROS_MAX = 5_000_000;
+
     private final Channel channel;
     private final VertxEventLoop loop;
     private final ProtocolVersion version;
@@ -43,7 +46,8 @@ final class RemoteChannel extends ChannelInboundHandlerAdapter implements Remote
         this.loop = loop;
         this.version = version;
         this.input = input;
-        receiveBuffer = new ReceiveBuffer(channel.alloc(), new ServerPacketDecoder(version, packetBytesMax)::decode);
+        receiveBuffer =
+                new ReceiveBuffer(channel.alloc(), ServerPacketDecoder.lenient(version, packetBytesMax)::decode);
         sendBuffer = new SendBuffer(channel, loop);
         channel.config().setWriteBufferWaterMark(WATER_MARK);
         TcpKeepAlive.begin(channel);
@@ -178,6 +182,7 @@ final class RemoteChannel extends ChannelInboundHandlerAdapter implements Remote
         sendBuffer.write();
         channel.config().setAutoRead(true); // to notice when the other side closes
         channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        var unused = loop.schedule(CLOSE_MICROS_MAX, () -> MqttChannel.closeNow(channel));
     }
 
     @Override
