@@ -3,6 +3,8 @@ package io.covey.bridge;
 import io.covey.broker.ClientConnection;
 import io.covey.broker.ClientInput;
 import io.covey.broker.RetainedMessages;
+import io.covey.bucket.Command;
+import io.covey.bucket.Result;
 import io.covey.control.EventLoop;
 import io.covey.protocol.ConnAck;
 import io.covey.protocol.Properties;
@@ -11,11 +13,11 @@ import io.covey.protocol.SubAck;
 import io.covey.protocol.Subscribe;
 import io.covey.protocol.SubscriptionRequest;
 import io.covey.protocol.Unsubscribe;
+import io.covey.routing.Subscription;
 import io.covey.wire.RemoteAddress;
 import io.covey.wire.RemoteInput;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiConsumer;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -28,31 +30,36 @@ import org.slf4j.LoggerFactory;
  */
 final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(Bridge.class);
+    private static final long TICK_MICROS = 500_000;
 
-    /** Retained messages come when the subscription is new, so not with each connection. */
-    private static final int RETAINED_WHERE_NEW = 1;
+    /** A connection without traffic counts as progress once it has lasted this long. */
+    private static final long STABLE_MILLIS = 10_000;
 
-    /** Publishes of the remote broker may use low Packet Identifiers of the session, so the bridge begins at the other end. */
-    private static final int FIRST_REQUEST_ID = 65_535;
+    /** Incoming messages use low Packet Identifiers first, so the bridge's own requests use the highest. */
+    private static final int SUBSCRIBE_ID = 65_535;
 
-    private static final int REQUEST_TRIES_MAX = 100;
-    private static final long MICROS_PER_SECOND = 1_000_000;
+    private static final int UNSUBSCRIBE_ID = 65_534;
 
     private final BridgeSettings settings;
-    private final TopicNames names;
     private final Credentials credentials;
     private final Surroundings around;
     private final EventLoop loop;
-    private final Digests digests = new Digests();
-    private boolean digestsLoaded;
+    private final BridgeContext context;
+    private final Reconnection reconnection;
+    private final QueueMonitor queues;
     private @Nullable LocalSession local;
     private @Nullable RemoteSession remote;
-    private EventLoop.@Nullable Cancellable next;
-    private List<Greeting> greetings;
-    private int address;
-    private int failures;
-    private int requestId = FIRST_REQUEST_ID;
-    private volatile String state = "connects for the first time";
+    private boolean stateLoaded;
+    private boolean connectedBefore;
+
+    /** Whether a CONNECT has gone unanswered. It may have begun a new remote session that the next CONNACK reports as present. */
+    private boolean sessionUncertain;
+
+    private long connectedMillis;
+    private long connectNotBeforeMicros = Long.MIN_VALUE;
+    private String connection = BridgeState.STARTING.connection();
+    private volatile BridgeState state = BridgeState.STARTING;
+    private volatile boolean subscribed;
     private volatile boolean over;
 
     /**
@@ -61,7 +68,6 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
      * @param cluster accepts a client without a socket
      * @param network opens connections to remote brokers
      * @param retained this cluster's retained messages
-     * @param subscriptions tells the Topic Filters that a client id has subscribed to, on any thread; nothing where nobody can tell
      * @param packetBytesMax the largest packet that this cluster takes
      */
     record Surroundings(
@@ -69,14 +75,25 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
             Function<ClientConnection, ClientInput> cluster,
             Network network,
             RetainedMessages retained,
-            BiConsumer<String, Consumer<List<String>>> subscriptions,
+            Buckets buckets,
             int packetBytesMax,
             Trail trail,
-            BridgeEvents events) {}
+            BridgeEvents events) {
+        /** Like {@link Buckets#command}, but responds on the bridge's loop. */
+        void command(String clientId, Command command, Consumer<@Nullable Result> response) {
+            buckets.command(clientId, command, result -> loop.submit(() -> response.accept(result)));
+        }
+    }
 
     /** Opens connections to remote brokers. */
     interface Network {
         void connect(RemoteAddress address, Greeting greeting, RemoteInput input);
+    }
+
+    /** Sends commands to the bucket of a client id. */
+    interface Buckets {
+        /** @param response runs on any thread; gets null if the bucket is unavailable */
+        void command(String clientId, Command command, Consumer<@Nullable Result> response);
     }
 
     Bridge(BridgeSettings settings, Credentials credentials, Surroundings around) {
@@ -84,8 +101,9 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
         this.credentials = credentials;
         this.around = around;
         loop = around.loop();
-        names = new TopicNames(settings.topics());
-        greetings = Greeting.all(settings.remote().version());
+        context = new BridgeContext(settings, credentials, around);
+        reconnection = new Reconnection(settings.remote(), loop::uniqueLong);
+        queues = new QueueMonitor(context, credentials.clientId());
     }
 
     BridgeSettings settings() {
@@ -97,9 +115,22 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
         return over;
     }
 
+    /** Returns whether messages that this cluster acknowledges from now on are queued for the bridge. From any thread. */
+    boolean isSubscribed() {
+        return subscribed;
+    }
+
+    /** Returns the state for the operator. From any thread. */
+    BridgeState state() {
+        return state;
+    }
+
     /** Begins. From any thread, once. */
     void start() {
-        loop.submit(this::openLocal);
+        loop.submit(() -> {
+            openLocal();
+            tick();
+        });
     }
 
     /** Ends the bridge on this node; its sessions stay. From any thread. */
@@ -114,46 +145,55 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
 
     private void end() {
         over = true;
-        if (next != null) {
-            next.cancel();
-        }
-        closeBoth();
-    }
-
-    private void closeBoth() {
         RemoteSession connected = remote;
         remote = null;
         if (connected != null) {
             connected.leave();
         }
-        LocalSession session = local;
-        local = null;
-        if (session != null) {
-            session.leave();
-        }
+        closeLocal();
+        context.log.flush(true);
+        around.events().deadLetters(0);
     }
 
-    /** Whether the bridge is connected, and why not, for the operator. From any thread. */
-    String state() {
-        return state;
+    private void tick() {
+        if (over) {
+            return;
+        }
+        long now = loop.monotonicMillis();
+        if (remote != null) {
+            remote.tick(now);
+        }
+        if (local != null) {
+            local.keepAlive(now);
+        }
+        context.syncState.flush();
+        context.log.flush(false);
+        queues.tick(now);
+        publishState();
+        var unused = loop.schedule(TICK_MICROS, this::tick);
+    }
+
+    private void publishState() {
+        state = queues.state(connection, remote == null ? "" : remote.problem());
+        around.events().deadLetters(state.deadLetters());
     }
 
     // The session in this cluster.
 
     private void openLocal() {
-        if (over) {
-            return;
+        if (!over) {
+            LocalSession session = new LocalSession(loop, settings.queue(), this);
+            local = session;
+            session.open(around.cluster(), credentials, settings.session().receiveMaximum());
         }
-        if (!digestsLoaded && settings.retained().compared()) {
-            RetainedSync.load(settings, around.retained(), digests, () -> {
-                digestsLoaded = true;
-                openLocal();
-            });
-            return;
+    }
+
+    private void closeLocal() {
+        LocalSession session = local;
+        local = null;
+        if (session != null) {
+            session.leave();
         }
-        LocalSession session = new LocalSession(loop, settings.queue(), this);
-        local = session;
-        session.open(around.cluster(), credentials, settings.session().receiveMaximum());
     }
 
     @Override
@@ -162,73 +202,72 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
             return;
         }
         if (answer.sessionPresent()) {
-            around.subscriptions()
-                    .accept(credentials.clientId(), filters -> loop.submit(() -> forgetRules(session, filters)));
+            String clientId = credentials.clientId();
+            around.command(clientId, new Command.Describe(clientId), result -> forgetRules(session, result));
         }
-        if (names.out().isEmpty()) {
-            connect(session);
+        if (context.names.out().isEmpty()) {
+            ready(session);
         } else {
             subscribe(session);
         }
     }
 
     /** Ends the subscriptions by which an earlier configuration of this bridge sent messages. */
-    private void forgetRules(LocalSession session, List<String> present) {
-        List<String> wanted = names.out().stream().map(TopicRule::localFilter).toList();
-        List<String> old =
-                present.stream().filter(filter -> !wanted.contains(filter)).toList();
-        if (session == local && !old.isEmpty()) {
-            session.packet(new Unsubscribe(nextRequestId(), Properties.EMPTY, old));
+    private void forgetRules(LocalSession session, @Nullable Result result) {
+        if (session == local && result instanceof Result.Described described && described.session() != null) {
+            List<String> wanted = context.names.localFilters();
+            List<String> old = described.session().subscriptions().stream()
+                    .map(Subscription::filter)
+                    .filter(filter -> !wanted.contains(filter))
+                    .toList();
+            if (!old.isEmpty()) {
+                session.packet(new Unsubscribe(UNSUBSCRIBE_ID, Properties.EMPTY, old));
+            }
         }
-    }
-
-    private void subscribe(LocalSession session) {
-        session.packet(new Subscribe(nextRequestId(), Properties.EMPTY, requests(names.out(), TopicRule::localFilter)));
-    }
-
-    private int nextRequestId() {
-        requestId = requestId == 1 ? FIRST_REQUEST_ID : requestId - 1;
-        return requestId;
     }
 
     /** Asks for messages with the RETAIN flag with which they were published, and for none that the bridge itself has brought [MQTT 5.0, 3.8.3.1]. */
-    private static List<SubscriptionRequest> requests(List<TopicRule> rules, Function<TopicRule, String> filter) {
-        List<SubscriptionRequest> requests = new ArrayList<>();
-        for (TopicRule rule : rules) {
-            requests.add(new SubscriptionRequest(filter.apply(rule), rule.qos(), true, true, RETAINED_WHERE_NEW));
-        }
-        return requests;
+    private void subscribe(LocalSession session) {
+        List<SubscriptionRequest> requests = context.names.out().stream()
+                .map(rule -> new SubscriptionRequest(
+                        rule.localFilter(), rule.qos(), true, true, RemoteSubscriptions.RETAINED_IF_NEW))
+                .toList();
+        session.packet(new Subscribe(SUBSCRIBE_ID, Properties.EMPTY, requests));
     }
 
     @Override
     public void subscribed(LocalSession session, SubAck answer) {
-        if (session != local || remote != null) {
+        if (session != local) {
             return;
         }
-        if (isInUse(answer)) {
-            subscribe(session);
-            return;
-        }
-        warnOfRefusals(answer, names.out(), "this cluster");
-        connect(session);
-    }
-
-    private boolean isInUse(SubAck answer) {
-        return answer.reasons().get(0) == ReasonCode.PACKET_IDENTIFIER_IN_USE // [MQTT-2.2.1-3]
-                && FIRST_REQUEST_ID - requestId < REQUEST_TRIES_MAX;
-    }
-
-    private void warnOfRefusals(SubAck answer, List<TopicRule> rules, String who) {
-        for (int i = 0; i < Math.min(rules.size(), answer.reasons().size()); i++) {
+        for (int i = 0; i < answer.reasons().size(); i++) {
             ReasonCode reason = answer.reasons().get(i);
+            String filter = context.names.out().get(i).localFilter();
             if (reason.isError()) {
-                LOG.warn(
-                        "bridge {}: {} refuses the subscription for the rule {}: {}; its other rules work",
-                        settings.name(),
-                        who,
-                        rules.get(i),
-                        reason);
+                context.log.warn(
+                        "bridge cannot subscribe in this cluster",
+                        1,
+                        () -> "filter=" + filter + " reason=" + BridgeLog.code(reason)
+                                + "; if the subscription is new, its messages are not forwarded");
             }
+        }
+        if (answer.reasons().contains(ReasonCode.QUOTA_EXCEEDED)) {
+            var unused = loop.schedule(reconnection.backoffMicros(Integer.MAX_VALUE), () -> subscribe(session));
+        }
+        if (session.markReady()) {
+            ready(session);
+        }
+    }
+
+    private void ready(LocalSession session) {
+        subscribed = true;
+        if (stateLoaded || !settings.retained().compared()) {
+            connectLater(session);
+        } else {
+            context.syncState.load(() -> {
+                stateLoaded = true;
+                connectLater(session);
+            });
         }
     }
 
@@ -243,117 +282,101 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
 
     // The connection to the remote broker.
 
-    private void connect(LocalSession session) {
-        RemoteAddress to = settings.remote().addresses().get(address);
-        Greeting greeting = greetings.get(0);
-        RemoteSession opening = new RemoteSession(settings, greeting, around, names, session, to, digests, this);
-        remote = opening;
-        around.network().connect(to, greeting, opening);
+    private void connectLater(LocalSession session) {
+        long now = loop.monotonicMicros();
+        var unused = loop.schedule(Math.max(connectNotBeforeMicros, now) - now, () -> {
+            if (session == local) {
+                RemoteSession opening =
+                        new RemoteSession(context, reconnection.greeting(), session, reconnection.address(), this);
+                remote = opening;
+                around.network().connect(reconnection.address(), opening.greeting(), opening);
+            }
+        });
     }
 
     @Override
     public void greeted(RemoteSession session, ConnAck answer) {
-        if (session != remote) {
-            return;
-        }
-        failures = 0;
-        state = "connected to " + settings.remote().addresses().get(address);
-        greetings = Greeting.all(settings.remote().version());
+        reconnection.accepted();
+        connectedMillis = loop.monotonicMillis();
+        connection = "connected to " + reconnection.address();
         LOG.info(
                 "bridge connected; name={} remote={} protocol={} sessionPresent={}",
                 settings.name(),
-                settings.remote().addresses().get(address),
+                reconnection.address(),
                 session.greeting(),
                 answer.sessionPresent());
-        if (!names.in().isEmpty()) {
-            askRemote(session);
+        if (settings.retained().compared()) {
+            context.syncState.afterConnect(answer.sessionPresent() && !sessionUncertain);
         }
+        boolean expected = connectedBefore || Objects.requireNonNull(local).wasPresent();
+        if (expected
+                && !answer.sessionPresent()
+                && settings.session().isResumable(session.greeting().version())) {
+            context.log.warn(
+                    "bridge found no session at the remote broker",
+                    BridgeLog.MESSAGE_LINES,
+                    () -> "clientId=" + settings.session().clientId() + "; unless this is its first connection, the"
+                            + " remote broker has lost the messages that it had queued for the bridge, and perhaps"
+                            + " others that it had acknowledged; check its persistence and session expiry");
+        }
+        connectedBefore = true;
+        sessionUncertain = false;
+        publishState();
         around.events().connected(true);
     }
 
-    private void askRemote(RemoteSession session) {
-        session.subscribe(nextRequestId(), requests(names.in(), TopicRule::remoteFilter));
-    }
-
     @Override
-    public void answered(RemoteSession session, SubAck answer) {
-        if (session != remote) {
-            return;
-        }
-        if (isInUse(answer)) {
-            askRemote(session);
-        } else {
-            warnOfRefusals(answer, names.in(), "the remote broker");
-        }
-    }
-
-    @Override
-    public void lost(RemoteSession session, RemoteSession.End end, String why) {
-        if (session != remote) {
+    public void lost(RemoteSession session, RemoteSession.Outcome outcome) {
+        LocalSession open = local;
+        if (session != remote || open == null) {
             return;
         }
         remote = null;
-        if (end == RemoteSession.End.NOT_UNDERSTOOD && greetings.size() > 1) {
-            greetings = greetings.subList(1, greetings.size());
-            again(session, 0);
+        RemoteSession.End end = outcome.end();
+        sessionUncertain |= end == RemoteSession.End.NO_CONNACK
+                || (end == RemoteSession.End.CLOSED && !reconnection.isKnownToFail());
+        if (reconnection.fallBack(end)) {
+            connectLater(open);
             return;
         }
-        greetings = Greeting.all(settings.remote().version());
-        tell(end, why);
-        boolean hasCopied = end == RemoteSession.End.AFTER_CONNACK;
-        if (hasCopied) {
+        boolean connected = end == RemoteSession.End.AFTER_CONNACK;
+        report(connected, outcome.why());
+        boolean stable = connected && loop.monotonicMillis() - connectedMillis >= STABLE_MILLIS;
+        long pauseMicros = reconnection.pauseMicros(connected, outcome.progressed() || stable);
+        connectNotBeforeMicros =
+                loop.monotonicMicros() + (outcome.poisonFound() ? reconnection.backoffMicros(1) : pauseMicros);
+        if (connected) {
             around.events().connected(false);
+            // A reopened session resends what was not acknowledged. It is reopened before the pause, or another node
+            // would take the bridge.
+            closeLocal();
+            openLocal();
+        } else {
+            restoreSessionNumber();
+            connectLater(open);
         }
-        List<RemoteAddress> addresses = settings.remote().addresses();
-        address = hasCopied && !settings.remote().roundRobin() ? 0 : (address + 1) % addresses.size();
-        failures++;
-        // The other addresses are tried at once.
-        again(session, address != 0 && !hasCopied ? 0 : pauseMicros());
     }
 
-    /** Tells the operator why there is no connection, once for each reason. */
-    private void tell(RemoteSession.End end, String why) {
-        String remoteName = settings.remote().addresses().get(address).toString();
-        String now = "not connected to " + remoteName + ": " + why;
-        if (!now.equals(state)) {
-            state = now;
+    /** Stores the session number again after a failed attempt, so that a restart during an outage does not lose it. */
+    private void restoreSessionNumber() {
+        if (settings.retained().compared() && !sessionUncertain) {
+            context.syncState.afterConnect(true);
+        }
+    }
+
+    /** Logs why there is no connection, once for each reason. */
+    private void report(boolean wasConnected, String why) {
+        String now = "not connected to " + reconnection.address() + ": " + why;
+        if (!now.equals(connection)) {
+            connection = now;
+            publishState();
             LOG.warn(
                     "bridge {} {}; remote={} why: {}; it tries again, at most every {} s",
                     settings.name(),
-                    end == RemoteSession.End.AFTER_CONNACK ? "has lost its connection" : "cannot connect",
-                    remoteName,
+                    wasConnected ? "has lost its connection" : "cannot connect",
+                    reconnection.address(),
                     why,
                     settings.remote().retrySecondsMax());
         }
-    }
-
-    /** Grows with each failure, and differs from node to node, so that a remote broker that comes back does not get all its bridges at once. */
-    private long pauseMicros() {
-        long min = settings.remote().retrySecondsMin() * MICROS_PER_SECOND;
-        long max = settings.remote().retrySecondsMax() * MICROS_PER_SECOND;
-        long pause = Math.min(max, min << Math.min(20, failures - 1));
-        return pause / 2 + Math.floorMod(loop.uniqueLong(), pause / 2 + 1);
-    }
-
-    /** Connects again. A session from which messages have left is opened anew, so that the cluster sends again what was not acknowledged. */
-    private void again(RemoteSession ended, long afterMicros) {
-        LocalSession session = local;
-        if (over || session == null) {
-            return;
-        }
-        if (ended.hasCopied()) {
-            session.leave();
-            local = null;
-        }
-        next = loop.schedule(afterMicros, () -> {
-            if (over) {
-                return;
-            }
-            if (local == null) {
-                openLocal();
-            } else {
-                connect(session);
-            }
-        });
     }
 }

@@ -4,6 +4,7 @@ import io.covey.bucket.QueueLimits;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.protocol.ProtocolVersion;
+import io.covey.protocol.QoS;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,7 +63,12 @@ final class BridgeReader {
                         !text("retained-conflict").equals("not-compared"),
                         text("retained-conflict").equals("remote"),
                         configuration.isOn(key("send-retain"))),
-                queue());
+                queue(),
+                new BridgeSettings.Limits(
+                        integer("max-packet-size"),
+                        QoS.of(integer("max-qos")),
+                        integer("message-rate"),
+                        integer("ack-timeout")));
     }
 
     private QueueLimits queue() {

@@ -3,6 +3,7 @@ package io.covey.bridge;
 import io.covey.bucket.QueueLimits;
 import io.covey.config.Configuration;
 import io.covey.protocol.ProtocolVersion;
+import io.covey.protocol.QoS;
 import io.covey.tls.OwnCertificate;
 import io.covey.tls.RemoteAuthorities;
 import io.covey.wire.RemoteAddress;
@@ -20,7 +21,23 @@ import org.jspecify.annotations.Nullable;
  * @param queue limits of what waits in this cluster for the remote broker
  */
 public record BridgeSettings(
-        String name, Remote remote, Session session, List<TopicRule> topics, Retained retained, QueueLimits queue) {
+        String name,
+        Remote remote,
+        Session session,
+        List<TopicRule> topics,
+        Retained retained,
+        QueueLimits queue,
+        Limits limits) {
+    /**
+     * Limits of a remote broker that it does not announce.
+     *
+     * @param packetBytesMax the largest packet that is sent; 0 for no limit
+     * @param qosMax the highest QoS of publishes and subscriptions
+     * @param messagesPerSecond the highest rate of publishes; 0 for no limit
+     * @param ackTimeoutSeconds how long an acknowledgement may take
+     */
+    public record Limits(int packetBytesMax, QoS qosMax, int messagesPerSecond, int ackTimeoutSeconds) {}
+
     /**
      * What the bridge does with retained messages.
      *
@@ -69,7 +86,12 @@ public record BridgeSettings(
             boolean cleanStart,
             long expirySeconds,
             int receiveMaximum,
-            int unackedMax) {}
+            int unackedMax) {
+        /** Returns whether a CONNACK of this version should report Session Present after the first connection. */
+        boolean isResumable(ProtocolVersion version) {
+            return !cleanStart && version != ProtocolVersion.V3_1 && (expirySeconds > 0 || !version.isV5());
+        }
+    }
 
     public BridgeSettings {
         topics = List.copyOf(topics);

@@ -15,10 +15,14 @@ import io.covey.routing.Subscription;
 import io.covey.wire.RemoteBrokers;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -98,7 +102,9 @@ public final class Bridges {
 
     private boolean isFree(String clientId) {
         return !clientId.startsWith(CLIENT_ID_PREFIX)
-                || all.stream().noneMatch(bridge -> clientId(bridge).equals(clientId));
+                || all.stream()
+                        .noneMatch(bridge -> clientId(bridge).equals(clientId)
+                                || (clientId(bridge) + DeadLetters.CLIENT_ID_SUFFIX).equals(clientId));
     }
 
     /** Uses other settings. Bridges whose settings are the same go on. */
@@ -142,19 +148,52 @@ public final class Bridges {
         return all.stream()
                 .map(bridge -> {
                     Bridge here = running.get(bridge.name());
-                    return bridge.name() + " " + (here == null ? "does not run on this node" : here.state());
+                    return bridge.name() + " "
+                            + (here == null
+                                    ? "does not run on this node"
+                                    : here.state().summary());
                 })
                 .collect(Collectors.joining("; "));
     }
 
-    /** The settings of each bridge with its state in words, or null where another node runs the bridge. */
-    public synchronized Map<BridgeSettings, @Nullable String> statesByBridge() {
-        Map<BridgeSettings, @Nullable String> states = new LinkedHashMap<>();
+    /** The settings of each bridge with its state, or null where another node runs the bridge. */
+    public synchronized Map<BridgeSettings, @Nullable BridgeState> statesByBridge() {
+        Map<BridgeSettings, @Nullable BridgeState> states = new LinkedHashMap<>();
         all.forEach(bridge -> {
             Bridge here = running.get(bridge.name());
             states.put(bridge, here == null ? null : here.state());
         });
         return states;
+    }
+
+    /**
+     * Returns the names of the bridges whose outgoing rules are not subscribed yet, here or on another node. Messages that
+     * this cluster acknowledges meanwhile are not queued for them. Blocks for a request to the cluster.
+     */
+    public List<String> unsubscribed() throws InterruptedException {
+        List<String> names = new ArrayList<>();
+        for (BridgeSettings bridge : all) {
+            List<String> wanted = new TopicNames(bridge.topics()).localFilters();
+            if (!wanted.isEmpty() && !isSubscribed(bridge, wanted)) {
+                names.add(bridge.name());
+            }
+        }
+        return names;
+    }
+
+    private boolean isSubscribed(BridgeSettings bridge, List<String> wanted) throws InterruptedException {
+        Node serving;
+        synchronized (this) {
+            Bridge here = running.get(bridge.name());
+            serving = node;
+            if (here != null || serving == null) {
+                return here != null && here.isSubscribed();
+            }
+        }
+        BlockingQueue<List<String>> response = new ArrayBlockingQueue<>(1);
+        serving.describe(clientId(bridge), new Filters(response::add));
+        List<String> present = response.poll(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        return present != null && present.containsAll(wanted);
     }
 
     /** Begins the bridges that are this node's. */
@@ -231,7 +270,7 @@ public final class Bridges {
                         RemoteSession.packetBytesMax(greeting, packetBytesMax),
                         input),
                 serving.retained(shard),
-                (clientId, filters) -> serving.describe(clientId, new Filters(filters)),
+                serving::command,
                 packetBytesMax,
                 new Trail(bridge, all),
                 events.apply(bridge.name()));

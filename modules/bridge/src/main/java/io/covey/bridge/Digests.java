@@ -1,16 +1,16 @@
 package io.covey.bridge;
 
 import io.covey.protocol.ByteReader;
-import io.covey.protocol.ByteWriter;
+import io.covey.protocol.Message;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The retained messages that both sides of a bridge had when they were last the same, as digests. So the bridge knows later which side has changed a message, or
- * deleted one. Owned by the event loop.
+ * Digests of payloads and topics. An instance reads the table of digests that earlier releases stored for a bridge; see
+ * {@link SyncState}.
  */
 final class Digests {
     /** The digest of a retained message that does not exist. */
@@ -23,7 +23,6 @@ final class Digests {
     private static final long PRIME = 0x100_0000_01B3L;
 
     private final List<Map<Long, Long>> parts = new ArrayList<>();
-    private final BitSet changed = new BitSet(PARTS);
 
     Digests() {
         for (int i = 0; i < PARTS; i++) {
@@ -40,12 +39,17 @@ final class Digests {
         return payload.length == 0 ? NONE : digest == NONE ? 1 : digest;
     }
 
+    /** Returns the digest of a retained message's payload, or {@link #NONE} if there is no message. */
+    static long of(@Nullable Message message) {
+        return message == null ? NONE : of(message.payload());
+    }
+
     /** The digest of a message's topic and payload together. */
     static long of(String topic, byte[] payload) {
         return key(topic) * PRIME ^ of(payload);
     }
 
-    private static long key(String topic) {
+    static long key(String topic) {
         long key = OFFSET;
         for (int i = 0; i < topic.length(); i++) {
             key = (key ^ topic.charAt(i)) * PRIME;
@@ -53,7 +57,7 @@ final class Digests {
         return key;
     }
 
-    private static int part(long key) {
+    static int part(long key) {
         return (int) (key >>> 56);
     }
 
@@ -62,33 +66,7 @@ final class Digests {
         return parts.get(part(key)).getOrDefault(key, NONE);
     }
 
-    /** Both sides have this message now. */
-    void put(String topic, long digest) {
-        long key = key(topic);
-        Map<Long, Long> part = parts.get(part(key));
-        Long before = digest == NONE ? part.remove(key) : part.put(key, digest);
-        if ((before == null ? NONE : before) != digest) {
-            changed.set(part(key));
-        }
-    }
-
-    /** Takes the number of a part that has changed since it was stored, or -1. */
-    int takeChanged() {
-        int part = changed.nextSetBit(0);
-        if (part >= 0) {
-            changed.clear(part);
-        }
-        return part;
-    }
-
-    /** Encodes one part. */
-    byte[] encode(int part) {
-        ByteWriter out = new ByteWriter(1 << 10);
-        parts.get(part).forEach((key, digest) -> out.i64(key).i64(digest));
-        return out.toByteArray();
-    }
-
-    /** Reads a part that was stored; what is known already is newer. */
+    /** Reads a part that was stored. */
     void decode(byte[] stored) {
         ByteReader in = new ByteReader(stored);
         for (int left = stored.length / (2 * Long.BYTES); left > 0; left--) {

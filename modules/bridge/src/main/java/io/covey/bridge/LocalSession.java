@@ -3,6 +3,7 @@ package io.covey.bridge;
 import io.covey.broker.ClientConnection;
 import io.covey.broker.ClientInput;
 import io.covey.bucket.QueueLimits;
+import io.covey.bucket.Result;
 import io.covey.control.EventLoop;
 import io.covey.protocol.ConnAck;
 import io.covey.protocol.Connect;
@@ -41,6 +42,10 @@ final class LocalSession implements ClientConnection {
     private String why = "this cluster has closed the session's connection";
     private int receiveMaximum = RECEIVE_MAXIMUM_DEFAULT;
     private int keepAliveSeconds;
+    private long pingedMillis;
+    private List<Result.Receipt> unreleased = List.of();
+    private boolean present;
+    private boolean ready;
     private boolean over;
 
     /** What the session tells the bridge that has opened it. */
@@ -61,7 +66,7 @@ final class LocalSession implements ClientConnection {
     }
 
     /**
-     * Opens the session. Until {@link #copy} the cluster sends no messages to it.
+     * Opens the session. Until {@link #sendTo} the cluster sends no messages to it.
      *
      * @param cluster accepts the connection
      * @param receiveMaximum how many messages may be on their way to the remote broker
@@ -86,10 +91,14 @@ final class LocalSession implements ClientConnection {
                 credentials.password()));
     }
 
-    /** Copies messages in both directions from now on. */
-    void copy(Outgoing to, Incoming from) {
-        outgoing = to;
+    /** Passes this cluster's acknowledgements to {@code from} from now on. */
+    void receiveFrom(Incoming from) {
         incoming = from;
+    }
+
+    /** Passes the session's messages to {@code to} from now on. */
+    void sendTo(Outgoing to) {
+        outgoing = to;
         releases.forEach(to::release);
         releases.clear();
         if (input != null && !over) {
@@ -109,13 +118,29 @@ final class LocalSession implements ClientConnection {
         return receiveMaximum;
     }
 
-    /** How long this cluster lets its clients be silent; 0 for no limit. */
-    int keepAliveSeconds() {
-        return keepAliveSeconds;
+    /** Returns the incoming QoS 2 messages that waited for PUBREL when the session was opened. */
+    List<Result.Receipt> unreleased() {
+        return unreleased;
     }
 
-    void ping() {
-        packet(new PingReq());
+    /** Returns whether the session existed before this connection. */
+    boolean wasPresent() {
+        return present;
+    }
+
+    /** Notes that the session has been subscribed; returns false if that was noted before. */
+    boolean markReady() {
+        boolean first = !ready;
+        ready = true;
+        return first;
+    }
+
+    /** Sends PINGREQ if this cluster demands a Keep Alive; to be called regularly. */
+    void keepAlive(long nowMillis) {
+        if (keepAliveSeconds > 0 && nowMillis - pingedMillis >= keepAliveSeconds * 500L) {
+            pingedMillis = nowMillis;
+            packet(new PingReq());
+        }
     }
 
     /** Leaves the session, which stays. Must not be called while this cluster sends a packet. */
@@ -155,6 +180,7 @@ final class LocalSession implements ClientConnection {
             return; // it closes the connection next
         }
         receiveMaximum = (int) answer.properties().number(Property.RECEIVE_MAXIMUM, RECEIVE_MAXIMUM_DEFAULT);
+        present = answer.sessionPresent();
         keepAliveSeconds = (int) answer.properties().number(Property.SERVER_KEEP_ALIVE, 0);
         loop.submit(() -> owner.opened(this, answer));
     }
@@ -187,6 +213,11 @@ final class LocalSession implements ClientConnection {
                 owner.ended(this, why);
             }
         });
+    }
+
+    @Override
+    public void resumed(List<Result.Receipt> received) {
+        unreleased = received;
     }
 
     @Override

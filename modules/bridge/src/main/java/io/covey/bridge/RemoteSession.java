@@ -1,104 +1,92 @@
 package io.covey.bridge;
 
-import io.covey.control.EventLoop;
 import io.covey.protocol.ConnAck;
 import io.covey.protocol.ControlPacket;
 import io.covey.protocol.Disconnect;
-import io.covey.protocol.PingReq;
 import io.covey.protocol.Properties;
-import io.covey.protocol.PubRel;
-import io.covey.protocol.Publish;
 import io.covey.protocol.ReasonCode;
-import io.covey.protocol.SubAck;
-import io.covey.protocol.Subscribe;
-import io.covey.protocol.SubscriptionRequest;
 import io.covey.wire.RemoteAddress;
 import io.covey.wire.RemoteInput;
 import io.covey.wire.RemoteOutput;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A bridge as a client of its remote broker, for one connection. Owned by the event loop. */
+/** A bridge as a client of its remote broker, for one connection: the handshake, then a {@link Relay}. Owned by the event loop. */
 final class RemoteSession implements RemoteInput {
-    private static final long MICROS_PER_SECOND = 1_000_000;
+    private static final long MILLIS_PER_SECOND = 1_000;
 
     /** How long CONNACK may take. */
-    private static final long GREETED_MICROS_MAX = 20 * MICROS_PER_SECOND;
-
-    /** After this many halves of the Keep Alive without a packet the connection counts as broken. */
-    private static final int SILENT_HALVES_MAX = 3;
+    private static final long CONNACK_MILLIS_MAX = 20 * MILLIS_PER_SECOND;
 
     private static final int PACKET_BYTES_MAX_BEFORE_V5 = 268_435_455;
 
+    private final BridgeContext context;
     private final BridgeSettings settings;
     private final Greeting greeting;
-    private final Bridge.Surroundings around;
-    private final TopicNames names;
     private final LocalSession local;
     private final RemoteAddress address;
-    private final Digests digests;
     private final Owner owner;
-    private final EventLoop loop;
     private @Nullable RemoteOutput output;
-    private @Nullable Outgoing outgoing;
-    private @Nullable Incoming incoming;
-    private @Nullable RetainedSync retained;
-    private EventLoop.@Nullable Cancellable timer;
+    private @Nullable RemoteLink link;
+    private @Nullable Relay relay;
     private @Nullable String why;
+    private Rejections.Blame blame = Rejections.Blame.UNKNOWN;
     private End end = End.NOT_REACHED;
-    private int silentHalves;
+    private boolean takenOver;
+    private boolean heard;
+    private long heardMillis;
+    private long pingedMillis;
     private boolean over;
 
     /** How far the connection had come when it ended. */
     enum End {
+        /** No CONNECT was sent. */
         NOT_REACHED,
-        /** The remote broker may understand another {@link Greeting}. */
+        /** The remote broker closed the connection instead of sending CONNACK. It may understand another {@link Greeting}. */
+        CLOSED,
+        /** No CONNACK came in time, or something else came. */
+        NO_CONNACK,
+        /** The remote broker refused the protocol version. */
         NOT_UNDERSTOOD,
         REFUSED,
         AFTER_CONNACK
     }
 
-    /** What the session tells its bridge. */
+    /**
+     * How a connection ended.
+     *
+     * @param progressed whether a message was acknowledged in either direction
+     * @param poisonFound whether the message that caused the end is known, so that the next connection can skip it
+     */
+    record Outcome(End end, String why, boolean progressed, boolean poisonFound) {}
+
+    /** What the session reports to its bridge. */
     interface Owner {
-        /** The remote broker has accepted the bridge; messages are copied from now on. */
+        /** The remote broker has accepted the bridge; no message has been copied yet. */
         void greeted(RemoteSession session, ConnAck answer);
 
-        void answered(RemoteSession session, SubAck answer);
-
-        void lost(RemoteSession session, End end, String why);
+        void lost(RemoteSession session, Outcome outcome);
     }
 
-    RemoteSession(
-            BridgeSettings settings,
-            Greeting greeting,
-            Bridge.Surroundings around,
-            TopicNames names,
-            LocalSession local,
-            RemoteAddress address,
-            Digests digests,
-            Owner owner) {
-        this.settings = settings;
+    RemoteSession(BridgeContext context, Greeting greeting, LocalSession local, RemoteAddress address, Owner owner) {
+        this.context = context;
         this.greeting = greeting;
-        this.around = around;
-        this.names = names;
         this.local = local;
         this.address = address;
-        this.digests = digests;
         this.owner = owner;
-        loop = around.loop();
+        settings = context.settings;
     }
 
     Greeting greeting() {
         return greeting;
     }
 
-    /** Whether messages of the local session may have left. */
-    boolean hasCopied() {
-        return outgoing != null;
+    /** Returns why the connection copies less than it should, or the empty string. */
+    String problem() {
+        return relay == null ? "" : relay.problem();
     }
 
-    /** The largest packet that this side decodes. Only brokers of MQTT 5.0 can be told of a limit; larger messages of others are dropped one by one. */
+    /** The largest packet that this side decodes. Only brokers of MQTT 5.0 can be told of a limit. */
     static int packetBytesMax(Greeting greeting, int ownMaximum) {
         return greeting.version().isV5() ? ownMaximum : PACKET_BYTES_MAX_BEFORE_V5;
     }
@@ -106,58 +94,63 @@ final class RemoteSession implements RemoteInput {
     @Override
     public void connected(RemoteOutput connection) {
         output = connection;
+        heardMillis = context.loop.monotonicMillis();
         if (over) {
             connection.close();
-            return;
+        } else if (settings.retained().compared()) {
+            context.syncState.beforeConnect(() -> sendConnect(connection));
+        } else {
+            sendConnect(connection);
         }
-        end = End.NOT_UNDERSTOOD; // a broker that does not know the version may close without a word
-        int receiveMaximum = Math.min(settings.session().receiveMaximum(), local.receiveMaximum());
-        connection.send(greeting.connect(settings.session(), receiveMaximum, around.packetBytesMax()));
-        timer = loop.schedule(GREETED_MICROS_MAX, () -> {
-            end = End.REFUSED;
-            close("it does not answer CONNECT");
-        });
+    }
+
+    private void sendConnect(RemoteOutput connection) {
+        if (!over && why == null) {
+            end = End.CLOSED;
+            int receiveMaximum = Math.min(settings.session().receiveMaximum(), local.receiveMaximum());
+            connection.send(greeting.connect(settings.session(), receiveMaximum, context.around.packetBytesMax()));
+        }
     }
 
     @Override
     public void packet(ControlPacket packet) {
-        silentHalves = 0;
-        if (over) {
+        heard = true;
+        if (over || why != null) {
             return;
         }
-        if (outgoing == null || incoming == null) {
+        if (relay == null) {
             first(packet);
-            return;
+        } else if (packet instanceof Disconnect disconnect) {
+            takenOver = disconnect.reason() == ReasonCode.SESSION_TAKEN_OVER;
+            close(
+                    "it has sent DISCONNECT: " + BridgeLog.code(disconnect.reason())
+                            + (takenOver
+                                    ? ", so another client has connected with the same client id; each bridge needs one of its own"
+                                    : ""),
+                    Rejections.ofDisconnect(disconnect.reason()));
+        } else {
+            relay.packet(packet);
         }
-        switch (packet.type()) {
-            case PUBLISH -> incoming.publish((Publish) packet);
-            case PUBREL -> incoming.release((PubRel) packet);
-            case PUBACK, PUBREC, PUBCOMP -> outgoing.answered(packet);
-            case SUBACK -> owner.answered(this, (SubAck) packet);
-            case DISCONNECT -> why = "it has sent DISCONNECT: " + reason((Disconnect) packet);
-            default -> {} // PINGRESP, UNSUBACK: nothing waits for them
-        }
-    }
-
-    private static String reason(Disconnect packet) {
-        return packet.reason()
-                + (packet.reason() == ReasonCode.SESSION_TAKEN_OVER
-                        ? ", so another client has connected with the same client id; each bridge needs one of its own"
-                        : "");
     }
 
     private void first(ControlPacket packet) {
-        if (!(packet instanceof ConnAck answer)) {
-            close("it has sent a packet before CONNACK"); // [MQTT-3.2.0-1]
+        if (!(packet instanceof ConnAck answer) || end != End.CLOSED) {
+            end = End.NO_CONNACK;
+            close("it has sent a packet before CONNACK", Rejections.Blame.NOT_A_MESSAGE); // [MQTT-3.2.0-1]
             return;
         }
         if (answer.reason().isError()) {
             end = greeting.isRefusedBy(answer) ? End.NOT_UNDERSTOOD : End.REFUSED;
-            close(refusal(answer.reason()));
+            close(refusal(answer.reason()), Rejections.Blame.NOT_A_MESSAGE);
             return;
         }
         end = End.AFTER_CONNACK;
-        begin(answer, Objects.requireNonNull(output));
+        pingedMillis = context.loop.monotonicMillis();
+        link = new RemoteLink(
+                Objects.requireNonNull(output), RemoteTerms.of(answer, greeting.version(), settings), context.loop);
+        relay = new Relay(context, link, local, greeting, address, answer.sessionPresent(), this::close);
+        owner.greeted(this, answer);
+        relay.start();
     }
 
     private String refusal(ReasonCode reason) {
@@ -173,122 +166,81 @@ final class RemoteSession implements RemoteInput {
         };
     }
 
-    private void begin(ConnAck answer, RemoteOutput connection) {
-        RetainedSync sync = new RetainedSync(settings, around, local, digests);
-        retained = sync;
-        RemoteTerms terms = RemoteTerms.of(answer, greeting.version(), settings.session());
-        Echoes echoes = greeting.asksAsBridge() ? null : new Echoes();
-        Outgoing to = new Outgoing(
-                names,
-                around.trail(),
-                loop,
-                connection,
-                terms,
-                local,
-                sync,
-                settings.retained().sent(),
-                echoes,
-                around.events());
-        Incoming from = new Incoming(
-                names, around.trail(), loop, connection, local, sync, echoes, around.events(), this::close);
-        outgoing = to;
-        incoming = from;
-        if (!answer.sessionPresent()
-                && names.in().stream().anyMatch(rule -> rule.qos().value() > 1)) {
-            from.forgetPacketIds();
+    /** Checks the timeouts; to be called regularly. */
+    void tick(long nowMillis) {
+        heardMillis = heard ? nowMillis : heardMillis;
+        heard = false;
+        if (output == null || over || why != null) {
+            return;
         }
-        owner.greeted(this, answer);
-        local.copy(to, from);
-        sync.begin(address, greeting, answer.sessionPresent());
-        watch(terms.keepAliveSeconds());
-    }
-
-    private void watch(int remoteSeconds) {
-        if (timer != null) {
-            timer.cancel();
-        }
-        int localSeconds = local.keepAliveSeconds();
-        int seconds = remoteSeconds == 0 || localSeconds == 0
-                ? Math.max(remoteSeconds, localSeconds)
-                : Math.min(remoteSeconds, localSeconds);
-        if (seconds > 0) {
-            look(seconds * MICROS_PER_SECOND / 2, remoteSeconds > 0);
-        }
-    }
-
-    private void look(long everyMicros, boolean remoteAnswers) {
-        timer = loop.schedule(everyMicros, () -> {
-            if (over) {
-                return;
+        if (link == null || relay == null) {
+            if (nowMillis - heardMillis >= CONNACK_MILLIS_MAX) {
+                end = End.NO_CONNACK;
+                close("it does not answer CONNECT", Rejections.Blame.NOT_A_MESSAGE);
             }
-            silentHalves++;
-            if (remoteAnswers && silentHalves >= SILENT_HALVES_MAX) {
-                close("it has not answered for the Keep Alive and half of that again");
-                return;
-            }
-            send(new PingReq()); // [MQTT-3.1.2-20]
-            local.ping();
-            look(everyMicros, remoteAnswers);
-        });
-    }
-
-    void subscribe(int packetId, List<SubscriptionRequest> requests) {
-        send(new Subscribe(packetId, Properties.EMPTY, requests));
-    }
-
-    private void send(ControlPacket packet) {
-        if (output != null) {
-            output.send(packet);
+            return;
         }
+        long keepAliveMillis = link.terms.keepAliveSeconds() * MILLIS_PER_SECOND;
+        if (keepAliveMillis > 0 && nowMillis - heardMillis >= keepAliveMillis * 3 / 2) {
+            close("it has not answered for the Keep Alive and half of that again", Rejections.Blame.NOT_A_MESSAGE);
+            return;
+        }
+        if (keepAliveMillis > 0 && nowMillis - pingedMillis >= keepAliveMillis / 2) {
+            pingedMillis = nowMillis;
+            link.ping(() -> {}); // [MQTT-3.1.2-20]
+        }
+        relay.tick(nowMillis);
     }
 
     @Override
     public void writable(boolean writable) {
-        if (writable && outgoing != null && !over) {
-            outgoing.sendHeld();
+        if (writable && relay != null) {
+            relay.writable();
         }
     }
 
-    private void close(String because) {
-        if (why == null) {
-            why = because;
+    /** Closes the connection and reports that without waiting for the socket, which a hung peer may never drain. */
+    private void close(String because, Rejections.Blame cause) {
+        if (why != null) {
+            return;
         }
-        if (output != null) {
-            output.close();
+        why = because;
+        blame = cause;
+        if (link != null) {
+            link.end();
         }
+        context.loop.submit(() -> {
+            Objects.requireNonNull(output).close();
+            lost(because);
+        });
     }
 
     /** Leaves the remote broker in order; the session there stays. */
     void leave() {
         over = true;
-        endSync();
-        if (timer != null) {
-            timer.cancel();
+        if (link != null && relay != null) {
+            link.end();
+            relay.leave();
+            link.output.send(new Disconnect(ReasonCode.SUCCESS, Properties.EMPTY));
+            context.events.connected(false);
         }
-        send(new Disconnect(ReasonCode.SUCCESS, Properties.EMPTY));
         if (output != null) {
             output.close();
-        }
-        if (outgoing != null) {
-            around.events().connected(false);
-        }
-    }
-
-    private void endSync() {
-        if (retained != null) {
-            retained.end();
         }
     }
 
     @Override
     public void lost(String because) {
-        endSync();
-        if (timer != null) {
-            timer.cancel();
+        if (over) {
+            return;
         }
-        if (!over) {
-            over = true;
-            owner.lost(this, end, why == null ? because : why);
+        over = true;
+        if (link != null) {
+            link.end();
         }
+        boolean poisonFound = relay != null && relay.lost(blame, takenOver);
+        owner.lost(
+                this,
+                new Outcome(end, why == null ? because : why, relay != null && relay.hasProgressed(), poisonFound));
     }
 }

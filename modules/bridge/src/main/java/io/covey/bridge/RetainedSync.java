@@ -1,12 +1,8 @@
 package io.covey.bridge;
 
 import io.covey.broker.RetainedMessages;
-import io.covey.control.EventLoop;
 import io.covey.protocol.Message;
-import io.covey.protocol.Properties;
 import io.covey.protocol.Publish;
-import io.covey.protocol.QoS;
-import io.covey.wire.RemoteAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,365 +10,271 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the retained messages of both sides of a bridge the same after the two were apart. Usually the queues of the two sessions do that. This class finds what they
- * have missed: a queue that was full, a session that was forgotten, a message that both sides have changed.
+ * Reconciles the retained messages of both sides once per connection. The queues of the two sessions carry most changes;
+ * this class repairs what they have missed: a QoS 0 message, a full queue, a lost session, a change on both sides.
  *
- * <p>It compares both sides, looks at the differences again a little later, and settles those that have stayed. Differences between messages on their way vanish by
- * themselves. Owned by the event loop of the bridge; one object for each connection.
+ * <p>It waits until the queues have drained, compares both sides, checks the differences again a little later, and repairs
+ * those that remain. Only rules that receive need the remote broker's messages, which {@link RetainedReader} reads. Without
+ * them, it sends what the remote broker has not acknowledged in its current session. Owned by the event loop.
  */
 final class RetainedSync {
     private static final Logger LOG = LoggerFactory.getLogger(RetainedSync.class);
-    private static final long SETTLED_MICROS = 2_000_000;
-    private static final long WATCHED_MICROS = 200_000;
-    private static final long STORED_MICROS = 1_000_000;
+    private static final long QUIET_MILLIS = 1_500;
 
-    /** How many parts of the digests are stored at once. */
-    private static final int STORED_PARTS = 32;
+    /** On a bridge that is never quiet the comparison begins after this time, once the outgoing backlog is sent. */
+    private static final long CATCH_UP_MILLIS_MAX = 15_000;
 
-    /** Beyond this many retained messages at the remote broker the bridge compares nothing, since their digests take memory. */
+    private static final long RECHECK_MICROS = 2_000_000;
+
+    /** Beyond this many retained messages at the remote broker they are not compared, since their digests take memory. */
     private static final int COMPARED_MAX = 2_000_000;
 
-    /** How many differences are settled at once: so many messages are in memory. */
-    private static final int BATCH = 100;
-
-    /** How many topics are remembered whose messages have passed each other. */
-    private static final int CROSSED_MAX = 10_000;
-
-    private final BridgeSettings settings;
-    private final TopicNames names;
-    private final Bridge.Surroundings around;
+    private final BridgeContext context;
+    private final SyncState state;
     private final RetainedMessages here;
-    private final LocalSession local;
-    private final EventLoop loop;
-    private final Digests digests;
+    private final RemoteLink link;
+    private final RetainedTraffic traffic;
+    private final Outgoing outgoing;
+    private final RetainedRepairs repairs;
+    private final SecondConnection second;
+    private final long begunClusterMillis;
     private final long begunMillis;
     private final Map<String, Long> remote = new HashMap<>();
+
+    /** Rules under which the bridge has read at least one retained message. */
+    private final Set<TopicRule> readable = new HashSet<>();
+
     private final List<Candidate> candidates = new ArrayList<>();
-    private final Set<String> sentLate = new HashSet<>();
-    private final Set<String> crossed = new HashSet<>();
-    private @Nullable RemoteRetained there;
-    private final Set<String> doubtful = new HashSet<>();
-    private boolean isToldOfRetain;
-    private boolean remoteRemembers;
-    private int settled;
-    private boolean over;
+    private @Nullable RetainedReader reader;
+    private Runnable finished = () -> {};
+    private long messages;
+    private long activeMillis;
+    private boolean begun;
+    private int unexplained;
 
-    /** A topic whose messages differ. */
-    private record Candidate(TopicRule rule, String topic, long localDigest, long remoteDigest) {
-        String remoteTopic() {
-            return rule.remotePrefix() + topic.substring(rule.localPrefix().length());
-        }
-    }
+    /** A topic whose messages differed in the comparison. */
+    private record Candidate(TopicNames.Mapping mapping, long localDigest, long remoteDigest) {}
 
-    RetainedSync(BridgeSettings settings, Bridge.Surroundings around, LocalSession local, Digests digests) {
-        this.settings = settings;
-        names = new TopicNames(settings.topics());
-        this.around = around;
-        this.local = local;
-        this.digests = digests;
-        here = around.retained();
-        loop = around.loop();
-        begunMillis = loop.clusterMillis();
+    RetainedSync(
+            BridgeContext context,
+            RemoteLink link,
+            RetainedTraffic traffic,
+            Outgoing outgoing,
+            RetainedRepairs repairs,
+            SecondConnection second) {
+        this.context = context;
+        this.link = link;
+        this.traffic = traffic;
+        this.outgoing = outgoing;
+        this.repairs = repairs;
+        this.second = second;
+        state = context.syncState;
+        here = context.around.retained();
+        begunClusterMillis = context.loop.clusterMillis();
+        begunMillis = context.loop.monotonicMillis();
+        activeMillis = begunMillis;
     }
 
     /**
-     * Begins when the queues of both sessions have had some time.
+     * Returns whether it is time to {@link #begin}; to be called regularly.
      *
-     * @param remembers whether the remote broker knew the bridge's session. One that did not may have lost its retained messages, too, and nobody has deleted them
+     * @param copied how many messages the connection has handled in both directions
      */
-    void begin(RemoteAddress address, Greeting greeting, boolean remembers) {
-        remoteRemembers = remembers;
-        if (!settings.retained().compared()) {
+    boolean isDue(long copied, long nowMillis) {
+        if (copied != messages) {
+            messages = copied;
+            activeMillis = nowMillis;
+        }
+        return !begun
+                && traffic.isEnabled()
+                && outgoing.hasCaughtUp(begunClusterMillis)
+                && (nowMillis - activeMillis >= QUIET_MILLIS || nowMillis - begunMillis >= CATCH_UP_MILLIS_MAX);
+    }
+
+    /** @param filters the bridge's subscriptions at the remote broker */
+    void begin(List<String> filters, Runnable done) {
+        begun = true;
+        finished = done;
+        traffic.beginComparison();
+        if (filters.isEmpty()) {
+            readLocal(0, new HashSet<>());
             return;
         }
-        isToldOfRetain = greeting.asksAsBridge();
-        storeChanged();
-        after(SETTLED_MICROS, () -> {
-            RemoteRetained reader = new RemoteRetained(
-                    settings, greeting, loop, around.packetBytesMax(), this::readRemote, this::giveUp);
-            there = reader;
-            around.network().connect(address, greeting, reader);
+        second.open(opened -> {
+            reader = opened;
+            readRemote(filters, this::note, complete -> {
+                if (!complete || isTooMany()) {
+                    reader = null;
+                    remote.clear();
+                    readable.clear();
+                }
+                readLocal(0, new HashSet<>());
+            });
         });
     }
 
-    private void after(long micros, Runnable task) {
-        var unused = loop.schedule(micros, () -> {
-            if (!over) {
-                task.run();
-            }
-        });
-    }
-
-    private RemoteRetained there() {
-        return Objects.requireNonNull(there, "a step before the first");
-    }
-
-    /** The connection to the remote broker has ended. */
-    void end() {
-        over = true;
-        if (there != null) {
-            there.leave();
+    private void readRemote(List<String> filters, Consumer<Publish> each, Consumer<Boolean> done) {
+        if (reader == null || filters.isEmpty()) {
+            done.accept(filters.isEmpty());
+        } else {
+            reader.read(filters, each, complete -> link.after(0, () -> done.accept(complete)));
         }
-    }
-
-    private void giveUp() {
-        LOG.info("bridge {}: the retained messages of both sides were not compared to the end", settings.name());
-    }
-
-    // What the bridge copies meanwhile.
-
-    /** A retained message goes to the remote broker. */
-    void sends(Message message) {
-        if (message.publishedAtMillis() < begunMillis && sentLate.size() < CROSSED_MAX) {
-            sentLate.add(message.topic());
-        }
-        digests.put(message.topic(), Digests.of(message.payload()));
-    }
-
-    /** A retained message comes from the remote broker. */
-    void gets(String topic, byte[] payload) {
-        if (sentLate.contains(topic)) {
-            crossed.add(topic);
-        }
-        digests.put(topic, Digests.of(payload));
     }
 
     // Comparing.
 
-    private void readRemote() {
-        List<String> filters = settings.topics().stream()
-                .map(TopicRule::remoteFilter)
-                .distinct()
-                .toList();
-        there().read(filters, this::note, this::readLocal);
-    }
-
     private void note(Publish message) {
-        doubt(message);
-        if (message.retain() && remote.size() < COMPARED_MAX) {
+        TopicRule rule = context.names.inRule(message.topic());
+        if (rule != null && remote.size() < COMPARED_MAX) {
+            readable.add(rule);
             remote.put(message.topic(), Digests.of(message.payload()));
         }
     }
 
-    private void readLocal() {
+    private boolean isTooMany() {
         if (remote.size() >= COMPARED_MAX) {
-            LOG.warn("bridge {}: the remote broker has too many retained messages to compare them", settings.name());
-            there().leave();
-            return;
+            context.log.warn(
+                    "bridge does not compare the remote broker's retained messages", 1, () -> "limit=" + COMPARED_MAX);
         }
-        readLocal(0, new HashSet<>());
+        return remote.size() >= COMPARED_MAX;
     }
 
     private void readLocal(int index, Set<String> seen) {
-        if (over) {
+        if (link.hasEnded()) {
             return;
         }
-        if (index == settings.topics().size()) {
-            addMissing(seen);
-            after(SETTLED_MICROS, () -> settle(0));
+        if (index < context.settings.topics().size()) {
+            here.read(
+                    context.settings.topics().get(index).localFilter(),
+                    message -> compare(message.topic(), message, seen),
+                    () -> readLocal(index + 1, seen));
             return;
         }
-        TopicRule rule = settings.topics().get(index);
-        here.read(
-                rule.localFilter(),
-                message -> {
-                    if (seen.add(message.topic())) {
-                        compare(rule, message);
-                    }
-                },
-                () -> readLocal(index + 1, seen));
-    }
-
-    private void compare(TopicRule rule, Message message) {
-        String name = rule.toRemote(message.topic());
-        if (name != null) {
-            add(rule, message.topic(), Digests.of(message.payload()), remote.getOrDefault(name, Digests.NONE));
+        for (String remoteTopic : remote.keySet()) {
+            compare(Objects.requireNonNull(context.names.toLocal(remoteTopic)), null, seen);
         }
-    }
-
-    private void addMissing(Set<String> seen) {
-        remote.forEach((name, digest) -> {
-            for (TopicRule rule : settings.topics()) {
-                String topic = rule.toLocal(name);
-                if (topic != null) {
-                    if (seen.add(topic)) {
-                        add(rule, topic, Digests.NONE, digest);
-                    }
-                    return;
-                }
-            }
-        });
+        state.topics().forEach(topic -> compare(topic, null, seen));
         remote.clear();
+        link.after(candidates.isEmpty() ? 0 : RECHECK_MICROS, () -> recheck(0));
     }
 
-    private void add(TopicRule rule, String topic, long localDigest, long remoteDigest) {
-        if (localDigest == remoteDigest) {
-            digests.put(topic, localDigest);
-        } else {
-            candidates.add(new Candidate(rule, topic, localDigest, remoteDigest));
+    private void compare(String topic, @Nullable Message own, Set<String> seen) {
+        if (link.hasEnded() || !seen.add(topic) || traffic.isTouched(topic)) {
+            return;
+        }
+        TopicNames.Mapping mapping = context.names.mapping(topic);
+        if (mapping == null) {
+            state.forget(topic);
+            return;
+        }
+        long localDigest = Digests.of(own);
+        long remoteDigest = remote.getOrDefault(mapping.remoteTopic(), Digests.NONE);
+        if (winner(mapping, own, remoteDigest) != Difference.Winner.NEITHER) {
+            candidates.add(new Candidate(mapping, localDigest, remoteDigest));
+        } else if (localDigest == remoteDigest) {
+            state.equal(topic, mapping.remoteTopic(), localDigest);
+        } else if (remoteDigest == Digests.NONE && reader != null && mapping.inRule() != null) {
+            unexplained++;
         }
     }
 
-    // Settling.
+    private Difference.Winner winner(TopicNames.Mapping mapping, @Nullable Message own, long remoteDigest) {
+        String topic = mapping.topic();
+        long localDigest = Digests.of(own);
+        long last = own == null ? state.digest(topic) : state.digestOrLegacy(topic);
+        boolean found = remoteDigest != Digests.NONE;
+        boolean isReadable = readable.contains(mapping.inRule());
+        boolean remoteWins = context.settings.retained().remoteWins();
+        RetainedTraffic.Exchange exchange = traffic.exchange(topic);
+        Difference.Winner winner;
+        if (found && localDigest == remoteDigest) {
+            winner = Difference.Winner.NEITHER;
+        } else if ((found || isReadable) && exchange != null && exchange.hasSwapped(localDigest, remoteDigest)) {
+            // Each side has the other one's message, so the side that should have won now has the losing one.
+            winner = new Difference(mapping.direction(), remoteDigest, localDigest, exchange.last)
+                    .winner(remoteWins)
+                    .opposite();
+        } else if (own != null && localDigest != last && own.publishedAtMillis() >= begunClusterMillis) {
+            winner = Difference.Winner.NEITHER; // still on its way through the session's queue
+        } else {
+            long common = found && state.isUnconfirmed(topic, remoteDigest) ? remoteDigest : last;
+            Difference difference = new Difference(mapping.direction(), localDigest, remoteDigest, common);
+            winner = found
+                    ? difference.winner(remoteWins)
+                    : difference.winnerIfAbsent(state.evidence(topic, mapping.remoteTopic()), isReadable);
+        }
+        return winner == Difference.Winner.LOCAL && !link.terms.retainSent() ? Difference.Winner.NEITHER : winner;
+    }
 
-    private void settle(int from) {
+    // Repairing.
+
+    /** Reads each difference again by its exact topic: brokers may omit messages from the response to a wildcard. */
+    private void recheck(int from) {
+        if (link.hasEnded()) {
+            return;
+        }
         if (from >= candidates.size()) {
             finish();
             return;
         }
-        List<Candidate> batch = candidates.subList(from, Math.min(from + BATCH, candidates.size()));
-        Map<String, Publish> now = new HashMap<>();
-        there().read(
-                        batch.stream().map(Candidate::remoteTopic).toList(),
-                        message -> {
-                            doubt(message);
-                            if (message.retain()) {
-                                now.put(message.topic(), message);
-                            }
-                        },
-                        () -> settle(batch, 0, now, () -> settle(from + BATCH)));
-    }
-
-    private void settle(List<Candidate> batch, int index, Map<String, Publish> now, Runnable next) {
-        if (over) {
-            return;
-        }
-        if (index == batch.size()) {
-            next.run();
-            return;
-        }
-        Candidate candidate = batch.get(index);
-        List<Message> found = new ArrayList<>(1);
-        here.read(candidate.topic, found::add, () -> {
-            settle(candidate, found.isEmpty() ? null : found.get(0), now.get(candidate.remoteTopic()));
-            there().whenRoom(() -> settle(batch, index + 1, now, next));
+        List<Candidate> batch = candidates.subList(from, Math.min(from + second.batchSize(), candidates.size()));
+        List<String> topics = batch.stream()
+                .filter(each -> reader != null && each.mapping.inRule() != null)
+                .map(each -> each.mapping.remoteTopic())
+                .toList();
+        Map<String, Publish> theirs = new HashMap<>();
+        readRemote(topics, message -> theirs.put(message.topic(), message), complete -> {
+            int[] pending = {batch.size()};
+            for (Candidate candidate : batch) {
+                here.readOne(candidate.mapping.topic(), own -> {
+                    if (!link.hasEnded() && (complete || candidate.mapping.inRule() == null)) {
+                        repair(candidate, own, theirs.get(candidate.mapping.remoteTopic()));
+                    }
+                    if (--pending[0] == 0) {
+                        outgoing.afterRepairs(() -> recheck(from + batch.size()));
+                    }
+                });
+            }
         });
     }
 
-    private void settle(Candidate candidate, @Nullable Message own, @Nullable Publish theirs) {
-        long localDigest = own == null ? Digests.NONE : Digests.of(own.payload());
+    private void repair(Candidate candidate, @Nullable Message own, @Nullable Publish theirs) {
+        TopicNames.Mapping mapping = candidate.mapping;
         long remoteDigest = theirs == null ? Digests.NONE : Digests.of(theirs.payload());
-        if (localDigest != candidate.localDigest || remoteDigest != candidate.remoteDigest) {
-            return; // somebody changes it at the moment, and the bridge copies that
+        boolean omitted = candidate.remoteDigest == Digests.NONE;
+        if (traffic.isTouched(mapping.topic())
+                || Digests.of(own) != candidate.localDigest
+                || (remoteDigest != candidate.remoteDigest && !omitted)) {
+            return; // it is being changed, and the bridge copies that change
         }
-        boolean exchanged = crossed.contains(candidate.topic);
-        // Where the two messages have passed each other, each side has the other one's.
-        boolean remoteWins = settings.retained().remoteWins() != exchanged;
-        boolean forgotten = theirs == null && !remoteRemembers;
-        long last = exchanged || forgotten ? Digests.NONE : digests.get(candidate.topic);
-        switch (new Difference(candidate.rule.direction(), localDigest, remoteDigest, last).winner(remoteWins)) {
-            case LOCAL -> {
-                settled++;
-                digests.put(candidate.topic, localDigest);
-                Properties properties =
-                        own == null ? Properties.EMPTY : around.trail().restoredThere(own.properties());
-                there().retain(candidate.remoteTopic(), own == null ? new byte[0] : own.payload(), properties);
+        switch (winner(mapping, own, remoteDigest)) {
+            case LOCAL -> repairs.toRemote(mapping, own);
+            case REMOTE -> repairs.toLocal(mapping, theirs);
+            case NEITHER -> {
+                if (remoteDigest == candidate.localDigest) {
+                    state.equal(mapping.topic(), mapping.remoteTopic(), remoteDigest);
+                }
             }
-            case REMOTE -> {
-                settled++;
-                digests.put(candidate.topic, remoteDigest);
-                byte[] payload = theirs == null ? new byte[0] : theirs.payload();
-                Properties properties = theirs == null
-                        ? Properties.EMPTY
-                        : around.trail().restoredHere(Incoming.forwarded(theirs.properties()));
-                local.packet(new Publish(false, QoS.AT_MOST_ONCE, true, candidate.topic, 0, properties, payload));
-            }
-            case NEITHER -> {}
         }
     }
 
     private void finish() {
-        if (settled > 0) {
-            LOG.info("bridge {}: {} retained messages differed and are the same again", settings.name(), settled);
+        if (!candidates.isEmpty() || unexplained > 0) {
+            LOG.info(
+                    "bridge reconciled retained messages; name={} {} keptAlthoughNotFoundAtRemote={}",
+                    context.settings.name(),
+                    repairs.counts(),
+                    unexplained);
         }
-        if (isToldOfRetain || settings.topics().stream().noneMatch(TopicRule::isIn)) {
-            there().leaveWhenAcknowledged();
-        } else {
-            watch();
-        }
-    }
-
-    // Remote brokers that do not tell whether a new message is retained.
-
-    /**
-     * Looks at the retained message of each topic that has had a new message. MQTT 3.1.1 clears RETAIN towards a client that has subscribed before, so the message that
-     * the bridge copies does not tell.
-     */
-    private void watch() {
-        List<String> topics = doubtful.stream().limit(BATCH).toList();
-        if (topics.isEmpty()) {
-            after(WATCHED_MICROS, this::watch);
-            return;
-        }
-        topics.forEach(doubtful::remove);
-        Map<String, Publish> now = new HashMap<>();
-        there().read(
-                        topics,
-                        message -> {
-                            doubt(message);
-                            if (message.retain()) {
-                                now.put(message.topic(), message);
-                            }
-                        },
-                        () -> {
-                            topics.forEach(topic -> keep(topic, now.get(topic)));
-                            watch();
-                        });
-    }
-
-    private void doubt(Publish message) {
-        if (!message.retain() && doubtful.size() < COMPARED_MAX) {
-            doubtful.add(message.topic());
-        }
-    }
-
-    /** Stores what the remote broker retains. Subscribers have the message already. */
-    private void keep(String name, @Nullable Publish theirs) {
-        String topic = names.toLocal(name);
-        if (topic == null || over) {
-            return;
-        }
-        byte[] payload = theirs == null ? new byte[0] : theirs.payload();
-        if (theirs == null && digests.get(topic) == Digests.NONE) {
-            return; // neither side retains anything
-        }
-        digests.put(topic, Digests.of(payload));
-        here.store(new Message(
-                topic, payload, QoS.AT_LEAST_ONCE, true, Properties.EMPTY, loop.clusterMillis(), Message.NEVER));
-    }
-
-    // What both sides had last, for the next connection, on whichever node.
-
-    /** Reads the digests that an earlier connection has stored. */
-    static void load(BridgeSettings settings, RetainedMessages here, Digests into, Runnable done) {
-        here.read(topic(settings, "+"), message -> into.decode(message.payload()), done);
-    }
-
-    private static String topic(BridgeSettings settings, String part) {
-        return "$bridge/" + settings.name() + "/synchronised/" + part;
-    }
-
-    private void storeChanged() {
-        for (int i = 0; i < STORED_PARTS; i++) {
-            int part = digests.takeChanged();
-            if (part < 0) {
-                break;
-            }
-            long now = loop.clusterMillis();
-            here.store(new Message(
-                    topic(settings, String.valueOf(part)),
-                    digests.encode(part),
-                    QoS.AT_LEAST_ONCE,
-                    true,
-                    Properties.EMPTY,
-                    now,
-                    Message.NEVER));
-        }
-        after(STORED_MICROS, this::storeChanged);
+        candidates.clear();
+        traffic.endComparison();
+        state.dropLegacy();
+        finished.run();
     }
 }

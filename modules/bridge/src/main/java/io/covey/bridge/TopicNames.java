@@ -2,6 +2,7 @@ package io.covey.bridge;
 
 import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -9,8 +10,17 @@ import org.jspecify.annotations.Nullable;
 
 /** What topics are called on the other side of a bridge: the first rule that is about a topic decides. */
 final class TopicNames {
+    private static final int TOPIC_BYTES_MAX = 65_535;
+
     private final List<TopicRule> out;
     private final List<TopicRule> in;
+
+    /**
+     * A topic with its one name on each side.
+     *
+     * @param inRule the rule that receives it; null if it is only sent
+     */
+    record Mapping(String topic, String remoteTopic, TopicRule.Direction direction, @Nullable TopicRule inRule) {}
 
     TopicNames(List<TopicRule> rules) {
         out = rules.stream().filter(TopicRule::isOut).toList();
@@ -51,6 +61,45 @@ final class TopicNames {
         return null;
     }
 
+    /** Returns the Topic Filters to which the bridge subscribes in this cluster. */
+    List<String> localFilters() {
+        return out.stream().map(TopicRule::localFilter).toList();
+    }
+
+    /** Returns the rule that receives a topic of the remote broker, or null. */
+    @Nullable
+    TopicRule inRule(String remoteTopic) {
+        return in.stream()
+                .filter(rule -> rule.toLocal(remoteTopic) != null)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns null if no rule copies a topic of this cluster, or if it is sent under one name and received under another. */
+    @Nullable
+    Mapping mapping(String topic) {
+        String sent = toRemote(topic);
+        String received = first(in, rule -> {
+            String name = rule.toRemote(topic);
+            return name != null && topic.equals(toLocal(name)) ? name : null;
+        });
+        if (!isValid(topic) || (sent != null && !isValid(sent)) || (received != null && !isValid(received))) {
+            return null;
+        }
+        if (received == null) {
+            return sent == null ? null : new Mapping(topic, sent, TopicRule.Direction.OUT, null);
+        }
+        TopicRule.Direction direction = sent == null ? TopicRule.Direction.IN : TopicRule.Direction.BOTH;
+        return sent == null || sent.equals(received) ? new Mapping(topic, received, direction, inRule(received)) : null;
+    }
+
+    /** Returns whether a topic is still valid after a change of its prefix, which can leave it empty or too long. */
+    static boolean isValid(String topic) {
+        return !topic.isEmpty()
+                && (topic.length() <= TOPIC_BYTES_MAX / 3
+                        || topic.getBytes(StandardCharsets.UTF_8).length <= TOPIC_BYTES_MAX);
+    }
+
     /**
      * Properties for the other side. Their Response Topic is one of the side that sends the request, and the answer comes back through the same rules, so it is
      * renamed the way of the message; a topic that no rule is about stays as it is.
@@ -64,7 +113,7 @@ final class TopicNames {
         // direction.
         String renamed =
                 toRemote ? first(in, rule -> rule.toRemote(response)) : first(out, rule -> rule.toLocal(response));
-        return renamed == null
+        return renamed == null || !isValid(renamed)
                 ? properties
                 : replaced(properties, entry -> {
                     boolean isResponse = entry.property() == Property.RESPONSE_TOPIC;

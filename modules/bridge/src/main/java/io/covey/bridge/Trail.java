@@ -22,6 +22,9 @@ final class Trail {
     private static final String SEPARATOR = ",";
     private static final int DIGITS = 16;
 
+    /** A longer trail is replaced, since a string of MQTT has at most 65,535 bytes. It would have over 1,000 bridges. */
+    private static final int PASSED_CHARACTERS_MAX = 20_000;
+
     private final Stamp out;
     private final Stamp in;
     private final Set<String> ownMarks;
@@ -88,17 +91,12 @@ final class Trail {
         return extended(properties, in);
     }
 
-    /** The properties of a retained message that the remote broker has lost. Its trail begins anew, since it may have come from there. */
-    Properties restoredThere(Properties properties) {
-        return extended(withoutTrail(properties), out);
-    }
-
     /** The properties of a retained message that this cluster has lost. Its trail begins anew, since it may have come from here. */
     Properties restoredHere(Properties properties) {
         return extended(withoutTrail(properties), in);
     }
 
-    private static Properties withoutTrail(Properties properties) {
+    static Properties withoutTrail(Properties properties) {
         return passed(properties) == null ? properties : Properties.of(otherEntries(properties));
     }
 
@@ -115,7 +113,9 @@ final class Trail {
         }
         String passed = passed(properties);
         List<Properties.Entry> entries = otherEntries(properties);
-        String extended = passed == null ? stamp.mark : passed + SEPARATOR + stamp.mark;
+        String extended = passed == null || passed.length() > PASSED_CHARACTERS_MAX
+                ? stamp.mark
+                : passed + SEPARATOR + stamp.mark;
         entries.add(new Properties.Entry(Property.USER_PROPERTY, new UserProperty(NAME, extended)));
         return Properties.of(entries);
     }

@@ -83,6 +83,7 @@ class BridgeSettingsTest {
         assertThat(bridge.session().expirySeconds()).isEqualTo(0xFFFFFFFFL);
         assertThat(bridge.session().receiveMaximum()).isEqualTo(1024);
         assertThat(bridge.session().unackedMax()).isEqualTo(20);
+        assertThat(bridge.limits()).isEqualTo(new BridgeSettings.Limits(0, QoS.EXACTLY_ONCE, 0, 30));
         assertThat(bridge.topics())
                 .containsExactly(new TopicRule("sensors/#", Direction.BOTH, QoS.AT_LEAST_ONCE, "local/", "remote/"));
     }
@@ -100,6 +101,10 @@ class BridgeSettingsTest {
                 "session-expiry=7",
                 "receive-maximum=8",
                 "max-inflight=9",
+                "max-packet-size=10",
+                "max-qos=1",
+                "message-rate=11",
+                "ack-timeout=12",
                 "retry-min=2",
                 "retry-max=3");
 
@@ -117,6 +122,7 @@ class BridgeSettingsTest {
         assertThat(bridge.session().expirySeconds()).isEqualTo(7);
         assertThat(bridge.session().receiveMaximum()).isEqualTo(8);
         assertThat(bridge.session().unackedMax()).isEqualTo(9);
+        assertThat(bridge.limits()).isEqualTo(new BridgeSettings.Limits(10, QoS.AT_LEAST_ONCE, 11, 12));
         assertThat(plant("protocol=5.0").remote().version()).isEqualTo(ProtocolVersion.V5);
         assertThat(plant("protocol=3.1").remote().version()).isEqualTo(ProtocolVersion.V3_1);
         assertThat(bridge.toString()).doesNotContain("hidden");

@@ -2,13 +2,16 @@ package io.covey.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.bucket.Drop;
 import io.covey.bucket.QueueLimits;
+import io.covey.bucket.Result;
 import io.covey.protocol.ConnAck;
 import io.covey.protocol.Connect;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Disconnect;
 import io.covey.protocol.Message;
 import io.covey.protocol.PingReq;
+import io.covey.protocol.PingResp;
 import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
 import io.covey.protocol.ProtocolVersion;
@@ -23,6 +26,7 @@ import io.covey.protocol.Subscribe;
 import io.covey.protocol.SubscriptionRequest;
 import io.covey.protocol.Unsubscribe;
 import io.covey.protocol.UserProperty;
+import io.covey.routing.Subscription;
 import io.covey.wire.RemoteAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +58,12 @@ class BridgeTest {
         public void dropped(boolean out, Drop reason) {
             events.add((out ? "out " : "in ") + reason);
         }
+
+        @Override
+        public void retried() {}
+
+        @Override
+        public void deadLetters(int messages) {}
     };
 
     private BridgeSettings settings(List<TopicRule> topics) {
@@ -68,7 +78,8 @@ class BridgeTest {
                 new BridgeSettings.Session("covey-attic", "", () -> null, 60, false, 3600, 10, 10),
                 topics,
                 new BridgeSettings.Retained(compared, true, true),
-                QueueLimits.OF_BUCKET);
+                QueueLimits.OF_BUCKET,
+                new BridgeSettings.Limits(0, QoS.EXACTLY_ONCE, 0, 30));
     }
 
     private Bridge start(TopicRule... topics) {
@@ -78,14 +89,22 @@ class BridgeTest {
                 cluster::connect,
                 remote,
                 retained,
-                (clientId, filters) -> filters.accept(presentFilters),
+                (clientId, command, response) -> response.accept(described(clientId)),
                 1 << 20,
                 new Trail(settings, List.of(settings)),
                 recorded);
         Bridge bridge = new Bridge(settings, new Credentials("$bridge/attic", "$bridge/attic", new byte[] {1}), around);
         bridge.start();
-        loop.run();
+        loop.pass(0);
         return bridge;
+    }
+
+    private Result described(String clientId) {
+        List<Subscription> subscriptions = presentFilters.stream()
+                .map(filter -> new Subscription(filter, QoS.AT_LEAST_ONCE, true, true, 1, 0))
+                .toList();
+        return new Result.Described(
+                new Result.SessionDescription(clientId, 1, null, 0, -1, subscriptions, Result.QueueFigures.NONE, 0));
     }
 
     private static Delivery delivery(String topic, QoS qos, boolean retain) {
@@ -244,9 +263,10 @@ class BridgeTest {
 
     @Test
     void aRemoteBrokerThatHasForgottenTheSessionMayUseItsPacketIdentifiersAnew() {
+        cluster.unreleased = List.of(new Result.Receipt(9, 1), new Result.Receipt(12, 2));
         start(IN);
         remote.accepts(false, Properties.EMPTY);
-        assertThat(cluster.received(PubRel.class)).hasSize(65_535);
+        assertThat(cluster.received(PubRel.class)).extracting(PubRel::packetId).containsExactly(9, 12);
 
         cluster.wire().send(new PubComp(9, ReasonCode.PACKET_IDENTIFIER_NOT_FOUND, Properties.EMPTY));
         assertThat(remote.received(PubComp.class)).isEmpty();
@@ -258,12 +278,12 @@ class BridgeTest {
         remote.accepts(false, Properties.EMPTY);
         cluster.wire().sendPublish(delivery("here/a", QoS.AT_LEAST_ONCE, false), 1, false, 0);
         remote.breaks();
-        assertThat(cluster.isOpen()).isFalse();
-
-        cluster.sessionPresent = true;
-        loop.pass(2);
         assertThat(cluster.connections).isEqualTo(2);
+        assertThat(cluster.writable).isFalse();
+
+        loop.pass(2);
         remote.accepts(true, Properties.EMPTY);
+        remote.sends(new PingResp());
         cluster.wire().sendPublish(delivery("here/a", QoS.AT_LEAST_ONCE, false), 1, true, 0);
         assertThat(remote.published).hasSize(2);
         assertThat(remote.published.get(1).dup()).isTrue();
@@ -288,7 +308,7 @@ class BridgeTest {
         loop.pass(89);
         assertThat(remote.received(PingReq.class)).hasSize(2);
         assertThat(remote.isConnected()).isTrue();
-        loop.pass(1);
+        loop.pass(2);
         assertThat(remote.isConnected()).isFalse();
     }
 
@@ -341,6 +361,7 @@ class BridgeTest {
         remote.sends(own);
         assertThat(cluster.received(Publish.class)).as("somebody else's").hasSize(1);
 
+        cluster.wire().send(new PubAck(5, ReasonCode.SUCCESS, Properties.EMPTY));
         cluster.wire().sendPublish(new Delivery(sent, own.qos(), false), 2, false, 0);
         loop.pass(11);
         remote.sends(own);
@@ -369,10 +390,9 @@ class BridgeTest {
         assertThat(cluster.received(Unsubscribe.class).get(0).filters()).containsExactly("old/#");
 
         remote.accepts(true, Properties.EMPTY);
-        cluster.wire().sendPublish(delivery("old/a", QoS.AT_LEAST_ONCE, false), 1, false, 0);
+        cluster.wire().sendPublish(delivery("old/a", QoS.AT_MOST_ONCE, false), 0, false, 0);
         loop.run();
         assertThat(remote.published).isEmpty();
-        assertThat(cluster.received(PubAck.class)).hasSize(1);
         assertThat(events).contains("out NO_RULE");
     }
 

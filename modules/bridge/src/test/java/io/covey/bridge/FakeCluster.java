@@ -2,6 +2,7 @@ package io.covey.bridge;
 
 import io.covey.broker.ClientConnection;
 import io.covey.broker.ClientInput;
+import io.covey.bucket.Result;
 import io.covey.protocol.ConnAck;
 import io.covey.protocol.ControlPacket;
 import io.covey.protocol.PacketType;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class FakeCluster implements ClientInput {
     final List<ControlPacket> received = new ArrayList<>();
     Properties terms = Properties.EMPTY;
+    List<Result.Receipt> unreleased = List.of();
     boolean sessionPresent;
     boolean writable = true;
     int connections;
@@ -39,10 +41,6 @@ final class FakeCluster implements ClientInput {
         return connected;
     }
 
-    boolean isOpen() {
-        return wire != null;
-    }
-
     /** What has come of one type, oldest first. */
     <T> List<T> received(Class<T> type) {
         return received.stream().filter(type::isInstance).map(type::cast).toList();
@@ -52,6 +50,7 @@ final class FakeCluster implements ClientInput {
     public void packet(ControlPacket packet) {
         received.add(packet);
         if (packet.type() == PacketType.CONNECT) {
+            wire().resumed(unreleased);
             wire().send(new ConnAck(sessionPresent, ReasonCode.SUCCESS, terms));
         } else if (packet instanceof Subscribe subscribe) {
             List<ReasonCode> reasons = subscribe.subscriptions().stream()

@@ -6,6 +6,8 @@ import io.covey.protocol.ControlPacket;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Properties;
 import io.covey.protocol.ReasonCode;
+import io.covey.protocol.SubAck;
+import io.covey.protocol.Subscribe;
 import io.covey.wire.RemoteAddress;
 import io.covey.wire.RemoteInput;
 import io.covey.wire.RemoteOutput;
@@ -62,6 +64,14 @@ final class FakeRemote implements Bridge.Network, RemoteOutput {
 
     void accepts(boolean sessionPresent, Properties terms) {
         sends(new ConnAck(sessionPresent, ReasonCode.SUCCESS, terms));
+        for (Subscribe request : received(Subscribe.class)) {
+            sends(new SubAck(
+                    request.packetId(),
+                    Properties.EMPTY,
+                    request.subscriptions().stream()
+                            .map(each -> ReasonCode.granted(each.qos()))
+                            .toList()));
+        }
     }
 
     /** The connection breaks. */

@@ -21,11 +21,12 @@ final class FakeRetained implements RetainedMessages {
     }
 
     @Override
-    public void store(Message message) {
+    public void store(Message message, Consumer<Boolean> done) {
         if (message.payload().length == 0) {
             byTopic.remove(message.topic());
         } else {
             byTopic.put(message.topic(), message);
         }
+        done.accept(true);
     }
 }

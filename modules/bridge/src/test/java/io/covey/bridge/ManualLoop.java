@@ -5,14 +5,18 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.PriorityQueue;
+import java.util.Random;
 
 /** An event loop that runs when the test says so, with a clock that only the test moves. */
 final class ManualLoop implements EventLoop {
     private final Deque<Runnable> tasks = new ArrayDeque<>();
-    private final PriorityQueue<Timed> timed = new PriorityQueue<>(Comparator.comparingLong(Timed::atMicros));
+    private final PriorityQueue<Timed> timed =
+            new PriorityQueue<>(Comparator.comparingLong(Timed::atMicros).thenComparingLong(Timed::number));
+    private final Random random = new Random(1);
     private long nowMicros;
+    private long timers;
 
-    private record Timed(long atMicros, Runnable task) {}
+    private record Timed(long atMicros, long number, Runnable task) {}
 
     /** Runs all that is due. */
     void run() {
@@ -23,7 +27,11 @@ final class ManualLoop implements EventLoop {
 
     /** Moves the clock, and runs what becomes due on the way. */
     void pass(long seconds) {
-        long until = nowMicros + seconds * 1_000_000;
+        passMillis(seconds * 1_000);
+    }
+
+    void passMillis(long millis) {
+        long until = nowMicros + millis * 1_000;
         run();
         while (!timed.isEmpty() && timed.element().atMicros <= until) {
             Timed next = timed.remove();
@@ -46,7 +54,7 @@ final class ManualLoop implements EventLoop {
 
     @Override
     public Cancellable schedule(long delayMicros, Runnable task) {
-        Timed added = new Timed(nowMicros + delayMicros, task);
+        Timed added = new Timed(nowMicros + delayMicros, timers++, task);
         timed.add(added);
         return () -> timed.remove(added);
     }
@@ -54,6 +62,11 @@ final class ManualLoop implements EventLoop {
     @Override
     public long monotonicMillis() {
         return nowMicros / 1_000;
+    }
+
+    @Override
+    public long monotonicMicros() {
+        return nowMicros;
     }
 
     @Override
@@ -68,6 +81,6 @@ final class ManualLoop implements EventLoop {
 
     @Override
     public long uniqueLong() {
-        return 4;
+        return random.nextLong() >>> 1;
     }
 }

@@ -2,215 +2,304 @@ package io.covey.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.covey.bucket.QueueLimits;
+import io.covey.protocol.ByteWriter;
+import io.covey.protocol.Connect;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
+import io.covey.protocol.Property;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.Publish;
 import io.covey.protocol.QoS;
-import io.covey.wire.RemoteAddress;
-import java.nio.charset.StandardCharsets;
+import io.covey.protocol.ReasonCode;
+import io.covey.protocol.Subscribe;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
-import org.junit.jupiter.api.DisplayName;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
+/** Reconciliation of retained messages. Changes are published at QoS 0 while the link is down, so no queue has them. */
 class RetainedSyncTest {
-    private static final RemoteAddress ADDRESS = new RemoteAddress("hub", 1883, null);
-    private static final Greeting V5 = new Greeting(ProtocolVersion.V5, false);
-    private static final Greeting PLAIN_V3 = new Greeting(ProtocolVersion.V3_1_1, false);
+    private static final Map<String, String> FIVE = Map.of("x/0", "0", "x/1", "1", "x/2", "2", "x/3", "3", "x/4", "4");
 
-    private final ManualLoop loop = new ManualLoop();
-    private final FakeCluster cluster = new FakeCluster();
-    private final FakeRetained here = new FakeRetained();
-    private final RetainingBroker there = new RetainingBroker(loop);
-    private final Digests digests = new Digests();
-    private boolean remoteWins = true;
-    private boolean remembers = true;
+    private final BridgeModel model = new BridgeModel();
+    private final ModelRemote remote = model.remote;
 
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
+    @AfterEach
+    void close() {
+        model.close();
     }
 
-    private static Message message(String topic, String payload, long publishedAt) {
-        return new Message(
-                topic, bytes(payload), QoS.AT_LEAST_ONCE, true, Properties.EMPTY, publishedAt, Message.NEVER);
+    private Map<String, String> here() {
+        return model.cluster.retained("x/#");
     }
 
-    private void here(String topic, String payload) {
-        here.store(message(topic, payload, 0));
+    private void retainFiveHere(String rule) {
+        model.start(rule).time.pass(10);
+        FIVE.forEach((topic, payload) -> model.device.publish(topic, payload, 1, true));
+        model.time.pass(10);
     }
 
-    private RetainedSync connect(Greeting greeting) {
-        TopicRule rule = new TopicRule("#", TopicRule.Direction.BOTH, QoS.AT_LEAST_ONCE, "a/", "b/");
-        BridgeSettings settings = new BridgeSettings(
-                "attic",
-                new BridgeSettings.Remote(List.of(ADDRESS), false, null, 1, 60),
-                new BridgeSettings.Session("covey-attic", "", () -> null, 60, false, 3600, 10, 10),
-                List.of(rule),
-                new BridgeSettings.Retained(true, remoteWins, true),
-                QueueLimits.OF_BUCKET);
-        Bridge.Surroundings around = new Bridge.Surroundings(
-                loop,
-                cluster::connect,
-                there,
-                here,
-                (clientId, filters) -> {},
-                1 << 20,
-                new Trail(settings, List.of(settings)),
-                new BridgeEvents() {
-                    @Override
-                    public void connected(boolean now) {}
+    /** Lets the bridge read all five at the remote broker. */
+    private void synchroniseFive() {
+        retainFiveHere("x/# both 1");
+        model.whileOffline(() -> {});
+    }
 
-                    @Override
-                    public void copied(boolean out) {}
+    /** Changes a retained message without a publish, as if the bridge's queue had dropped it. */
+    private void storeHere(String topic, String payload) {
+        Message message = SyncState.retainedMessage(topic, ModelRemote.bytes(payload), model.time.clusterMillis());
+        model.cluster.node().retained(0).store(message, stored -> assertThat(stored)
+                .isTrue());
+    }
 
-                    @Override
-                    public void dropped(boolean out, Drop reason) {}
-                });
-        LocalSession session = new LocalSession(loop, QueueLimits.OF_BUCKET, new LocalSession.Owner() {
-            @Override
-            public void opened(LocalSession opened, io.covey.protocol.ConnAck answer) {}
-
-            @Override
-            public void subscribed(LocalSession opened, io.covey.protocol.SubAck answer) {}
-
-            @Override
-            public void ended(LocalSession opened, String why) {}
+    @ParameterizedTest
+    @EnumSource(names = {"V5", "V3_1_1"})
+    void whatOneSideHasChangedGoesToTheOther(ProtocolVersion version) {
+        model.version = version;
+        synchroniseFive();
+        model.whileOffline(() -> {
+            model.crash();
+            storeHere("x/0", "newer here");
+            storeHere("x/1", "");
+            remote.publish("x/2", "newer there", 0, true);
+            remote.publish("x/3", "", 0, true);
         });
-        session.open(cluster::connect, new Credentials("$bridge/attic", "$bridge/attic", new byte[] {1}), 10);
-        RetainedSync sync = new RetainedSync(settings, around, session, digests);
-        sync.begin(ADDRESS, greeting, remembers);
-        return sync;
+
+        assertThat(here())
+                .isEqualTo(remote.retained)
+                .isEqualTo(Map.of("x/0", "newer here", "x/2", "newer there", "x/4", "4"));
+        assertThat(model.log())
+                .contains("deleting a retained message in this cluster; name=hub topic=x/3")
+                .contains("deleting a retained message at the remote broker; name=hub topic=x/1");
+        assertThat(remote.connections()).isEqualTo(1);
     }
 
-    /** What the bridge has published in its own cluster. */
-    private Map<String, String> published() {
-        return cluster.received(Publish.class).stream()
-                .collect(Collectors.toMap(Publish::topic, each -> new String(each.payload(), StandardCharsets.UTF_8)));
+    @ParameterizedTest
+    @CsvSource({"V5, true, there", "V5, false, here", "V3_1_1, true, there", "V3_1_1, false, here"})
+    void messagesThatCrossAreSettledAsConfigured(ProtocolVersion version, boolean remoteWins, String winner) {
+        model.version = version;
+        model.retained = new BridgeSettings.Retained(true, remoteWins, true);
+        synchroniseFive();
+        model.whileOffline(() -> {
+            model.device.publish("x/0", "here", 1, true);
+            remote.publish("x/0", "there", 1, true);
+        });
+
+        assertThat(here()).isEqualTo(remote.retained).containsEntry("x/0", winner);
     }
 
-    private void bothHad(String topic, String payload) {
-        digests.put("a/" + topic, Digests.of(bytes(payload)));
-    }
-
-    @Test
-    void whatOneSideHasChangedGoesToTheOther() {
-        here("a/same", "1");
-        there.retained.put("b/same", bytes("1"));
-        bothHad("newer-here", "1");
-        here("a/newer-here", "2");
-        there.retained.put("b/newer-here", bytes("1"));
-        bothHad("newer-there", "1");
-        here("a/newer-there", "1");
-        there.retained.put("b/newer-there", bytes("2"));
-        bothHad("deleted-here", "1");
-        there.retained.put("b/deleted-here", bytes("1"));
-        bothHad("deleted-there", "1");
-        here("a/deleted-there", "1");
-
-        connect(V5);
-        loop.pass(30);
-
-        assertThat(published()).isEqualTo(Map.of("a/newer-there", "2", "a/deleted-there", ""));
-        assertThat(there.retained.keySet()).containsExactly("b/newer-here", "b/newer-there", "b/same");
-        assertThat(there.retained.get("b/newer-here")).isEqualTo(bytes("2"));
-        assertThat(there.isConnected()).isFalse();
-    }
-
-    @Test
-    void aRemoteBrokerThatHasLostItsMemoryHasDeletedNothing() {
-        bothHad("x", "1");
-        here("a/x", "1");
-        remembers = false;
-        connect(V5);
-        loop.pass(30);
-
-        assertThat(published()).isEmpty();
-        assertThat(there.retained.get("b/x")).isEqualTo(bytes("1"));
-    }
-
-    @Test
-    @DisplayName(
-            "[MQTT-3.3.4-7] the remote broker gets no more messages at once than it takes, and all before the bridge leaves")
-    void moreMessagesThanTheRemoteBrokerTakesAtOnce() {
-        for (int i = 0; i < 250; i++) {
-            here("a/" + i, "1");
-        }
-        connect(V5);
-        loop.pass(30);
-
-        assertThat(there.retained).hasSize(250);
-        assertThat(there.isConnected()).isFalse();
-    }
-
-    @Test
-    void messagesThatHavePassedEachOtherAreSettledAsTheOperatorWants() {
-        for (boolean remoteMessageStays : new boolean[] {true, false}) {
-            remoteWins = remoteMessageStays;
-            bothHad("x", "old");
-            loop.pass(10);
-            RetainedSync sync = connect(V5);
-            // Each side sends what it has, so that each side then has the other one's.
-            sync.sends(message("a/x", "from here", 0));
-            sync.gets("a/x", bytes("from there"));
-            here("a/x", "from there");
-            there.retained.put("b/x", bytes("from here"));
-            loop.pass(30);
-
-            if (remoteMessageStays) {
-                assertThat(there.retained.get("b/x")).isEqualTo(bytes("from there"));
-                assertThat(published()).isEmpty();
-            } else {
-                assertThat(published()).isEqualTo(Map.of("a/x", "from here"));
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"read-only", "read-only 3.1.1", "write-only", "no subscription", "no RETAIN", "unannounced"})
+    void aRemoteBrokerThatDoesNotShowTheMessagesHasDeletedNothing(String kind) {
+        remote.retained.put("x/theirs", "t");
+        switch (kind) {
+            case "read-only" -> remote.onPublish = packet -> ReasonCode.NOT_AUTHORIZED;
+            case "read-only 3.1.1" -> {
+                model.version = ProtocolVersion.V3_1_1;
+                remote.onPublish = packet -> ModelRemote.DISCARD;
             }
+            case "write-only" -> remote.mayRead = (clientId, topic) -> false;
+            case "no subscription" -> remote.onSubscribe = request -> ReasonCode.NOT_AUTHORIZED;
+            case "no RETAIN" ->
+                remote.connAck =
+                        Properties.builder().add(Property.RETAIN_AVAILABLE, 0).build();
+            default -> remote.storesRetained = false;
         }
+        synchroniseFive();
+        model.whileOffline(model::crash);
+
+        assertThat(here()).containsAllEntriesOf(FIVE);
+        assertThat(model.log()).doesNotContain("deleting");
     }
 
-    @Test
-    void aDifferenceThatVanishesByItselfIsLeftAlone() {
-        here("a/x", "1");
-        connect(V5);
-        loop.pass(4); // compared, and not looked at again
-        there.retained.put("b/x", bytes("1"));
-        loop.pass(30);
+    @ParameterizedTest
+    @ValueSource(strings = {"cut", "CONNACK lost", "crash", "crash before CONNACK"})
+    void aRemoteBrokerThatRestartsEmptyGetsTheMessagesBackWhateverFailsNext(String next) {
+        synchroniseFive();
+        remote.restartEmpty();
+        remote.retained.put("x/new", "n");
+        remote.connAcksToLose = next.equals("CONNACK lost") ? 1 : 0;
+        int connects = remote.connectMillis.size();
+        while (remote.connectMillis.size() == connects) {
+            model.time.passMillis(1);
+        }
+        model.time.pass(next.contains("CONNACK") ? 0 : 1);
+        if (next.startsWith("crash")) {
+            model.crash();
+        } else {
+            remote.cut();
+        }
+        model.time.pass(60);
 
-        assertThat(published()).isEmpty();
-        assertThat(there.retained).hasSize(1);
+        assertThat(here()).isEqualTo(remote.retained).containsAllEntriesOf(FIVE);
     }
 
-    /** A broker of MQTT 3.1.1 clears RETAIN for clients that had subscribed before. */
-    @Test
-    void withoutTheRetainFlagOfNewMessagesTheBridgeAsks() {
-        connect(PLAIN_V3);
-        loop.pass(30);
-        assertThat(there.isConnected()).isTrue();
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anAclThatHidesMessagesWhichWereReadBeforeDeletesNothing(boolean onlyFromSecondConnection) {
+        remote.retained.putAll(FIVE);
+        model.start("x/# both 1").time.pass(10);
+        model.whileOffline(
+                () -> remote.mayRead = (clientId, topic) -> onlyFromSecondConnection && clientId.equals("site"));
 
-        there.retained.put("b/x", bytes("2"));
-        there.sendsNew("b/x", bytes("2"), false);
-        there.sendsNew("b/y", bytes("never retained"), false);
-        loop.pass(5);
-        assertThat(here.byTopic.get("a/x").payload()).isEqualTo(bytes("2"));
-        assertThat(here.byTopic).doesNotContainKey("a/y");
-
-        there.retained.remove("b/x");
-        there.sendsNew("b/x", new byte[0], false);
-        loop.pass(5);
-        assertThat(here.byTopic).doesNotContainKey("a/x");
-        assertThat(published()).as("subscribers have the messages already").isEmpty();
+        assertThat(here()).isEqualTo(FIVE);
+        assertThat(model.log()).contains("keptAlthoughNotFoundAtRemote=5");
     }
 
+    /** AWS IoT Core sends retained messages only for exact topics, and allows 50 subscriptions. */
     @Test
-    void theNextNodeKnowsWhatBothSidesHad() {
-        connect(V5).sends(message("a/x", "1", 0));
-        loop.pass(5);
-
-        Digests read = new Digests();
-        here.byTopic.forEach((topic, stored) -> {
-            assertThat(topic).startsWith("$bridge/attic/synchronised/");
-            read.decode(stored.payload());
+    void aRemoteBrokerWithoutRetainedMessagesForWildcardsLosesNone() {
+        model.limits = new BridgeSettings.Limits(0, QoS.AT_LEAST_ONCE, 100, 30);
+        remote.retainedForWildcards = false;
+        remote.filtersPerPacketMax = 8;
+        remote.subscriptionsMax = 50;
+        model.start("x/# both 1").time.pass(10);
+        IntStream.range(0, 120).forEach(i -> remote.publish("x/" + i, "1", 1, true));
+        model.time.pass(5);
+        model.whileOffline(() -> {
+            remote.forgetSessions();
+            remote.publish("x/119", "2", 0, true);
         });
-        assertThat(read.get("a/x")).isEqualTo(Digests.of(bytes("1")));
+
+        assertThat(here()).isEqualTo(remote.retained).hasSize(120).containsEntry("x/119", "2");
+        assertThat(remote.accepted).isEmpty();
+    }
+
+    @Test
+    void aMessageThatThisClusterDidNotStoreIsNotDeletedAtTheRemoteBroker() {
+        model.start("x/# both 0").time.pass(10);
+        remote.publish("x/a", "1", 0, true);
+        model.time.passMillis(2); // the bridge has it, the bucket does not
+        model.crash();
+        model.time.pass(60);
+
+        assertThat(here()).isEqualTo(remote.retained).isEqualTo(Map.of("x/a", "1"));
+    }
+
+    @Test
+    void rulesThatOnlySendUseOneConnectionAndNeverSubscribe() {
+        remote.retained.put("x/theirs", "t");
+        retainFiveHere("x/# out 1");
+        model.whileOffline(() -> {
+            storeHere("x/0", "newer");
+            storeHere("x/1", "");
+        });
+        assertThat(remote.payloads()).hasSize(7);
+        assertThat(remote.retained)
+                .containsEntry("x/0", "newer")
+                .containsKey("x/theirs")
+                .doesNotContainKey("x/1");
+
+        model.whileOffline(remote::restartEmpty);
+        assertThat(remote.retained).isEqualTo(here()).hasSize(4);
+        assertThat(remote.packets(Connect.class)).extracting(Connect::clientId).containsOnly("site");
+        assertThat(remote.packets(Subscribe.class)).isEmpty();
+    }
+
+    @Test // [MQTT-3.3.4-7]
+    void repairsKeepToTheLimitsOfTheBridge() {
+        model.limits = new BridgeSettings.Limits(100, QoS.AT_MOST_ONCE, 0, 30);
+        remote.packetBytesMax = 100;
+        model.start("x/# both 1").time.pass(10);
+        model.whileOffline(() -> {
+            IntStream.range(0, 250).forEach(i -> storeHere("x/" + i, "1"));
+            storeHere("x/large", "l".repeat(100));
+        });
+
+        assertThat(remote.retained).hasSize(250);
+        assertThat(remote.accepted).hasSize(250).allMatch(each -> each.qos() == QoS.AT_MOST_ONCE);
+        assertThat(model.log())
+                .contains("could not copy a retained message to the remote broker; name=hub topic=x/large");
+    }
+
+    @Test
+    void aRepairThatClosesTheConnectionIsGivenUp() {
+        remote.packetBytesMax = 100;
+        model.start("x/# out 1").time.pass(10);
+        model.whileOffline(() -> {
+            storeHere("x/large", "l".repeat(100));
+            storeHere("x/small", "s");
+        });
+        int connects = remote.connectMillis.size();
+        model.time.pass(600);
+
+        assertThat(remote.retained).isEqualTo(Map.of("x/small", "s"));
+        assertThat(remote.connectMillis).hasSize(connects);
+    }
+
+    @Test
+    void withoutSendRetainNoPacketHasTheFlag() {
+        model.retained = new BridgeSettings.Retained(true, true, false);
+        remote.retained.put("x/theirs", "t");
+        synchroniseFive();
+        model.whileOffline(remote::restartEmpty);
+
+        assertThat(remote.packets(Publish.class)).hasSize(5).noneMatch(Publish::retain);
+        assertThat(here()).containsAllEntriesOf(FIVE);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"V5", "V3_1_1"})
+    void aSecondConnectionThatTakesOverIsTurnedOffAndLosesNothing(ProtocolVersion version) {
+        model.version = version;
+        remote.clientIds = any -> "from-certificate";
+        model.device.subscribe("x/#");
+        model.start("x/# both 2").time.pass(1);
+        List<String> numbers = IntStream.range(0, 600).mapToObj(String::valueOf).toList();
+        for (String number : numbers) {
+            remote.publish("x/a", number, 2, false);
+            model.time.passMillis(100);
+        }
+        model.whileOffline(() -> storeHere("x/b", "still sent"));
+
+        assertThat(model.device.received).isEqualTo(numbers);
+        assertThat(remote.retained).containsKey("x/b");
+        assertThat(remote.packets(Connect.class)).extracting(Connect::clientId).containsOnlyOnce("site-retained");
+        assertThat(model.log()).contains("WARN bridge stops reading", "takeover");
+    }
+
+    @Test // [MQTT311-3.3.1-9]
+    void withoutTheRetainFlagOnNewMessagesTheBridgeReadsTheirTopics() {
+        model.version = ProtocolVersion.V3_1_1;
+        remote.knowsBridgeBit = false;
+        remote.onPublish = packet -> ModelRemote.DISCARD;
+        model.device.subscribe("x/#");
+        retainFiveHere("x/# both 1");
+        model.time.pass(600);
+        remote.publish("x/a", "retained", 1, true);
+        remote.publish("x/0", "not retained", 1, false);
+        model.time.pass(5);
+        assertThat(here()).hasSize(6).containsEntry("x/a", "retained").containsAllEntriesOf(FIVE);
+
+        remote.publish("x/a", "", 1, true);
+        model.time.pass(5);
+        assertThat(here()).isEqualTo(FIVE);
+        assertThat(model.device.received).containsExactly("retained", "not retained", "");
+    }
+
+    @Test
+    void stateOfEarlierReleasesDecidesChangesButProvesNoDeletion() {
+        ByteWriter stored = new ByteWriter(64);
+        for (String topic : List.of("x/changed", "x/absent")) {
+            storeHere(topic, topic.equals("x/changed") ? "2" : "1");
+            stored.i64(Digests.key(topic)).i64(Digests.of(ModelRemote.bytes("1")));
+        }
+        model.cluster
+                .node()
+                .retained(0)
+                .store(SyncState.retainedMessage("$bridge/hub/synchronised/7", stored.toByteArray(), 0), done -> {});
+        storeHere("$bridge/hub/retained/3", "\u007f nonsense");
+        remote.retained.put("x/changed", "1");
+        model.start("x/# both 1").time.pass(30);
+
+        assertThat(here()).isEqualTo(remote.retained).isEqualTo(Map.of("x/changed", "2", "x/absent", "1"));
+        assertThat(model.cluster.retained("$bridge/hub/synchronised/#")).isEmpty();
+        assertThat(model.log()).contains("malformed reconciliation state");
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.bucket.QueueLimits;
 import io.covey.protocol.Properties;
+import io.covey.protocol.QoS;
 import io.covey.protocol.UserProperty;
 import io.covey.wire.RemoteAddress;
 import java.util.List;
@@ -16,7 +17,8 @@ class TrailTest {
             new BridgeSettings.Session("covey-attic", "", () -> null, 60, false, 3600, 10, 10),
             List.of(),
             new BridgeSettings.Retained(true, true, true),
-            QueueLimits.OF_BUCKET);
+            QueueLimits.OF_BUCKET,
+            new BridgeSettings.Limits(0, QoS.EXACTLY_ONCE, 0, 30));
 
     private static final Properties OF_PUBLISHER =
             Properties.builder().addUserProperty("unit", "metre").build();
@@ -41,7 +43,7 @@ class TrailTest {
         assertThat(hasLeft(trail.restoredHere(left))).isFalse();
 
         Properties arrived = trail.arriving(OF_PUBLISHER);
-        assertThat(trail.restoredThere(arrived)).isEqualTo(left);
+        assertThat(trail.leaving(Trail.withoutTrail(arrived))).isEqualTo(left);
         assertThat(left.userProperties()).extracting(UserProperty::name).containsExactly("unit", "bridged-by");
     }
 }

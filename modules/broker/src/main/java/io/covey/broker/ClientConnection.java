@@ -1,8 +1,10 @@
 package io.covey.broker;
 
 import io.covey.bucket.QueueLimits;
+import io.covey.bucket.Result;
 import io.covey.connection.PacketOutput;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +38,9 @@ public interface ClientConnection extends PacketOutput {
     default QueueLimits queueLimits() {
         return QueueLimits.OF_BUCKET;
     }
+
+    /** Reports, before CONNACK, the session's incoming QoS 2 messages that wait for PUBREL. */
+    default void resumed(List<Result.Receipt> received) {}
 
     /** Whether it is the node's own, which nobody is to see and which need not say who it is: see {@link SelfTest}. */
     default boolean isOwn() {

@@ -167,6 +167,7 @@ final class Opening {
             client.overtaken(); // the same client may have connected again elsewhere
         } else if (result instanceof Result.Opened opened) {
             client.beginWaiting(opened);
+            output.resumed(opened.received());
             long turn = asked().ticket();
             asked = null; // open connections are many
             shard.vacancies.opened(client.clientId(), turn > Command.OpenSession.NO_TICKET ? turn : opened.epoch());

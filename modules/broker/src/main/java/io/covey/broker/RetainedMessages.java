@@ -1,7 +1,10 @@
 package io.covey.broker;
 
 import io.covey.protocol.Message;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The cluster's retained messages, for parts of the node that compare or keep them and are no clients. Owned by the loop of one shard. A node that does not belong to
@@ -15,6 +18,16 @@ public interface RetainedMessages {
      */
     void read(String filter, Consumer<Message> each, Runnable done);
 
-    /** Stores a retained message, or deletes it where the payload is empty. Nobody is sent the message. */
-    void store(Message message);
+    /** Reads the retained message of one topic; {@code done} gets null if there is none. */
+    default void readOne(String topic, Consumer<@Nullable Message> done) {
+        List<Message> found = new ArrayList<>(1);
+        read(topic, found::add, () -> done.accept(found.isEmpty() ? null : found.get(0)));
+    }
+
+    /**
+     * Stores a retained message, or deletes it where the payload is empty. Nobody is sent the message.
+     *
+     * @param done gets false if a limit has rejected the message
+     */
+    void store(Message message, Consumer<Boolean> done);
 }

@@ -1,6 +1,7 @@
 package io.covey.broker;
 
 import io.covey.bucket.Command;
+import io.covey.bucket.Result;
 import io.covey.protocol.Message;
 import io.covey.protocol.TopicFilters;
 import java.util.function.Consumer;
@@ -35,9 +36,13 @@ final class StoredRetained implements RetainedMessages {
     }
 
     @Override
-    public void store(Message message) {
+    public void store(Message message, Consumer<Boolean> done) {
         shard.lanes
                 .lane(shard.lanes.partitionOfTopic(message.topic()))
-                .submit(new Command.Retain(message, null), true, stored -> {});
+                .submit(
+                        new Command.Retain(message, null),
+                        true,
+                        result -> done.accept(
+                                result instanceof Result.RetainedStored stored && stored.refused() == null));
     }
 }

@@ -1,9 +1,11 @@
 package io.covey.broker;
 
 import io.covey.bucket.QueueLimits;
+import io.covey.bucket.Result;
 import io.covey.connection.PacketOutput;
 import io.covey.protocol.ControlPacket;
 import io.covey.protocol.Delivery;
+import java.util.List;
 
 /** Sends packets to one client until its connection is closed, and stops reading from it while there is no room. Owned by the shard's loop. */
 final class WireOutput implements PacketOutput {
@@ -52,6 +54,10 @@ final class WireOutput implements PacketOutput {
     /** See {@link ClientConnection#addPublishBytes}. */
     void addPublishBytes(int bytes) {
         wire.addPublishBytes(bytes);
+    }
+
+    void resumed(List<Result.Receipt> received) {
+        wire.resumed(received);
     }
 
     /** Whether the client takes more. */

@@ -132,6 +132,36 @@ final class BridgeKeys {
                                     + " closes the connection beyond its max_inflight_messages")
                     .knownAs("connectors.mqtt.*.max_inflight", "", "max_inflight_messages"),
             Setting.number(
+                    "bridges.*.max-packet-size",
+                    0L,
+                    0,
+                    268_435_455,
+                    "bytes",
+                    "largest packet that is sent to the remote broker; larger messages go to the dead-letter queue; 0: only the"
+                            + " limit that an MQTT 5 broker announces"),
+            Setting.number(
+                    "bridges.*.max-qos",
+                    2L,
+                    0,
+                    2,
+                    "",
+                    "highest QoS of publishes and subscriptions at the remote broker; an MQTT 5 broker may announce a lower one"),
+            Setting.number(
+                    "bridges.*.message-rate",
+                    0L,
+                    0,
+                    1_000_000,
+                    "",
+                    "rate limit: messages per second that are sent to the remote broker; also limits subscription requests to"
+                            + " four per second; 0: no limit"),
+            Setting.number(
+                    "bridges.*.ack-timeout",
+                    30L,
+                    1,
+                    86_400,
+                    "seconds",
+                    "the bridge reconnects and resends if the remote broker has not acknowledged a packet within this time"),
+            Setting.number(
                             "bridges.*.queue-messages",
                             0L,
                             0,

@@ -92,6 +92,8 @@ class PrometheusTest {
                 "covey_bridge_connected", // BridgeStoryTest
                 "covey_bridge_messages_total",
                 "covey_bridge_dropped_total",
+                "covey_bridge_retries_total",
+                "covey_bridge_dead_letters", // BridgeRejectionsTest
                 "mqtt_publishes_refused_total",
                 "covey_storage_failures_total",
                 "covey_certificate_expiry_seconds", // TlsTest

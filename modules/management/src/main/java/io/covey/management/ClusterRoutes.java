@@ -171,10 +171,17 @@ public final class ClusterRoutes implements Routes {
                     .put("runs", bridge.runs())
                     .put("connected", meters.sum(Metric.BRIDGE_CONNECTED, labels -> labels.contains(name)) > 0)
                     .put("state", bridge.state())
+                    .put("problem", bridge.problem())
+                    .put("queued", bridge.queued())
+                    .put("deadLetters", bridge.deadLetters())
+                    .put("droppedRecently", bridge.droppedRecently())
                     .put("copiedOut", (long) meters.sum(Metric.BRIDGE_MESSAGES, List.of(name, "out")::equals))
                     .put("copiedIn", (long) meters.sum(Metric.BRIDGE_MESSAGES, List.of(name, "in")::equals))
-                    .put("dropped", (long) meters.sum(
-                            Metric.BRIDGE_DROPPED, labels -> labels.get(0).equals(name))));
+                    .put(
+                            "dropped",
+                            bridge.queueDropped()
+                                    + (long) meters.sum(Metric.BRIDGE_DROPPED, labels -> labels.get(0)
+                                            .equals(name))));
         }
         return all;
     }

@@ -12,7 +12,9 @@ public final class BridgeMetrics {
     private final String bridge;
     private final LongAdder copiedOut;
     private final LongAdder copiedIn;
+    private final LongAdder retries;
     private volatile boolean connected;
+    private volatile int deadLetters;
 
     BridgeMetrics(Meters meters, String bridge) {
         this.meters = meters;
@@ -20,6 +22,18 @@ public final class BridgeMetrics {
         meters.show(Metric.BRIDGE_CONNECTED, () -> connected ? 1 : 0, bridge);
         copiedOut = meters.counter(Metric.BRIDGE_MESSAGES, bridge, OUT);
         copiedIn = meters.counter(Metric.BRIDGE_MESSAGES, bridge, IN);
+        retries = meters.counter(Metric.BRIDGE_RETRIES, bridge);
+        meters.show(Metric.BRIDGE_DEAD_LETTERS, () -> deadLetters, bridge);
+    }
+
+    /** Counts a temporary rejection by the remote broker. */
+    public void retried() {
+        retries.increment();
+    }
+
+    /** Sets the size of the dead-letter queue. */
+    public void deadLetters(int messages) {
+        deadLetters = messages;
     }
 
     /** Notes whether the bridge is connected to its remote broker. */

@@ -63,11 +63,26 @@ public enum Metric {
             Kind.COUNTER,
             "covey_bridge_dropped_total",
             "messages that a bridge has not copied",
-            "`no_rule`: left over from earlier rules. `loop`: came back to this cluster. `refused`: the receiving broker does not want it."
-                    + " `too_large`: for the receiving broker. `slow`: QoS 0 that the remote broker did not read in time.",
+            "`refused`: rejected permanently. `too_large`: for the remote broker. `unacknowledged`: the remote broker closed the"
+                    + " connection or never responded. `invalid`: no valid topic on the other side. `no_rule`: left over from earlier"
+                    + " rules. Outgoing QoS 1 and 2 messages with these reasons are in the dead-letter queue. `expired`: while being"
+                    + " retried. `slow`: QoS 0 that the remote broker did not read in time. `loop` (came back to this cluster) and"
+                    + " `duplicate` (overlapping rules) are no losses.",
             "bridge",
             "direction",
             "reason"),
+    BRIDGE_RETRIES(
+            Kind.COUNTER,
+            "covey_bridge_retries_total",
+            "temporary rejections by the remote broker; the bridge retries each message",
+            "Rises steadily: the remote broker is throttling or full. Set `bridges.<name>.message-rate`.",
+            "bridge"),
+    BRIDGE_DEAD_LETTERS(
+            Kind.GAUGE,
+            "covey_bridge_dead_letters",
+            "messages in the dead-letter queue of a bridge that this node runs",
+            "Above 0: the log names each message and its cause. Fix that, then replay or purge the queue (docs/bridges.md).",
+            "bridge"),
     CLIENTS_SLOWED(
             Kind.COUNTER,
             "mqtt_clients_slowed_total",

@@ -338,11 +338,11 @@ final class CoveyServer implements Drain, Reload.Target {
                 boolean complete = health.hasReplicas() && answers.hasAnswered();
                 mayOpen = !complete && leaving.takesClients() && !running.isStopping();
                 if (complete && leaving.takesClients() && !running.isStopping()) {
+                    bridges().serve(current);
                     descriptors.measure();
                     listeners = await(MqttListeners.open(
                             loops, settings.listeners(), surroundings.acceptor(current, loops.loops()), gate));
                     reportReady(listeners);
-                    bridges().serve(current);
                 }
             } else if (event == Event.DRAIN) {
                 drain(current, listeners);

@@ -3,9 +3,11 @@ package io.covey.server;
 import io.covey.bridge.BridgeChanges;
 import io.covey.bridge.BridgeEvents;
 import io.covey.bridge.BridgeSettings;
+import io.covey.bridge.BridgeState;
 import io.covey.bridge.Bridges;
 import io.covey.broker.Authenticator;
 import io.covey.broker.Node;
+import io.covey.bucket.Drop;
 import io.covey.config.Configuration;
 import io.covey.control.EventLoop;
 import io.covey.management.BridgeStatus;
@@ -18,7 +20,9 @@ import io.covey.wire.VertxEventLoops;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +32,11 @@ final class NodeBridges {
 
     /** Stands before a bridge's name in the place of a listener's name, which has no dot. */
     private static final String CERTIFICATE_LABEL = "bridges.";
+
+    /** Long enough for another node to take over a bridge whose first node is not serving. */
+    private static final int SUBSCRIBE_SECONDS_MAX = 10;
+
+    private static final int SUBSCRIBE_POLL_MILLIS = 20;
 
     private final Backend backend;
     private final Bridges bridges;
@@ -77,10 +86,27 @@ final class NodeBridges {
         return bridges.before(others);
     }
 
-    /** This incarnation serves clients from now on. May block. */
-    synchronized void serve(Node incarnation) {
-        use(configuration); // its client ids are not complete before the node serves
-        bridges.serve(incarnation);
+    /**
+     * Starts the bridges, and blocks until their outgoing rules are subscribed. Call it before clients are accepted: a
+     * message that is acknowledged earlier would not be forwarded.
+     */
+    void serve(Node incarnation) throws InterruptedException {
+        synchronized (this) {
+            use(configuration); // its client ids are not complete before the node serves
+            bridges.serve(incarnation);
+        }
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(SUBSCRIBE_SECONDS_MAX);
+        List<String> waiting = bridges.unsubscribed();
+        while (!waiting.isEmpty() && System.nanoTime() - deadline < 0) {
+            TimeUnit.MILLISECONDS.sleep(SUBSCRIBE_POLL_MILLIS);
+            waiting = bridges.unsubscribed();
+        }
+        if (!waiting.isEmpty()) {
+            LOG.warn(
+                    "accepting clients although bridge rules are not subscribed yet; bridges={}; messages for new rules"
+                            + " are not forwarded until the node that runs the bridge has this configuration",
+                    waiting);
+        }
     }
 
     /** The node serves no clients any more. */
@@ -110,15 +136,25 @@ final class NodeBridges {
     /** The bridges as the management interface shows them. */
     List<BridgeStatus> list() {
         List<BridgeStatus> list = new ArrayList<>();
-        bridges.statesByBridge()
-                .forEach((bridge, state) -> list.add(new BridgeStatus(
-                        bridge.name(),
-                        bridge.remote().addresses().stream()
-                                .map(Object::toString)
-                                .collect(Collectors.joining(", ")),
-                        state != null,
-                        state == null ? "" : state)));
+        bridges.statesByBridge().forEach((bridge, state) -> list.add(status(bridge, state)));
         return list;
+    }
+
+    private static BridgeStatus status(BridgeSettings bridge, @Nullable BridgeState state) {
+        String remote =
+                bridge.remote().addresses().stream().map(Object::toString).collect(Collectors.joining(", "));
+        return state == null
+                ? new BridgeStatus(bridge.name(), remote, false, "", "", 0, 0, 0, false)
+                : new BridgeStatus(
+                        bridge.name(),
+                        remote,
+                        true,
+                        state.connection(),
+                        state.problem(),
+                        state.queued(),
+                        state.queueDropped(),
+                        state.deadLetters(),
+                        state.droppedRecently());
     }
 
     private BridgeChanges use(Configuration now) {
@@ -157,6 +193,16 @@ final class NodeBridges {
             @Override
             public void dropped(boolean out, Drop reason) {
                 metrics.dropped(out, reason);
+            }
+
+            @Override
+            public void retried() {
+                metrics.retried();
+            }
+
+            @Override
+            public void deadLetters(int messages) {
+                metrics.deadLetters(messages);
             }
         };
     }

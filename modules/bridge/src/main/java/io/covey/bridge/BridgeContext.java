@@ -1,0 +1,51 @@
+package io.covey.bridge;
+
+import io.covey.control.EventLoop;
+
+/** The state of one bridge that outlives its connections to the remote broker. Owned by the event loop. */
+final class BridgeContext {
+    final BridgeSettings settings;
+    final Bridge.Surroundings around;
+    final EventLoop loop;
+    final BridgeEvents events;
+    final TopicNames names;
+    final BridgeLog log;
+    final SendPace pace;
+    final Suspects suspects = new Suspects();
+    final DeadLetters deadLetters;
+    final SyncState syncState;
+    final SubscriptionHistory subscriptionHistory = new SubscriptionHistory();
+    final OverlapFilter overlaps = new OverlapFilter();
+
+    /** Whether a second connection has taken over the bridge's session, so that none is opened again. */
+    boolean secondConnectionTakesOver;
+
+    /** Whether the remote broker has closed the second connection, perhaps because it had too many subscriptions. */
+    boolean secondConnectionFailed;
+
+    BridgeContext(BridgeSettings settings, Credentials credentials, Bridge.Surroundings around) {
+        this.settings = settings;
+        this.around = around;
+        loop = around.loop();
+        events = around.events();
+        names = new TopicNames(settings.topics());
+        log = new BridgeLog(settings.name(), loop, events);
+        pace = new SendPace(settings.limits().messagesPerSecond());
+        deadLetters = new DeadLetters(settings, credentials, around, log);
+        syncState = new SyncState(settings.name(), around.retained(), loop, log);
+    }
+
+    /** Returns the full configuration key of one of this bridge's settings. */
+    String key(String property) {
+        return "bridges." + settings.name() + "." + property;
+    }
+
+    long ackTimeoutMillis() {
+        return settings.limits().ackTimeoutSeconds() * 1_000L;
+    }
+
+    /** Returns the pause between two SUBSCRIBE or UNSUBSCRIBE packets. Azure Event Grid allows five a second. */
+    long requestPauseMicros() {
+        return settings.limits().messagesPerSecond() == 0 ? 0 : 250_000;
+    }
+}

@@ -1,0 +1,106 @@
+package io.covey.bridge;
+
+import io.covey.control.EventLoop;
+import io.covey.protocol.ReasonCode;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs and counts what happens to single messages of one bridge. Each statement has a budget of lines per minute; the
+ * rest is logged as a count. Owned by the event loop.
+ */
+final class BridgeLog {
+    /** The budget of a statement whose lines name a message that the operator may have to find. */
+    static final int MESSAGE_LINES = 100;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Bridge.class);
+    private static final long MINUTE_MILLIS = 60_000;
+    private static final long RECENT_MILLIS = 15 * MINUTE_MILLIS;
+    private static final int TOPIC_CHARACTERS_MAX = 200;
+
+    private final String name;
+    private final EventLoop loop;
+    private final BridgeEvents events;
+    private final Map<String, Budget> budgets = new LinkedHashMap<>();
+    private long recentLossUntilMillis = Long.MIN_VALUE;
+
+    private static final class Budget {
+        long endMillis;
+        int logged;
+        long suppressed;
+    }
+
+    BridgeLog(String name, EventLoop loop, BridgeEvents events) {
+        this.name = name;
+        this.loop = loop;
+        this.events = events;
+    }
+
+    /** Logs a warning, unless this statement has had {@code linesPerMinute} lines in the current minute. */
+    void warn(String statement, int linesPerMinute, Supplier<String> details) {
+        Budget budget = budgets.computeIfAbsent(statement, first -> new Budget());
+        if (budget.logged == 0) {
+            budget.endMillis = loop.monotonicMillis() + MINUTE_MILLIS;
+        }
+        if (budget.logged < linesPerMinute) {
+            budget.logged++;
+            LOG.warn("{}; name={} {}", statement, name, details.get());
+        } else {
+            budget.suppressed++;
+        }
+    }
+
+    /** Counts and logs a message that is lost. */
+    void dropped(boolean out, BridgeEvents.Drop reason, String topic, String detail) {
+        count(out, reason);
+        warn(
+                "bridge dropped " + (out ? "an outgoing" : "an incoming") + " message (" + label(reason) + ")",
+                reason == BridgeEvents.Drop.SLOW ? 1 : MESSAGE_LINES,
+                () -> "topic=" + printable(topic) + "; " + detail);
+    }
+
+    /** Counts a message that did not reach the other side; the caller logs it. */
+    void count(boolean out, BridgeEvents.Drop reason) {
+        events.dropped(out, reason);
+        noteLoss();
+    }
+
+    void noteLoss() {
+        recentLossUntilMillis = loop.monotonicMillis() + RECENT_MILLIS;
+    }
+
+    boolean hasRecentLoss() {
+        return loop.monotonicMillis() < recentLossUntilMillis;
+    }
+
+    /** Logs the counts of suppressed lines: those whose minute is over, or all of them. */
+    void flush(boolean all) {
+        long now = loop.monotonicMillis();
+        budgets.entrySet().removeIf(each -> {
+            Budget budget = each.getValue();
+            boolean due = all || now >= budget.endMillis;
+            if (due && budget.suppressed > 0) {
+                LOG.warn("{}; name={} moreInLastMinute={}", each.getKey(), name, budget.suppressed);
+            }
+            return due;
+        });
+    }
+
+    static String label(BridgeEvents.Drop reason) {
+        return reason.name().toLowerCase(Locale.ROOT);
+    }
+
+    static String code(ReasonCode reason) {
+        return String.format(Locale.ROOT, "0x%02X %s", reason.value(), reason);
+    }
+
+    /** Shortens a topic and replaces its control characters, since clients choose topics. */
+    static String printable(String topic) {
+        String start = topic.length() > TOPIC_CHARACTERS_MAX ? topic.substring(0, TOPIC_CHARACTERS_MAX) + "..." : topic;
+        return start.replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
+    }
+}

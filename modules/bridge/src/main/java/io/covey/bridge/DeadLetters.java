@@ -1,0 +1,171 @@
+package io.covey.bridge;
+
+import io.covey.bucket.Command;
+import io.covey.bucket.QueueLimits;
+import io.covey.bucket.Result;
+import io.covey.protocol.ConnAck;
+import io.covey.protocol.Delivery;
+import io.covey.protocol.Message;
+import io.covey.protocol.SubAck;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The dead-letter queue of a bridge: the queue of an offline session, so it is replicated and on disk, and the commands
+ * for queues inspect, replay and purge it. Owned by the event loop.
+ */
+final class DeadLetters implements LocalSession.Owner {
+    /** Follows the bridge's own client id. */
+    static final String CLIENT_ID_SUFFIX = "/dead-letters";
+
+    private static final int BATCH_MESSAGES_MAX = 64;
+    private static final long RETRY_MICROS = 200_000;
+    private static final int[] NO_SUBSCRIPTION_IDS = {};
+
+    private final BridgeSettings settings;
+    private final String bridgeClientId;
+    private final Credentials credentials;
+    private final Bridge.Surroundings around;
+    private final BridgeLog log;
+    private final ArrayDeque<Letter> pending = new ArrayDeque<>();
+    private boolean writing;
+
+    /** Whether the session has been opened with the current queue limits. */
+    private boolean created;
+
+    private record Letter(Delivery delivery, BridgeEvents.Drop reason, String detail, Runnable stored) {}
+
+    DeadLetters(BridgeSettings settings, Credentials bridge, Bridge.Surroundings around, BridgeLog log) {
+        this.settings = settings;
+        this.around = around;
+        this.log = log;
+        bridgeClientId = bridge.clientId();
+        credentials = new Credentials(bridge.clientId() + CLIENT_ID_SUFFIX, bridge.userName(), bridge.password());
+    }
+
+    String clientId() {
+        return credentials.clientId();
+    }
+
+    /**
+     * Stores and logs a QoS 1 or 2 message that the remote broker does not accept.
+     *
+     * @param stored runs later, when the message may leave the bridge's own queue
+     */
+    void add(Delivery delivery, BridgeEvents.Drop reason, String detail, Runnable stored) {
+        pending.add(new Letter(delivery, reason, detail, stored));
+        if (!writing) {
+            writing = true;
+            around.loop().submit(this::write);
+        }
+    }
+
+    /** Forgets messages that are not being stored yet. They remain in the bridge's queue for the next connection. */
+    void cancel() {
+        pending.clear();
+    }
+
+    private void write() {
+        if (pending.isEmpty()) {
+            writing = false;
+        } else if (created) {
+            describe(this::enqueue);
+        } else {
+            QueueLimits own = settings.queue();
+            new LocalSession(around.loop(), new QueueLimits(own.messagesMax(), own.bytesMax(), 0), this)
+                    .open(around.cluster(), credentials, 1);
+        }
+    }
+
+    @Override
+    public void opened(LocalSession session, ConnAck answer) {
+        session.leave();
+        created = true;
+        write();
+    }
+
+    @Override
+    public void subscribed(LocalSession session, SubAck answer) {
+        throw new IllegalStateException("the dead-letter session has no subscriptions");
+    }
+
+    @Override
+    public void ended(LocalSession session, String why) {
+        log.warn("bridge cannot open its dead-letter queue", 1, () -> "reason=" + why + "; retrying");
+        retry();
+    }
+
+    private void retry() {
+        var unused = around.loop().schedule(RETRY_MICROS, this::write);
+    }
+
+    private void describe(Consumer<Result.SessionDescription> next) {
+        around.command(clientId(), new Command.Describe(clientId()), result -> {
+            Result.SessionDescription session = result instanceof Result.Described found ? found.session() : null;
+            if (session != null && session.owner() == null) {
+                next.accept(session);
+            } else {
+                created = result == null || session != null; // an operator may have deleted the session
+                retry();
+            }
+        });
+    }
+
+    private void enqueue(Result.SessionDescription before) {
+        List<Letter> batch = pending.stream().limit(BATCH_MESSAGES_MAX).toList();
+        List<Command.Enqueue.Item> items = batch.stream().map(DeadLetters::item).toList();
+        around.command(clientId(), new Command.Enqueue(clientId(), before.epoch(), items), result -> {
+            if (!(result instanceof Result.Handed)) {
+                retry();
+                return;
+            }
+            for (Letter letter : batch) {
+                pending.removeIf(each -> each.stored == letter.stored);
+                report(letter);
+                letter.stored.run();
+            }
+            describe(after -> {
+                reportOverflow(after.queue().droppedByLimit() - before.queue().droppedByLimit());
+                write();
+            });
+        });
+    }
+
+    /** Clears RETAIN, since a replay must not replace a newer retained message. Reconciliation sends the current one. */
+    private static Command.Enqueue.Item item(Letter letter) {
+        Message message = letter.delivery.message();
+        Message plain = new Message(
+                message.topic(),
+                message.payload(),
+                message.qos(),
+                false,
+                message.properties(),
+                message.publishedAtMillis(),
+                message.expiresAtMillis());
+        return new Command.Enqueue.Item(plain, letter.delivery.qos(), false, NO_SUBSCRIPTION_IDS);
+    }
+
+    private void report(Letter letter) {
+        Message message = letter.delivery.message();
+        log.count(true, letter.reason);
+        log.warn(
+                "bridge moved a message to its dead-letter queue",
+                BridgeLog.MESSAGE_LINES,
+                () -> "topic=" + BridgeLog.printable(message.topic()) + " qos="
+                        + letter.delivery.qos().value()
+                        + " payloadBytes=" + message.payload().length + " reason=" + BridgeLog.label(letter.reason)
+                        + "; " + letter.detail + "; inspect with: covey queue '" + clientId() + "', and add --move '"
+                        + bridgeClientId + "' to replay");
+    }
+
+    private void reportOverflow(long dropped) {
+        for (long i = 0; i < dropped; i++) {
+            log.warn(
+                    "bridge dropped a message from its full dead-letter queue",
+                    1,
+                    () -> "queue=" + clientId() + "; replay or purge it, or raise bridges." + settings.name()
+                            + ".queue-messages and .queue-bytes");
+        }
+    }
+}

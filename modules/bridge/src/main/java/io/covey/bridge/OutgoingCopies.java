@@ -1,0 +1,80 @@
+package io.covey.bridge;
+
+import io.covey.protocol.Delivery;
+import io.covey.protocol.Message;
+import io.covey.protocol.Properties;
+import io.covey.protocol.QoS;
+import org.jspecify.annotations.Nullable;
+
+/** Turns a message of this cluster into the one that the remote broker gets, within that broker's limits. */
+final class OutgoingCopies {
+    private static final int HEADER_BYTES_MAX = 16;
+
+    /** The largest packet that MQTT can express, less room for the fields that {@link #packetBytes} estimates. */
+    private static final long ENCODABLE_BYTES_MAX = 268_435_455;
+
+    private final BridgeContext context;
+    private final RemoteTerms terms;
+
+    /** Why a message cannot be sent. */
+    record Obstacle(BridgeEvents.Drop reason, String detail) {}
+
+    OutgoingCopies(BridgeContext context, RemoteTerms terms) {
+        this.context = context;
+        this.terms = terms;
+    }
+
+    /** @param topic the name at the remote broker */
+    Delivery copy(Delivery delivery, String topic) {
+        Message message = delivery.message();
+        Properties properties = terms.isV5()
+                ? context.around.trail().leaving(context.names.renamed(message.properties(), true))
+                : Properties.EMPTY;
+        boolean same = !terms.isV5() && topic.equals(message.topic());
+        Message copy = same
+                ? message
+                : new Message(
+                        topic,
+                        message.payload(),
+                        message.qos(),
+                        message.retain(),
+                        properties,
+                        message.publishedAtMillis(),
+                        message.expiresAtMillis());
+        // [MQTT-3.2.2-11] [MQTT-3.2.2-14]
+        return new Delivery(copy, delivery.qos().min(terms.qosMax()), delivery.retain() && terms.retainSent());
+    }
+
+    /** Returns null if the copy is a valid packet that the remote broker's limits allow. */
+    @Nullable
+    Obstacle obstacle(Delivery copy) {
+        Message message = copy.message();
+        if (!TopicNames.isValid(message.topic())) { // [MQTT-4.7.3-1] [MQTT-4.7.3-3]
+            return new Obstacle(
+                    BridgeEvents.Drop.INVALID,
+                    "its name at the remote broker would be empty or too long: check the prefixes in "
+                            + context.key("topics"));
+        }
+        long estimate = 3L * message.topic().length()
+                + message.payload().length
+                + 3L * (terms.isV5() ? message.properties().sizeBytes() : 0)
+                + HEADER_BYTES_MAX;
+        long limit = Math.min(terms.packetBytesMax(), ENCODABLE_BYTES_MAX);
+        long bytes = estimate <= limit || estimate > ENCODABLE_BYTES_MAX ? estimate : packetBytes(copy);
+        if (bytes > limit) { // [MQTT-3.2.2-15]
+            return new Obstacle(
+                    BridgeEvents.Drop.TOO_LARGE,
+                    "its packet has " + bytes + " bytes, and the remote broker or " + context.key("max-packet-size")
+                            + " allows " + limit);
+        }
+        return null;
+    }
+
+    private long packetBytes(Delivery copy) {
+        Message message = copy.message();
+        return (long) message.head(terms.version(), copy.qos() != QoS.AT_MOST_ONCE)
+                        .bytes()
+                        .length
+                + message.payload().length;
+    }
+}

@@ -1,0 +1,57 @@
+package io.covey.bridge;
+
+import io.covey.bucket.Command;
+import io.covey.bucket.Result;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Polls the sizes of a bridge's queue and dead-letter queue, for the operator. Owned by the event loop. */
+final class QueueMonitor {
+    private static final long POLL_MILLIS = 2_000;
+
+    private final BridgeContext context;
+    private final String clientId;
+    private Result.@Nullable QueueFigures queue;
+    private int deadLetters;
+    private long nextPollMillis = Long.MIN_VALUE;
+
+    QueueMonitor(BridgeContext context, String clientId) {
+        this.context = context;
+        this.clientId = clientId;
+    }
+
+    void tick(long nowMillis) {
+        if (nowMillis < nextPollMillis) {
+            return;
+        }
+        nextPollMillis = nowMillis + POLL_MILLIS;
+        poll(clientId, now -> {
+            if (queue != null && dropped(now) > dropped(queue)) {
+                context.log.noteLoss();
+            }
+            queue = now;
+        });
+        poll(context.deadLetters.clientId(), now -> deadLetters = now.messages());
+    }
+
+    private void poll(String session, Consumer<Result.QueueFigures> next) {
+        context.around.command(session, new Command.Describe(session), result -> {
+            if (result instanceof Result.Described described) {
+                next.accept(
+                        described.session() == null
+                                ? Result.QueueFigures.NONE
+                                : described.session().queue());
+            }
+        });
+    }
+
+    private static long dropped(Result.QueueFigures figures) {
+        return figures.droppedByLimit() + figures.droppedByExpiry();
+    }
+
+    BridgeState state(String connection, String problem) {
+        Result.QueueFigures known = queue == null ? Result.QueueFigures.NONE : queue;
+        return new BridgeState(
+                connection, problem, known.messages(), dropped(known), deadLetters, context.log.hasRecentLoss());
+    }
+}

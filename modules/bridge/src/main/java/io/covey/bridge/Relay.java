@@ -1,0 +1,161 @@
+package io.covey.bridge;
+
+import io.covey.protocol.ControlPacket;
+import io.covey.protocol.PubRel;
+import io.covey.protocol.Publish;
+import io.covey.protocol.ReasonCode;
+import io.covey.protocol.SubAck;
+import io.covey.wire.RemoteAddress;
+import java.util.function.BiConsumer;
+
+/**
+ * Copies messages in both directions over one accepted connection. It subscribes before it publishes, so that a remote
+ * broker that closes the connection does so for one known packet. Owned by the event loop.
+ */
+final class Relay {
+    private final BridgeContext context;
+    private final RemoteLink link;
+    private final LocalSession local;
+    private final boolean sessionPresent;
+    private final boolean flagCleared;
+    private final BiConsumer<String, Rejections.Blame> close;
+    private final RetainedTraffic traffic;
+    private final Outgoing outgoing;
+    private final Incoming incoming;
+    private final RemoteSubscriptions subscriptions;
+    private final SecondConnection second;
+    private final RetainedRepairs repairs;
+    private final RetainedSync sync;
+    private final AckWatchdog watchdog;
+    private boolean overdue;
+
+    /** @param close closes the connection, with a reason for the operator */
+    Relay(
+            BridgeContext context,
+            RemoteLink link,
+            LocalSession local,
+            Greeting greeting,
+            RemoteAddress address,
+            boolean sessionPresent,
+            BiConsumer<String, Rejections.Blame> close) {
+        this.context = context;
+        this.link = link;
+        this.local = local;
+        this.sessionPresent = sessionPresent;
+        this.close = close;
+        flagCleared = !greeting.asksAsBridge();
+        Echoes echoes = greeting.asksAsBridge() ? null : new Echoes();
+        traffic = new RetainedTraffic(context, link, flagCleared);
+        outgoing = new Outgoing(context, link, local, traffic, echoes);
+        incoming = new Incoming(
+                context, link, local, traffic, echoes, why -> close.accept(why, Rejections.Blame.NOT_A_MESSAGE));
+        subscriptions = new RemoteSubscriptions(context, link, sessionPresent, this::subscribed);
+        second = new SecondConnection(context, link, address);
+        repairs = new RetainedRepairs(context, local, outgoing);
+        sync = new RetainedSync(context, link, traffic, outgoing, repairs, second);
+        watchdog = new AckWatchdog(link, context.ackTimeoutMillis());
+    }
+
+    void start() {
+        local.receiveFrom(incoming);
+        if (!sessionPresent) {
+            incoming.forgetPacketIds();
+        }
+        subscriptions.start();
+    }
+
+    private void subscribed() {
+        if (context.suspects.isEmpty()) {
+            outgoing.start();
+        } else {
+            link.ping(outgoing::start); // a connection that fails by itself must not count against a message
+        }
+    }
+
+    void packet(ControlPacket packet) {
+        boolean valid = true;
+        switch (packet.type()) {
+            case PUBLISH -> incoming.publish((Publish) packet);
+            case PUBREL -> incoming.release((PubRel) packet);
+            case PUBACK, PUBREC, PUBCOMP -> valid = outgoing.acknowledged(packet);
+            case SUBACK -> valid = subscriptions.acknowledged((SubAck) packet);
+            case PINGRESP -> link.pingResponse();
+            case UNSUBACK -> {}
+            default -> valid = false;
+        }
+        if (!valid) {
+            close.accept("it has sent a " + packet.type() + " that fits no request", Rejections.Blame.UNKNOWN);
+        }
+    }
+
+    void writable() {
+        outgoing.sendHeld();
+    }
+
+    void tick(long nowMillis) {
+        traffic.tick();
+        second.tick(nowMillis);
+        if (!subscriptions.tick(nowMillis)) {
+            timedOut("SUBSCRIBE");
+        } else if (watchdog.check(outgoing.oldestOutstanding(), nowMillis)) {
+            timedOut("a message");
+        } else if (sync.isDue(outgoing.messages() + incoming.messages(), nowMillis)) {
+            sync.begin(subscriptions.granted(), this::reconciled);
+        }
+        boolean before = overdue;
+        overdue = watchdog.isOverdue(nowMillis);
+        if (overdue && !before) {
+            context.log.warn(
+                    "bridge gets no acknowledgement from the remote broker",
+                    1,
+                    () -> "unacknowledged=" + outgoing.unacknowledged() + " seconds="
+                            + context.settings.limits().ackTimeoutSeconds() + "; the messages stay queued");
+        }
+    }
+
+    private void timedOut(String what) {
+        close.accept(
+                "it has not acknowledged " + what + " within "
+                        + context.settings.limits().ackTimeoutSeconds() + " s (" + context.key("ack-timeout") + ")",
+                Rejections.Blame.UNKNOWN);
+    }
+
+    private void reconciled() {
+        if (flagCleared && !subscriptions.granted().isEmpty()) {
+            new RetainedWatch(context, link, traffic, repairs, second).start();
+        } else {
+            second.close();
+        }
+    }
+
+    /** Returns why the connection copies less than it should, or the empty string. */
+    String problem() {
+        ReasonCode rejection = outgoing.rejection();
+        if (overdue) {
+            return "the remote broker does not acknowledge messages";
+        }
+        if (rejection != null) {
+            return "the remote broker rejects messages with " + BridgeLog.code(rejection);
+        }
+        return subscriptions.rejected().isEmpty()
+                ? ""
+                : "the remote broker rejects the subscriptions " + subscriptions.rejected();
+    }
+
+    boolean hasProgressed() {
+        return outgoing.hasProgressed() || incoming.hasProgressed();
+    }
+
+    void leave() {
+        second.close();
+        context.deadLetters.cancel();
+    }
+
+    /** Notes the loss of the connection; returns whether it has identified a poison message. */
+    boolean lost(Rejections.Blame blame, boolean takenOver) {
+        second.mainLost(takenOver);
+        context.deadLetters.cancel();
+        subscriptions.failed(blame);
+        return outgoing.failed(blame);
+    }
+}

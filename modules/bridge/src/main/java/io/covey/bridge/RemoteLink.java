@@ -1,0 +1,56 @@
+package io.covey.bridge;
+
+import io.covey.control.EventLoop;
+import io.covey.protocol.PingReq;
+import io.covey.wire.RemoteOutput;
+import java.util.ArrayDeque;
+
+/** An accepted MQTT connection to the remote broker. Owned by the event loop. */
+final class RemoteLink {
+    /** AWS IoT Core accepts no more Topic Filters in one SUBSCRIBE. */
+    static final int FILTERS_PER_PACKET = 8;
+
+    final RemoteOutput output;
+    final RemoteTerms terms;
+    private final EventLoop loop;
+    private final ArrayDeque<Runnable> pings = new ArrayDeque<>();
+    private boolean ended;
+
+    RemoteLink(RemoteOutput output, RemoteTerms terms, EventLoop loop) {
+        this.output = output;
+        this.terms = terms;
+        this.loop = loop;
+    }
+
+    /** Sends PINGREQ. The response proves that the connection works and that the remote broker has read all earlier packets. */
+    void ping(Runnable onResponse) {
+        pings.add(onResponse);
+        output.send(new PingReq());
+    }
+
+    void pingResponse() {
+        Runnable next = pings.poll();
+        if (next != null) {
+            next.run();
+        }
+    }
+
+    /** Runs a task after a delay, or immediately if that is 0, unless the connection has ended by then. */
+    void after(long micros, Runnable task) {
+        if (micros > 0) {
+            var unused = loop.schedule(micros, () -> after(0, task));
+        } else if (!ended) {
+            task.run();
+        }
+    }
+
+    /** Cancels all scheduled tasks. */
+    void end() {
+        ended = true;
+        pings.clear();
+    }
+
+    boolean hasEnded() {
+        return ended;
+    }
+}

@@ -1,0 +1,164 @@
+package io.covey.bridge;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.covey.broker.Node;
+import io.covey.bucket.BucketLimits;
+import io.covey.bucket.Drop;
+import io.covey.bucket.QueueLimits;
+import io.covey.protocol.ProtocolVersion;
+import io.covey.protocol.QoS;
+import io.covey.wire.RemoteAddress;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
+
+/** A bridge between a {@link ModelCluster} and a {@link ModelRemote}, with its log and metrics. */
+final class BridgeModel implements BridgeEvents, AutoCloseable {
+    static final String SESSION = "$bridge/hub";
+    static final String DEAD_LETTERS = "$bridge/hub/dead-letters";
+
+    final ManualLoop time = new ManualLoop();
+    final ModelRemote remote = new ModelRemote(time);
+    final ModelCluster cluster = new ModelCluster(time, BucketLimits.DEFAULT);
+    final ModelClient device = new ModelClient(cluster, "device");
+    final Map<Drop, Integer> dropped = new EnumMap<>(Drop.class);
+    ProtocolVersion version = ProtocolVersion.V5;
+    BridgeSettings.Retained retained = new BridgeSettings.Retained(true, true, true);
+    BridgeSettings.Limits limits = new BridgeSettings.Limits(0, QoS.EXACTLY_ONCE, 0, 30);
+    QueueLimits queue = QueueLimits.OF_BUCKET;
+    int receiveMaximum = 1_024;
+    Bridge bridge;
+    int copiedOut;
+    int retries;
+
+    private final Logger logger = (Logger) LoggerFactory.getLogger("io.covey.bridge");
+    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+    private List<TopicRule> rules;
+
+    BridgeModel() {
+        log.start();
+        logger.addAppender(log);
+        logger.setAdditive(false);
+        time.passMillis(50);
+    }
+
+    /** Starts the bridge with rules such as {@code "x/# both 1"}, optionally followed by the two prefixes. */
+    BridgeModel start(String... lines) {
+        rules = Stream.of(lines)
+                .map(line -> (line + "  ").split(" ", -1))
+                .map(words -> new TopicRule(
+                        words[0],
+                        TopicRule.Direction.valueOf(words[1].toUpperCase(Locale.ROOT)),
+                        QoS.of(Integer.parseInt(words[2])),
+                        words[3],
+                        words[4]))
+                .toList();
+        return startBridge();
+    }
+
+    private BridgeModel startBridge() {
+        BridgeSettings settings = new BridgeSettings(
+                "hub",
+                new BridgeSettings.Remote(List.of(new RemoteAddress("hub", 1883, null)), false, version, 1, 30),
+                new BridgeSettings.Session("site", "", () -> null, 60, false, 3_600, receiveMaximum, 20),
+                rules,
+                retained,
+                queue,
+                limits);
+        Node node = cluster.node();
+        bridge = new Bridge(
+                settings,
+                new Credentials(SESSION, SESSION, new byte[] {1}),
+                new Bridge.Surroundings(
+                        cluster.loop(),
+                        wire -> node.connect(0, wire),
+                        remote.network(cluster.loop()),
+                        node.retained(0),
+                        node::command,
+                        1 << 20,
+                        new Trail(settings, List.of(settings)),
+                        this));
+        bridge.start();
+        for (int i = 0; !bridge.isSubscribed(); i++) {
+            assertThat(i).as("the bridge subscribes").isLessThan(30_000);
+            time.passMillis(1);
+        }
+        return this;
+    }
+
+    /** Kills the node with the bridge, and starts another one. */
+    void crash() {
+        remote.cut();
+        cluster.restart();
+        device.connect();
+        startBridge();
+        time.passMillis(100);
+    }
+
+    /** Cuts the link, makes a change while the remote broker is unreachable, and waits for reconciliation. */
+    void whileOffline(Runnable change) {
+        remote.reachable = false;
+        remote.cut();
+        time.pass(1);
+        change.run();
+        time.pass(1);
+        remote.reachable = true;
+        time.pass(60);
+    }
+
+    /** Publishes the numbers from 0 at the bridge's own cluster; returns them. */
+    List<String> publishNumbers(String topic, int count, int qos) {
+        List<String> numbers =
+                IntStream.range(0, count).mapToObj(String::valueOf).toList();
+        numbers.forEach(number -> device.publish(topic, number, qos, false));
+        return numbers;
+    }
+
+    List<String> deadLetters() {
+        return cluster.queue(DEAD_LETTERS).stream()
+                .map(each -> ModelRemote.text(each.payload()))
+                .toList();
+    }
+
+    String log() {
+        return log.list.stream()
+                .map(each -> each.getLevel() + " " + each.getFormattedMessage())
+                .collect(Collectors.joining("\n"));
+    }
+
+    @Override
+    public void connected(boolean now) {}
+
+    @Override
+    public void copied(boolean out) {
+        copiedOut += out ? 1 : 0;
+    }
+
+    @Override
+    public void dropped(boolean out, Drop reason) {
+        dropped.merge(reason, 1, Integer::sum);
+    }
+
+    @Override
+    public void retried() {
+        retries++;
+    }
+
+    @Override
+    public void deadLetters(int messages) {}
+
+    @Override
+    public void close() {
+        logger.detachAppender(log);
+        logger.setAdditive(true);
+    }
+}

@@ -1,0 +1,201 @@
+package io.covey.bridge;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.covey.broker.BucketGateway;
+import io.covey.broker.Node;
+import io.covey.broker.NodeSettings;
+import io.covey.broker.SilentEvents;
+import io.covey.bucket.Batch;
+import io.covey.bucket.BatchOutcome;
+import io.covey.bucket.Bucket;
+import io.covey.bucket.BucketLimits;
+import io.covey.bucket.Result;
+import io.covey.bucket.Standing;
+import io.covey.bucket.UpkeepCommand;
+import io.covey.connection.AuthenticationStep;
+import io.covey.connection.Permissions;
+import io.covey.control.EventLoop;
+import io.covey.control.MembershipView;
+import io.covey.control.NodeLifecycle;
+import io.covey.protocol.Message;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/** A real node with real buckets in virtual time. The buckets survive a crash of the node, as replicas or a disk would. */
+final class ModelCluster {
+    private static final int PARTITIONS = 3;
+    private static final int LATENCY_MICROS = 300;
+
+    /** How many commands the buckets have been sent. */
+    int commands;
+
+    private final ManualLoop time;
+    private final List<Bucket> buckets = new ArrayList<>();
+    private final List<Long> departed = new ArrayList<>();
+    private long incarnation;
+    private EventLoop loop;
+    private Node node;
+
+    ModelCluster(ManualLoop time, BucketLimits limits) {
+        this.time = time;
+        for (int i = 0; i < PARTITIONS; i++) {
+            buckets.add(new Bucket(limits));
+        }
+        restart();
+    }
+
+    Node node() {
+        return node;
+    }
+
+    EventLoop loop() {
+        return loop;
+    }
+
+    long incarnation() {
+        return incarnation;
+    }
+
+    /** Kills the node, so that none of its tasks runs any more, and starts the next one. */
+    void restart() {
+        if (incarnation > 0) {
+            departed.add(incarnation);
+        }
+        loop = new MortalLoop(++incarnation);
+        NodeLifecycle lifecycle = new NodeLifecycle() {
+            @Override
+            public void serving() {}
+
+            @Override
+            public void restart(String reason) {
+                throw new AssertionError(reason);
+            }
+        };
+        node = new Node(
+                NodeSettings.SINGLE,
+                incarnation,
+                List.of(loop),
+                shard -> new Gateway(loop),
+                (target, message) -> {},
+                (connect, peer, response) -> response.accept(AuthenticationStep.success(Permissions.ALL)),
+                new SilentEvents(),
+                lifecycle);
+        node.start(new MembershipView(incarnation, List.of(incarnation), List.copyOf(departed), UpkeepCommand.RELEASE));
+        node.ownedPartitions(IntStream.range(0, PARTITIONS).toArray());
+        for (int i = 0; !node.state().serving(); i++) {
+            assertThat(i).as("the node serves").isLessThan(1_000);
+            time.passMillis(20);
+        }
+    }
+
+    /** Returns the retained messages that match a filter, by topic. */
+    Map<String, String> retained(String filter) {
+        Map<String, String> found = new TreeMap<>();
+        boolean[] done = {false};
+        node.retained(0)
+                .read(filter, each -> found.put(each.topic(), ModelRemote.text(each.payload())), () -> done[0] = true);
+        time.passMillis(50);
+        assertThat(done[0]).isTrue();
+        return found;
+    }
+
+    /** Returns the messages in a session's queue. */
+    List<Message> queue(String clientId) {
+        List<Message> found = new ArrayList<>();
+        node.command(clientId, new UpkeepCommand.ReadQueue(clientId, false, 1_000), result -> ((Result.Queue) result)
+                .first()
+                .forEach(entry -> found.add(entry.message())));
+        time.passMillis(50);
+        return found;
+    }
+
+    private final class Gateway implements BucketGateway {
+        private final EventLoop owner;
+
+        Gateway(EventLoop owner) {
+            this.owner = owner;
+        }
+
+        @Override
+        public int partitionCount() {
+            return PARTITIONS;
+        }
+
+        @Override
+        public void submit(int partition, Batch batch, Answer answer) {
+            commands += batch.commands().size();
+            owner.schedule(LATENCY_MICROS, () -> {
+                Standing standing =
+                        new Standing(1, Standing.ALONE, true, member -> member == incarnation, time.clusterMillis());
+                BatchOutcome outcome = buckets.get(partition).apply(batch, standing);
+                owner.schedule(LATENCY_MICROS, () -> {
+                    if (outcome instanceof BatchOutcome.Applied applied) {
+                        answer.confirmed(applied.result());
+                    } else {
+                        answer.refused(((BatchOutcome.Refused) outcome).refusal());
+                    }
+                });
+            });
+        }
+    }
+
+    private final class MortalLoop implements EventLoop {
+        private final long own;
+
+        MortalLoop(long own) {
+            this.own = own;
+        }
+
+        private Runnable whileAlive(Runnable task) {
+            return () -> {
+                if (own == incarnation) {
+                    task.run();
+                }
+            };
+        }
+
+        @Override
+        public void submit(Runnable task) {
+            time.submit(whileAlive(task));
+        }
+
+        @Override
+        public void atEndOfTurn(Runnable task) {
+            time.atEndOfTurn(whileAlive(task));
+        }
+
+        @Override
+        public Cancellable schedule(long delayMicros, Runnable task) {
+            return time.schedule(delayMicros, whileAlive(task));
+        }
+
+        @Override
+        public long monotonicMillis() {
+            return time.monotonicMillis();
+        }
+
+        @Override
+        public long monotonicMicros() {
+            return time.monotonicMicros();
+        }
+
+        @Override
+        public boolean isCrowded() {
+            return false;
+        }
+
+        @Override
+        public long clusterMillis() {
+            return time.clusterMillis();
+        }
+
+        @Override
+        public long uniqueLong() {
+            return time.uniqueLong();
+        }
+    }
+}
