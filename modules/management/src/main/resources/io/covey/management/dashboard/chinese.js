@@ -252,6 +252,12 @@ export default {
   'Remote broker': '远程服务器',
   'Copied out': '已转出',
   'Copied in': '已转入',
+  'Dead letters': '死信',
+  'The bridge {name} is not connected': '桥接 {name} 未连接',
+  'The bridge {name} is degraded': '桥接 {name} 运行异常',
+  'The bridge {name} has dropped messages': '桥接 {name} 丢弃了消息',
+  'The log names the messages or the limit.': '日志中记录了相关消息或限制。',
+  'The bridge {name} has {n} {n|message|messages} in its dead-letter queue': '桥接 {name} 的死信队列中有 {n} 条消息',
 
   'Configuration': '配置',
   'default': '默认值',

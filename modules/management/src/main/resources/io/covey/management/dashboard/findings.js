@@ -30,6 +30,32 @@ function ofNode(node) {
   return found;
 }
 
+/**
+ * @param {{name: string, connected: boolean, state: string, problem?: string, dropped: number, droppedRecently?: boolean,
+ *     deadLetters?: number}} bridge an entry of GET /api/v1/bridges
+ * @returns {object[]} its findings
+ */
+function ofBridge(bridge) {
+  const name = html`<${Said} text=${bridge.name} />`;
+  const page = {link: t('Bridges'), href: address('bridges')};
+  const found = [];
+  if (!bridge.connected) {
+    found.push({key: `bridge down ${bridge.name}`, kind: 'bad', title: t('The bridge {name} is not connected', {name}), text: bridge.state, ...page});
+  } else if (bridge.problem) {
+    found.push({key: `bridge problem ${bridge.name}`, kind: 'warning', title: t('The bridge {name} is degraded', {name}), text: bridge.problem, ...page});
+  }
+  if (bridge.droppedRecently) {
+    found.push({key: `bridge drops ${bridge.name}`, kind: 'bad', title: t('The bridge {name} has dropped messages', {name}),
+      text: t('The log names the messages or the limit.'), ...page});
+  }
+  if (bridge.deadLetters > 0) {
+    found.push({key: `bridge dead letters ${bridge.name}`, kind: 'warning',
+      title: t('The bridge {name} has {n} {n|message|messages} in its dead-letter queue', {name, n: bridge.deadLetters}),
+      link: t('Dead letters'), href: address('client', {id: `$bridge/${bridge.name}/dead-letters`})});
+  }
+  return found;
+}
+
 function ofRivals(event) {
   return {
     key: `rivals ${event.clientId}`,
@@ -65,8 +91,8 @@ function ofRefusals(refusals) {
   })];
 }
 
-export function findings(nodes, refusals) {
-  const found = nodes.nodes.flatMap(ofNode);
+export function findings(nodes, refusals, bridges) {
+  const found = [...nodes.nodes.flatMap(ofNode), ...bridges.flatMap(ofBridge)];
   const ready = nodes.nodes.filter((node) => node.state === 'ready').length;
   if (ready < nodes.nodesNeeded) {
     found.unshift({key: 'few', kind: 'bad', title: t('Too few nodes are there to serve clients'),

@@ -26,8 +26,8 @@ function Figure({name, value, href}) {
   return html`<div class="figure"><b>${value}</b><span>${href ? html`<a href=${href}>${name}</a>` : name}</span></div>`;
 }
 
-function Findings({nodes, refusals}) {
-  const found = findings(nodes, refusals);
+function Findings({nodes, refusals, bridges}) {
+  const found = findings(nodes, refusals, bridges);
   if (found.length === 0) {
     return html`<${Notice} kind="good" title=${t('All is well')}>
       ${t('{n} of {all} {all|node|nodes} serve clients, and no connection was refused lately.', {n: nodes.nodes.filter((node) => node.state === 'ready').length, all: nodes.nodes.length})}<//>`;
@@ -81,10 +81,11 @@ function Nodes({nodes}) {
 export function Overview() {
   const nodes = useAnswer('nodes', NODES_SECONDS);
   const refusals = useAnswer('refusals?limit=100', REFUSALS_SECONDS);
+  const bridges = useAnswer('bridges', NODES_SECONDS);
   const history = useHistory(nodes);
   return html`<${Title} text=${t('Overview')} />
     <${Answered} from=${nodes}>${(answer) => html`
-      <${Findings} nodes=${answer} refusals=${refusals.answer?.refusals ?? []} />
+      <${Findings} nodes=${answer} refusals=${refusals.answer?.refusals ?? []} bridges=${bridges.answer?.bridges ?? []} />
       <div class="figures">
         <${Figure} name=${t('Connections')} value=${number(sum(answer.nodes, 'connections'))} href=${address('clients', {state: 'connected'})} />
         <${Figure} name=${t('Received per second')} value=${number(sum(answer.nodes, 'receivedPerSecond'))} />
