@@ -240,6 +240,24 @@ groups:
           summary: "{{ $labels.instance }} has used {{ $value | humanizePercentage }} of its file descriptors"
           description: "New connections will be refused by the system. Raise the limit (ulimit -n, LimitNOFILE) and start the node again."
 
+      - alert: CoveyBridgeDown
+        expr: max by (bridge) (covey_bridge_connected{job="covey"}) == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "bridge {{ $labels.bridge }} is not connected"
+          description: "Its queue grows until it drops messages. The dashboard and the log of the node that runs the bridge show the cause."
+
+      - alert: CoveyBridgeDeadLetters
+        expr: max by (bridge) (covey_bridge_dead_letters{job="covey"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "bridge {{ $labels.bridge }} has {{ $value }} messages in its dead-letter queue"
+          description: "The remote broker did not accept them. The log names each cause; fix it, then replay or purge the queue."
+
       - alert: CoveyRevocationListExpires
         expr: covey_revocation_list_expiry_seconds{job="covey"} < 3600
         for: 5m

@@ -568,3 +568,25 @@ tests:
       - expr: 'ALERTS{alertname="CoveySlowReaders", alertstate="firing"}'
         eval_time: 50m
         exp_samples: []
+
+  - name: CoveyBridgeDown and CoveyBridgeDeadLetters, not for a bridge that has moved to another node
+    interval: 1m
+    input_series:
+      - series: 'covey_bridge_connected{job="covey",instance="a:8080",bridge="moved"}'
+        values: '0x20'
+      - series: 'covey_bridge_connected{job="covey",instance="b:8080",bridge="moved"}'
+        values: '1x20'
+      - series: 'covey_bridge_connected{job="covey",instance="a:8080",bridge="hub"}'
+        values: '0x20'
+      - series: 'covey_bridge_dead_letters{job="covey",instance="a:8080",bridge="hub"}'
+        values: '2x20'
+      - series: 'covey_bridge_dead_letters{job="covey",instance="b:8080",bridge="moved"}'
+        values: '0x20'
+    promql_expr_test:
+      - expr: 'ALERTS{alertname=~"CoveyBridge.*", alertstate="firing"}'
+        eval_time: 10m
+        exp_samples:
+          - labels: 'ALERTS{alertname="CoveyBridgeDown", alertstate="firing", bridge="hub", severity="warning"}'
+            value: 1
+          - labels: 'ALERTS{alertname="CoveyBridgeDeadLetters", alertstate="firing", bridge="hub", severity="warning"}'
+            value: 1
