@@ -84,7 +84,7 @@ class HostileClientsTest {
     }
 
     @Test
-    void nothingThatClientsDoGivesAWarningOrAStackTrace() throws Exception {
+    void clientsCauseNoStackTraceAndNoWarningButForDroppedMessages() throws Exception {
         assertThat(node.log())
                 .contains("listener open; name=tcp type=tcp host=127.0.0.1 port=" + ports[0])
                 .contains("listener open; name=second type=tcp host=127.0.0.1 port=" + ports[2])
@@ -110,7 +110,10 @@ class HostileClientsTest {
                 .contains("\"ready\" : true");
 
         assertThat(node.terminate()).isZero();
-        assertThat(complaints(node.log())).isEmpty();
+        // A client that disconnects before it acknowledges its own messages loses them, and every loss is logged.
+        assertThat(complaints(node.log()))
+                .allMatch(line -> line.matches(
+                        ".* dropped acknowledged messages; clientId='hostile' count=\\d+ reason=session_closed\\..*"));
         assertThat(node.log()).contains("stopping; node=hostile").contains("stopped; node=hostile");
     }
 
