@@ -198,9 +198,12 @@ class ManagementApiTest {
                 .satisfies(each -> assertThat(each.getString("payload")).isEqualTo("one"));
 
         String end = "{\"action\": \"end\"}";
-        for (String nobody : List.of("", "?dryRun=false", "?clientId=")) { // as a script's empty variable leaves it
+        for (String nobody : List.of("", "?dryRun=false")) {
             assertThat(send(1, "POST", "/clients/actions" + nobody, end).body()).contains("select the clients");
         }
+        // As a script's empty variable leaves it.
+        assertThat(send(1, "POST", "/clients/actions?state=away&clientId=", end).body())
+                .contains("clientId is empty");
         for (String clientId : List.of(probe.id("here"), far.id("away"))) {
             assertThat(ask(1, "POST", "/clients/" + encoded(clientId) + "/actions", end)
                             .getInteger("done"))

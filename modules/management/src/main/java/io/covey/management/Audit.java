@@ -39,14 +39,17 @@ final class Audit implements Routes {
 
     @Override
     public void mount(Router router) {
-        router.route().handler(this::watch);
         router.get("/api/v1/audit").handler(this::list);
     }
 
-    private void watch(RoutingContext context) {
-        boolean triesOnly = "true".equals(context.request().getParam("dryRun"));
-        if (!BrowserRequest.isRead(context.request()) && !triesOnly) {
-            context.addEndHandler(ended -> add(context));
+    /** Records the request when it has ended, unless it is a read or a dry run. Must precede all handlers that change something. */
+    void watch(RoutingContext context) {
+        if (!BrowserRequest.isRead(context.request())) {
+            context.addEndHandler(ended -> {
+                if (!ParameterCheck.isDryRun(context)) {
+                    add(context);
+                }
+            });
         }
         context.next();
     }
@@ -79,7 +82,7 @@ final class Audit implements Routes {
     }
 
     private void list(RoutingContext context) {
-        int max = (int) Parameters.of(context, "limit").number("limit", LISTED, 1, KEPT);
+        int max = (int) Parameters.of(context).number("limit", LISTED, 1, KEPT);
         questions.ask("audit", new JsonObject(), answers -> {
             List<JsonObject> all = merged(answers);
             all.sort(Comparator.comparing((JsonObject change) -> change.getString("at"))

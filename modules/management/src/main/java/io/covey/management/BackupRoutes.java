@@ -45,7 +45,6 @@ public final class BackupRoutes implements Routes {
     }
 
     private void send(RoutingContext context) {
-        Parameters.of(context);
         if (!AccessGuard.mayOperate(context)) {
             throw new RefusedRequest(
                     403, "a backup has all messages, so it takes credentials that may change something");

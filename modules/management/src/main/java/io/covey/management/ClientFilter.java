@@ -2,7 +2,6 @@ package io.covey.management;
 
 import io.covey.bucket.SessionFilter;
 import io.covey.bucket.SessionFilter.Presence;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -17,13 +16,6 @@ record ClientFilter(SessionFilter sessions, ContactFilter contact) {
 
     private static final List<String> PROTOCOLS = List.of("", "3.1", "3.1.1", "5.0");
     private static final long SECONDS_MAX = 100L * 366 * 86_400;
-
-    /** The query parameters that {@link #of} reads, and some others. */
-    static String[] names(String... others) {
-        List<String> all = new ArrayList<>(Arrays.asList(NAMES));
-        all.addAll(Arrays.asList(others));
-        return all.toArray(String[]::new);
-    }
 
     /** Whether any condition is given. */
     static boolean isGiven(Parameters given) {

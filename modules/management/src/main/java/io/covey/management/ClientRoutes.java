@@ -53,7 +53,7 @@ public final class ClientRoutes implements Routes {
     }
 
     private void list(RoutingContext context) {
-        Parameters given = Parameters.of(context, ClientFilter.names("limit", "after"));
+        Parameters given = Parameters.of(context);
         ClientFilter filter = ClientFilter.of(given);
         int max = (int) given.number("limit", LISTED, 1, LISTED_MAX);
         String after = Objects.requireNonNullElse(given.text("after"), "");
@@ -72,7 +72,6 @@ public final class ClientRoutes implements Routes {
     }
 
     private void actOnOne(RoutingContext context) {
-        Parameters.of(context);
         ClientAction action = ClientAction.of(context.body().asJsonObject());
         String clientId = OneClient.clientId(context);
         Audit.setWhat(context, action.words() + " of " + clientId);
@@ -88,13 +87,13 @@ public final class ClientRoutes implements Routes {
     }
 
     private void actOnAll(RoutingContext context) {
-        Parameters given = Parameters.of(context, ClientFilter.names("after", "dryRun"));
+        Parameters given = Parameters.of(context);
         if (!ClientFilter.isGiven(given)) {
             throw new RefusedRequest("select the clients by a parameter; clientId=* means all");
         }
         ClientAction action = ClientAction.of(context.body().asJsonObject());
         String after = Objects.requireNonNullElse(given.text("after"), "");
-        boolean dryRun = given.flag("dryRun");
+        boolean dryRun = ParameterCheck.isDryRun(context);
         Audit.setWhat(context, action.words() + " of all that are selected");
         select(context, ClientFilter.of(given), after, new ArrayList<>(), selection -> {
             act(

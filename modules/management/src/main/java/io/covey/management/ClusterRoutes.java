@@ -102,7 +102,6 @@ public final class ClusterRoutes implements Routes {
     }
 
     private void nodes(RoutingContext context) {
-        Parameters.of(context);
         questions.ask("nodes", new JsonObject(), answers -> {
             List<JsonObject> all = new ArrayList<>();
             Set<String> present = new HashSet<>(answers.silent());
@@ -148,7 +147,7 @@ public final class ClusterRoutes implements Routes {
     }
 
     private void history(RoutingContext context) {
-        int minutes = (int) Parameters.of(context, "minutes").number("minutes", MINUTES, 1, MINUTES_MAX);
+        int minutes = (int) Parameters.of(context).number("minutes", MINUTES, 1, MINUTES_MAX);
         questions.ask(
                 "history",
                 new JsonObject().put("minutes", minutes),
@@ -187,7 +186,6 @@ public final class ClusterRoutes implements Routes {
     }
 
     private void bridges(RoutingContext context) {
-        Parameters.of(context);
         questions.ask("bridges", new JsonObject(), answers -> {
             Map<String, JsonObject> all = new TreeMap<>();
             for (JsonObject answer : answers.all()) {

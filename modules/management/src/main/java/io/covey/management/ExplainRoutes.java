@@ -62,7 +62,7 @@ public final class ExplainRoutes implements Routes {
     }
 
     private void explain(RoutingContext context) {
-        Parameters given = Parameters.of(context, "client", "topic");
+        Parameters given = Parameters.of(context);
         ClientFacts facts = new ClientFacts(given.required("client"), given.text("topic"));
         if (facts.topic != null && !TopicFilters.isValidName(facts.topic)) {
             throw new RefusedRequest("topic takes a Topic Name without + and #, not '" + facts.topic + "'");

@@ -107,8 +107,11 @@ public final class ManagementServer {
         open(router, "/health/started").handler(context -> started(context, health));
         open(router, "/health*").handler(context -> Responses.refuse(context, NOT_FOUND, OTHER_HEALTH));
         router.route().handler(guard::check); // all routes that follow
-        new Audit(questions).mount(router);
+        Audit audit = new Audit(questions);
+        router.route().handler(audit::watch);
         router.route().handler(BodyHandler.create(false).setBodyLimit(BODY_BYTES_MAX));
+        router.route().handler(new ParameterCheck(ContractRoutes.document().toJsonObject())::check);
+        audit.mount(router);
         SessionRoutes.mount(router, sessions, health);
         router.get(DrainRoutes.PATH).handler(context -> DrainRoutes.show(context, drain));
         router.post(DrainRoutes.PATH).handler(context -> DrainRoutes.begin(context, drain));

@@ -50,7 +50,7 @@ final class MessageStream implements OperatorClient.Owner {
 
     /** Begins a stream. On the event loop of the management port. */
     static void begin(RoutingContext context, Node node, EventLoop loop) {
-        Parameters parameters = Parameters.of(context, "filter", "seconds", "payloadBytes");
+        Parameters parameters = Parameters.of(context);
         String filter = parameters.required("filter");
         if (!TopicFilters.isValid(filter)) {
             throw new RefusedRequest(

@@ -44,7 +44,6 @@ final class OneClient {
 
     /** Shows a client. One without a session is shown as long as some node remembers its connections. */
     void show(RoutingContext context) {
-        Parameters.of(context);
         String clientId = clientId(context);
         ask(
                 context,
@@ -118,7 +117,7 @@ final class OneClient {
 
     /** Shows the first messages of a client's queue. */
     void showQueue(RoutingContext context) {
-        Parameters given = Parameters.of(context, "limit", "payloadBytes");
+        Parameters given = Parameters.of(context);
         int max = (int) given.number("limit", MESSAGES, 1, MESSAGES_MAX);
         int payloadBytes = (int) given.number("payloadBytes", MessageJson.PAYLOAD_BYTES, 0, PAYLOAD_BYTES_MAX);
         String clientId = clientId(context);

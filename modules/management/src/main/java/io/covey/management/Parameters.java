@@ -1,40 +1,22 @@
 package io.covey.management;
 
-import io.covey.config.Spelling;
 import io.vertx.core.MultiMap;
 import io.vertx.ext.web.RoutingContext;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The query parameters of a request. All methods throw {@link RefusedRequest} for a value that is not allowed, with what is. */
 final class Parameters {
-    private static final int CHANGED_LETTERS_MAX = 3;
-
     private final MultiMap given;
 
     private Parameters(MultiMap given) {
         this.given = given;
     }
 
-    /**
-     * @param known the names that this route takes. Another name is a mistake: without it, an action could match more than was meant
-     */
-    static Parameters of(RoutingContext context, String... known) {
-        MultiMap given = context.queryParams();
-        Set<String> names = Set.copyOf(Arrays.asList(known));
-        for (String name : given.names()) {
-            if (!names.contains(name)) {
-                String near = Spelling.nearest(name, names, CHANGED_LETTERS_MAX);
-                throw new RefusedRequest("no parameter '" + name + "'"
-                        + (near.isEmpty()
-                                ? "; there are " + String.join(", ", known)
-                                : "; did you mean " + near + "?"));
-            }
-        }
-        return new Parameters(given);
+    /** Returns the parameters of a request, whose names {@link ParameterCheck} has validated. */
+    static Parameters of(RoutingContext context) {
+        return new Parameters(context.queryParams());
     }
 
     /** The text of a parameter, or null if it is missing or empty. */

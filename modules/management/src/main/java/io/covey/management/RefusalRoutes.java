@@ -23,7 +23,7 @@ public final class RefusalRoutes implements Routes {
     }
 
     private void list(RoutingContext context) {
-        Parameters given = Parameters.of(context, "clientId", "user", "address", "limit");
+        Parameters given = Parameters.of(context);
         RefusalFilter filter = new RefusalFilter(text(given, "clientId"), text(given, "user"), text(given, "address"));
         int max = (int) given.number("limit", LISTED, 1, LISTED_MAX);
         histories.refusals(

@@ -97,14 +97,22 @@ final class SessionRoutes {
         } else if (absentSeconds < 0) {
             Responses.refuse(context, BAD_REQUEST, "absentSeconds takes a number of seconds");
         } else {
-            sessions.end(selection(match, absentSeconds), new Answer(context, health, "ended"));
+            end(context, selection(match, absentSeconds), sessions, health);
         }
     }
 
     /** Ends one session. A {@code *} in its client id is no wildcard here. */
     private static void endOne(RoutingContext context, Sessions sessions, Health health) {
         String clientId = Objects.requireNonNull(context.pathParam("clientId"), "the path has it");
-        sessions.end(new SessionSelection(clientId, false, 0), new Answer(context, health, "ended"));
+        end(context, new SessionSelection(clientId, false, 0), sessions, health);
+    }
+
+    private static void end(RoutingContext context, SessionSelection selection, Sessions sessions, Health health) {
+        if (ParameterCheck.isDryRun(context)) {
+            sessions.list(selection, UpkeepCommand.Order.ABSENT, LISTED, new Answer(context, health, "selected"));
+        } else {
+            sessions.end(selection, new Answer(context, health, "ended"));
+        }
     }
 
     private static SessionSelection selection(@Nullable String match, long absentSeconds) {

@@ -101,7 +101,7 @@ public final class SettingsRoutes implements Routes {
     }
 
     private void show(RoutingContext context) {
-        String wanted = Parameters.of(context, "node").text("node");
+        String wanted = Parameters.of(context).text("node");
         if (wanted == null || wanted.equals(nodeName)) {
             Responses.json(context, describe().put("node", nodeName));
             return;
@@ -122,7 +122,6 @@ public final class SettingsRoutes implements Routes {
     }
 
     private void change(RoutingContext context) {
-        Parameters.of(context);
         JsonObject body = context.body().asJsonObject();
         if (body == null || body.isEmpty()) {
             throw new RefusedRequest(
@@ -166,7 +165,6 @@ public final class SettingsRoutes implements Routes {
     }
 
     private void users(RoutingContext context) {
-        Parameters.of(context);
         after(
                 context,
                 settings::users,

@@ -67,7 +67,7 @@ public final class TopicRoutes implements Routes {
     // Who receives a topic.
 
     private void receivers(RoutingContext context) {
-        Parameters parameters = Parameters.of(context, "topic", "limit");
+        Parameters parameters = Parameters.of(context);
         String topic = parameters.required("topic");
         if (TopicFilters.hasWildcard(topic)) {
             throw new RefusedRequest("topic takes a Topic Name without + and #, not '" + topic + "'");
@@ -143,8 +143,7 @@ public final class TopicRoutes implements Routes {
     // Retained messages.
 
     private void retained(RoutingContext context) {
-        Parameters parameters =
-                Parameters.of(context, "filter", "contains", "olderSeconds", "limit", "after", "payloadBytes");
+        Parameters parameters = Parameters.of(context);
         String after = parameters.text("after");
         int max = (int) parameters.number("limit", LISTED, 1, LISTED_MAX);
         int payloadBytes = (int) parameters.number("payloadBytes", MessageJson.PAYLOAD_BYTES, 0, PAYLOAD_BYTES_MAX);
@@ -209,9 +208,9 @@ public final class TopicRoutes implements Routes {
     }
 
     private void delete(RoutingContext context) {
-        Parameters parameters = Parameters.of(context, "filter", "contains", "olderSeconds", "dryRun");
+        Parameters parameters = Parameters.of(context);
         String filter = filter(parameters.required("filter"));
-        boolean dryRun = parameters.flag("dryRun");
+        boolean dryRun = ParameterCheck.isDryRun(context);
         list(context, filter, wanted(parameters), null, DELETED_MAX, page -> {
             List<String> topics = page.messages.stream().map(Message::topic).toList();
             if (dryRun || topics.isEmpty()) {
@@ -248,7 +247,6 @@ public final class TopicRoutes implements Routes {
     // Publishing.
 
     private void publish(RoutingContext context) {
-        Parameters.of(context);
         JsonObject body = context.body().asJsonObject();
         if (body == null) {
             throw new RefusedRequest("the body takes a JSON object with topic and payload");

@@ -39,7 +39,7 @@ public final class TraceRoutes implements Routes {
     }
 
     private void trace(RoutingContext context) {
-        Parameters given = Parameters.of(context, "client", "topic", "address", "seconds", "format");
+        Parameters given = Parameters.of(context);
         TraceFilter filter = new TraceFilter(given.text("client"), topic(given.text("topic")), given.text("address"));
         int seconds = (int) given.number("seconds", SECONDS, 1, SECONDS_MAX);
         boolean events = "events".equals(given.oneOf("format", "events", List.of("events", "lines")));

@@ -22,7 +22,7 @@ class RoutesTest {
     private static void echo(Router router) {
         router.post("/echo").handler(context -> {
             Audit.setWhat(context, "says it again");
-            int times = (int) Parameters.of(context, "times").number("times", 1, 1, 9);
+            int times = (int) Parameters.of(context).number("times", 1, 1, 9);
             JsonObject body = context.body().asJsonObject();
             Responses.json(
                     context, new JsonObject().put("said", body.getString("say").repeat(times)));
@@ -68,7 +68,8 @@ class RoutesTest {
     void mistakesAreToldInWords() throws Exception {
         port.open(new NamedOperators(), RoutesTest::echo);
 
-        assertThat(port.send("POST", "/echo?tims=2", "{}").body()).contains("no parameter 'tims'; did you mean times?");
+        assertThat(port.send("GET", "/api/v1/audit?limt=2", "").body())
+                .contains("no parameter 'limt'; did you mean limit?");
         assertThat(port.send("POST", "/echo?times=x", "{}").body())
                 .contains("times takes a number from 1 to 9, not 'x'");
         assertThat(port.send("POST", "/echo", "say").body()).contains("the body is no JSON object");

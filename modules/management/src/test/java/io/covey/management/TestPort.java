@@ -17,6 +17,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
 /** A management port with some of its routes, for their tests. */
@@ -27,11 +28,15 @@ final class TestPort {
     final Questions questions = LonelyCluster.questions(vertx);
     final BrokerMetrics metrics = new BrokerMetrics();
     private final HttpClient client = HttpClient.newHttpClient();
+
+    /** What the node was asked to change. */
+    final List<String> changes = new CopyOnWriteArrayList<>();
+
     final Health health = new NoNode();
     private int port;
 
     /** A node of which these tests ask nothing. */
-    private static final class NoNode implements Health, Sessions, Drain {
+    private final class NoNode implements Health, Sessions, Drain {
         @Override
         public List<Condition> conditions() {
             return List.of();
@@ -59,6 +64,7 @@ final class TestPort {
 
         @Override
         public void end(SessionSelection selection, SessionsAnswer answer) {
+            changes.add("end");
             answer.unavailable("not asked for");
         }
 
@@ -69,6 +75,7 @@ final class TestPort {
 
         @Override
         public Progress drain(int deadlineSeconds) {
+            changes.add("drain");
             return drainProgress();
         }
     }

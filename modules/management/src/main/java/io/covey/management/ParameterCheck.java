@@ -1,0 +1,116 @@
+package io.covey.management;
+
+import io.covey.config.Spelling;
+import io.vertx.core.MultiMap;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import io.vertx.ext.web.RoutingContext;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * Validates the query parameters of every API request against the OpenAPI document, before its handler runs. A parameter
+ * that was ignored could make a change match more than was meant, or turn a dry run into a real one.
+ */
+final class ParameterCheck {
+    static final String DRY_RUN = "dryRun";
+
+    private static final String IS_DRY_RUN = "covey.dryRun";
+    private static final int CHANGED_LETTERS_MAX = 3;
+    private static final String PATH_PARAMETER = "\\{[^}]+}";
+
+    private final List<Operation> operations = new ArrayList<>();
+
+    /** @param schemas of the query parameters, by name */
+    private record Operation(String method, Pattern path, int literalLength, Map<String, JsonObject> schemas) {}
+
+    ParameterCheck(JsonObject document) {
+        JsonObject paths = document.getJsonObject("paths");
+        for (String path : paths.fieldNames()) {
+            for (String method : paths.getJsonObject(path).fieldNames()) {
+                operations.add(operation(path, method, paths.getJsonObject(path).getJsonObject(method)));
+            }
+        }
+        // A path parameter may contain slashes, so /clients/{id}/queue has to be tried before /clients/{id}.
+        operations.sort(Comparator.comparingInt(Operation::literalLength).reversed());
+    }
+
+    private static Operation operation(String path, String method, JsonObject described) {
+        Map<String, JsonObject> schemas = new LinkedHashMap<>();
+        for (Object each : described.getJsonArray("parameters", new JsonArray())) {
+            JsonObject parameter = (JsonObject) each;
+            if (parameter.getString("in").equals("query")) {
+                schemas.put(parameter.getString("name"), parameter.getJsonObject("schema"));
+            }
+        }
+        // The router accepts a trailing slash.
+        Pattern pattern = Pattern.compile("\\Q" + path.replaceAll(PATH_PARAMETER, "\\\\E.+\\\\Q") + "\\E/?");
+        return new Operation(
+                method, pattern, path.replaceAll(PATH_PARAMETER, "").length(), schemas);
+    }
+
+    /** Returns whether the request was accepted as a dry run, so that it has changed nothing. */
+    static boolean isDryRun(RoutingContext context) {
+        return context.get(IS_DRY_RUN, false);
+    }
+
+    void check(RoutingContext context) {
+        String method = context.request().method().name();
+        String path = context.normalizedPath();
+        boolean changes = !BrowserRequest.isRead(context.request());
+        operations.stream()
+                .filter(each -> each.method.equalsIgnoreCase(method)
+                        && each.path.matcher(path).matches())
+                .findFirst()
+                .ifPresent(operation -> check(context, operation.schemas, changes));
+        context.next();
+    }
+
+    private static void check(RoutingContext context, Map<String, JsonObject> schemas, boolean changes) {
+        MultiMap given = context.queryParams();
+        Parameters parameters = Parameters.of(context);
+        for (Map.Entry<String, String> each : given) {
+            String name = each.getKey();
+            JsonObject schema = schemas.get(name);
+            if (schema == null) {
+                throw unknown(name, schemas.keySet(), changes);
+            }
+            if (given.getAll(name).size() > 1) {
+                throw new RefusedRequest("the parameter " + name + " is given more than once");
+            }
+            // Usually an unset shell variable. An empty cursor asks for the first page.
+            if (changes && each.getValue().isEmpty() && !name.equals("after")) {
+                throw new RefusedRequest("the parameter " + name + " is empty; give a value or omit it");
+            }
+            checkValue(parameters, name, schema);
+        }
+        context.put(IS_DRY_RUN, parameters.flag(DRY_RUN));
+    }
+
+    private static void checkValue(Parameters parameters, String name, JsonObject schema) {
+        JsonArray words = schema.getJsonArray("enum");
+        String type = schema.getString("type");
+        if (words != null) {
+            parameters.oneOf(name, "", words.stream().map(String::valueOf).toList());
+        } else if (type.equals("boolean")) {
+            parameters.flag(name);
+        } else if (type.equals("integer")) {
+            parameters.number(name, 0, schema.getLong("minimum", 0L), schema.getLong("maximum", Long.MAX_VALUE));
+        }
+    }
+
+    private static RefusedRequest unknown(String name, Set<String> known, boolean changes) {
+        if (changes && name.equals(DRY_RUN)) {
+            return new RefusedRequest("this request has no dry run; nothing was changed");
+        }
+        String near = Spelling.nearest(name, known, CHANGED_LETTERS_MAX);
+        String choices = known.isEmpty() ? "this request takes none" : "there are " + String.join(", ", known);
+        return new RefusedRequest(
+                "no parameter '" + name + "'; " + (near.isEmpty() ? choices : "did you mean " + near + "?"));
+    }
+}
