@@ -31,6 +31,13 @@ final class GridTime {
         apartMillis = millis - own.millis();
     }
 
+    /** Takes the time from a heartbeat of the oldest member. Like Hazelcast, ignores one older than half the heartbeat timeout. */
+    void heartbeat(long sentMillis, long timeoutMillis) {
+        if (millis() - sentMillis <= timeoutMillis / 2) {
+            told(sentMillis);
+        }
+    }
+
     /** The clock of the node in this member. */
     SteadyClock clock() {
         return agreed;

@@ -285,8 +285,10 @@ final class SimulatedGrid {
                 network.stream(master.process.host(), member.process.host(), member.process, () -> {
                     // A member follows only the one that it takes for the master. When it joins, it follows any.
                     boolean accepted = !member.isJoined() || isLedBy(member, master);
-                    if (accepted) {
+                    if (!member.isJoined()) {
                         member.time.told(millis);
+                    } else if (accepted) {
+                        member.time.heartbeat(millis, HEARTBEAT_LIMIT_MILLIS);
                     }
                     if (accepted && !member.merging && number > member.viewNumber) {
                         boolean joins = !member.isJoined();
