@@ -3,7 +3,6 @@ package io.covey.cluster;
 import io.covey.grid.Moves;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 
 /**
  * Lets clients through between two partitions that move. A partition is not served while it moves, and a client that publishes for many sessions
@@ -26,11 +25,7 @@ final class MovePace implements Moves {
     /** After so long a move counts as over. Hazelcast does not tell of the end of one that fails in an unforeseen way. */
     private static final long MOVE_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
 
-    /** Twelve replicas move concurrently, and Hazelcast holds about four copies of each: together half of the heap. */
-    private static final int HEAP_PER_CONCURRENT_BUCKET = 96;
-
     private final BooleanSupplier areAllServed;
-    private final LongSupplier largestBucketBytes;
 
     // Guarded by this object.
     private long begunNanos;
@@ -40,10 +35,8 @@ final class MovePace implements Moves {
 
     /**
      * @param areAllServed whether every partition has all its replicas; from any thread
-     * @param largestBucketBytes the size of the largest replica on this member; if it is too large for the heap, all replicas move one after the other
      */
-    MovePace(BooleanSupplier areAllServed, LongSupplier largestBucketBytes) {
-        this.largestBucketBytes = largestBucketBytes;
+    MovePace(BooleanSupplier areAllServed) {
         this.areAllServed = areAllServed;
     }
 
@@ -87,11 +80,8 @@ final class MovePace implements Moves {
         }
     }
 
-    /** Returns whether replicas may move concurrently. */
-    synchronized boolean isRepairing() {
-        return System.nanoTime() - memberLeftNanos < REPAIR_NANOS_MAX
-                && !areAllServed.getAsBoolean()
-                && largestBucketBytes.getAsLong() <= Runtime.getRuntime().maxMemory() / HEAP_PER_CONCURRENT_BUCKET;
+    private boolean isRepairing() {
+        return System.nanoTime() - memberLeftNanos < REPAIR_NANOS_MAX && !areAllServed.getAsBoolean();
     }
 
     private synchronized void rest(long nanos) {

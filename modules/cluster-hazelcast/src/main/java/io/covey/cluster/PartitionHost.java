@@ -39,6 +39,9 @@ final class PartitionHost {
     /** A batch of this size is written at once. Otherwise the log's buffer would hold a large message once for each partition that gets the message. */
     private static final int LARGE_BATCH_BYTES = 16 << 10;
 
+    /** Twelve buckets may move concurrently, in about five copies each. So each may contain this fraction of the heap in large payloads. */
+    private static final int HEAP_PER_INLINE_PAYLOAD_BYTE = 128;
+
     private static final Logger LOG = LoggerFactory.getLogger(PartitionHost.class);
 
     private final int backupCount;
@@ -69,7 +72,8 @@ final class PartitionHost {
         this.storage = storage;
         this.backupsRequired = settings.buckets().backupsRequired();
         this.limits = settings.buckets().limits();
-        this.transfer = new BucketTransfer(limits, Runtime.getRuntime().maxMemory() / 64, peers);
+        this.transfer =
+                new BucketTransfer(limits, Runtime.getRuntime().maxMemory() / HEAP_PER_INLINE_PAYLOAD_BYTE, peers);
         this.haltSwitch = haltSwitch;
         this.incarnation = incarnation;
         this.missingReportedAt = new AtomicLongArray(settings.buckets().partitionCount());

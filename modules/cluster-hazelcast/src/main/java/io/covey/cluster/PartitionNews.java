@@ -30,7 +30,7 @@ final class PartitionNews {
 
     PartitionNews(HazelcastInstance hazelcast, PartitionHost host) {
         this.hazelcast = hazelcast;
-        this.pace = new MovePace(() -> host.areAllReplicasPresent(hazelcast), host.load()::largestBucketBytes);
+        this.pace = new MovePace(() -> host.areAllReplicasPresent(hazelcast));
         GridMember.of(hazelcast).watchMoves(pace);
     }
 

@@ -12,8 +12,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class MovePaceTest {
     private volatile boolean allServed = true;
-    private long largestBucketBytes;
-    private final MovePace pace = new MovePace(() -> allServed, () -> largestBucketBytes);
+    private final MovePace pace = new MovePace(() -> allServed);
     private long now = Long.MAX_VALUE - 1_000; // it overflows, as the clock may
 
     private void moved(long millis) {
@@ -95,14 +94,5 @@ class MovePaceTest {
                     .as("Covey's, not Hazelcast's own that does nothing")
                     .isEqualTo(GridMember.class.getPackage());
         }
-    }
-
-    @Test
-    void largeReplicasAreRepairedOneAfterTheOther() {
-        allServed = false;
-        pace.memberLeft();
-        largestBucketBytes = Runtime.getRuntime().maxMemory() / 10;
-
-        assertThat(pace.isRepairing()).isFalse();
     }
 }

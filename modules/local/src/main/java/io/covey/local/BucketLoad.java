@@ -294,16 +294,6 @@ public final class BucketLoad {
         return bytes.get() + payloads.bytes();
     }
 
-    /** Returns the estimated size of the largest replica on this node. */
-    public long largestBucketBytes() {
-        long largest = 0;
-        for (int partition = 0; partition < replicas.length(); partition++) {
-            Replica replica = replicas.get(partition);
-            largest = Math.max(largest, replica == null ? 0 : replica.bucketBytes());
-        }
-        return largest;
-    }
-
     /** How many bytes the replicas on this node may take before they refuse new messages. */
     public long bytesMax() {
         return bytesMax;
