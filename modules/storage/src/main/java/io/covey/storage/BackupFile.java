@@ -43,7 +43,7 @@ public final class BackupFile {
                 Bucket bucket = copy.bucket();
                 if (bucket != null) {
                     contents = contents.plus(bucket);
-                    write(copy.partition(), bucket, pending.out());
+                    pending.out().write(part(copy.partition(), bucket));
                 }
             }
             pending.commit();
@@ -117,11 +117,6 @@ public final class BackupFile {
             throw new UncheckedIOException(impossible); // memory takes all bytes
         }
         return bytes.toByteArray();
-    }
-
-    private static void write(int partition, Bucket bucket, DataOutputStream out) throws IOException {
-        ByteWriter bytes = bucket.written();
-        write(partition, bytes.array(), bytes.size(), out);
     }
 
     private static void write(int partition, byte[] bucket, int length, DataOutputStream out) throws IOException {
