@@ -231,8 +231,10 @@ class WebSocketTest {
 
     @Test
     void bytesThatAreNoHttpAreRefused() throws Exception {
-        socket.getOutputStream().write(encode(ProtocolVersion.V5, connectPacket(ProtocolVersion.V5)));
-        socket.getOutputStream().write("\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1));
+        byte[] connect = encode(ProtocolVersion.V5, connectPacket(ProtocolVersion.V5));
+        String request = new String(connect, StandardCharsets.ISO_8859_1) + "\r\n\r\n";
+        // One write: bytes that arrive after the server has closed would reset the connection.
+        socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
 
         assertThat(new String(in.readAllBytes(), StandardCharsets.ISO_8859_1)).startsWith("HTTP/1.1 400 ");
     }
