@@ -86,7 +86,7 @@ final class RemoteSession implements RemoteInput {
         return relay == null ? "" : relay.problem();
     }
 
-    /** The largest packet that this side decodes. Only brokers of MQTT 5.0 can be told of a limit. */
+    /** The largest packet that this side decodes. Only MQTT 5.0 lets a client announce a limit. */
     static int packetBytesMax(Greeting greeting, int ownMaximum) {
         return greeting.version().isV5() ? ownMaximum : PACKET_BYTES_MAX_BEFORE_V5;
     }
