@@ -38,6 +38,7 @@ final class FanOut {
     private final Matches scratch = new Matches();
     private final Collector collector = new Collector();
     private final RecentOrigins recent = new RecentOrigins();
+    private final DispatchedWills wills;
     private final LocalSink local = new LocalSink();
     private final TopicMemory<Destinations> qos0 = new TopicMemory<>(REMEMBERED_TOPICS_MAX);
     private final TopicMemory<Destinations> qosAbove0 = new TopicMemory<>(REMEMBERED_TOPICS_MAX);
@@ -147,6 +148,7 @@ final class FanOut {
         this.lanes = lanes;
         this.channels = channels;
         this.subscriptions = subscriptions;
+        this.wills = new DispatchedWills(lanes, channels, recent);
         this.shared =
                 new SharedFanOut(lanes, channels, subscriptions, (topic, above0) -> destinations(topic, above0).shared);
     }
@@ -166,6 +168,9 @@ final class FanOut {
         Message message = publication.message;
         boolean above0 = message.qos() != QoS.AT_MOST_ONCE;
         Destinations to = destinations(message.topic(), above0);
+        if (!wills.isEmpty()) {
+            wills.precede(publication, to.others);
+        }
         Congestion congested = null;
         SharedAppends appends = publication.origin == null ? to.appends : to.numbered;
         int[] partitions = appends.partitions();
@@ -201,6 +206,17 @@ final class FanOut {
             publication.owner.finished(publication);
         }
         return congested;
+    }
+
+    /** Like {@link #start}, for a will. Call {@link #willFinished} when its outbox has removed it. */
+    void startWill(Publication will, long nowMillis) {
+        List<ShardAddress> shards = destinations(will.message.topic(), will.message.qos() != QoS.AT_MOST_ONCE).others;
+        start(will, nowMillis);
+        wills.add(will, shards);
+    }
+
+    void willFinished(String clientId, Origin origin) {
+        wills.finished(clientId, origin);
     }
 
     /** The partitions whose buckets get a publish of this topic that may come again. */

@@ -20,7 +20,7 @@ import java.util.Map;
  * <p>A shard carries out an entry once. Until the bucket has taken the entry off its outbox, it may name the entry again; the client may have gone on by
  * then, and a will that came again would follow later messages [order is kept]. What another shard has begun is carried out again where that one may be gone.
  * Target buckets drop such repeats by the entry's number. Shards do so too, but a shard whose first subscriber came meanwhile does not know the number. So a will
- * that was held up is left to the shard that has a new connection of its client.
+ * that was held up is left to the shard that has a new connection of its client, and {@link DispatchedWills} passes the number on.
  */
 final class OutboxDelivery implements Publication.Owner {
     private final Shard shard;
@@ -56,12 +56,13 @@ final class OutboxDelivery implements Publication.Owner {
         InWork work = new InWork();
         work.done.add(done);
         inWork.put(key, work);
-        start(partition, entry, key);
+        start(partition, entry, key, work);
     }
 
-    private void start(int partition, OutboxEntry entry, Key key) {
+    private void start(int partition, OutboxEntry entry, Key key, InWork work) {
         Origin origin = Origin.ofOutbox(partition, entry);
         if (entry.effect() instanceof OutboxEffect.Publish will) {
+            work.done.add(() -> shard.fanOut.willFinished(will.clientId(), origin));
             shard.wills.publish(
                     will.clientId(), partition, entry.number(), () -> publish(partition, entry.number(), origin, will));
         } else if (entry.effect() instanceof OutboxEffect.HandOver over) {

@@ -81,7 +81,7 @@ final class WillQueues {
             if (queue.wills.isEmpty()) {
                 queues.remove(clientId);
             }
-            shard.fanOut.start(will, shard.nowMillis());
+            shard.fanOut.startWill(will, shard.nowMillis());
             resumeBlocked(queue);
         }
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.covey.broker.TestBuckets.Fault;
 import io.covey.bucket.Command;
 import io.covey.bucket.Partitions;
+import io.covey.bucket.Will;
 import io.covey.protocol.Connect;
 import io.covey.protocol.Properties;
 import io.covey.protocol.ProtocolVersion;
@@ -12,6 +13,7 @@ import io.covey.protocol.Publish;
 import io.covey.protocol.QoS;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -189,6 +191,34 @@ class WillOrderTest {
                         == 2);
         assertThat(second.connAck()).isNotNull();
         assertReceived("first", "offline", "second");
+    }
+
+    /** The subscriber is on a shard that had none at the first attempt: the will's own, or a third one. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aWillThatIsPublishedAgainDoesNotFollowLaterMessages(boolean onTheWillsShard) {
+        TestCluster.TestNode other = cluster.start(3, 1);
+        TestCluster.TestNode first = cluster.start(4, 1);
+        first.client().connect(DEVICE, true, 0, will("offline", false));
+        cluster.buckets.script = submission -> submission.has(Command.FinishOutbox.class) ? Fault.REQUEST_LOST : Fault.NONE;
+        TestClient second = first.client().connect(DEVICE, true, 0);
+        pass(200);
+        assertReceived("offline");
+        String lateId = IntStream.range(0, 100)
+                .mapToObj(i -> "late" + i)
+                .filter(id -> Partitions.ofClient(id, TestCluster.PARTITIONS) != DEVICE_PARTITION)
+                .findFirst()
+                .orElseThrow();
+        TestClient late = (onTheWillsShard ? first : other).client().connect(lateId, true, 0);
+        late.subscribe("device/#", QoS.AT_LEAST_ONCE, 2);
+        second.publish(STATE, "online", QoS.AT_LEAST_ONCE);
+        pass(100);
+
+        pass(Opening.MILLIS_MAX); // from this age on, a will is not left to the shard that has its client
+        cluster.deliverOutboxes();
+
+        assertThat(late.payloads()).containsExactly("online");
+        assertReceived("offline", "online");
     }
 
     private static Connect connect(Connect.@Nullable Will will) {

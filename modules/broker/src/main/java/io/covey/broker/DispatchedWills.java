@@ -1,0 +1,93 @@
+package io.covey.broker;
+
+import io.covey.bucket.Origin;
+import io.covey.protocol.Message;
+import io.covey.protocol.Properties;
+import io.covey.protocol.QoS;
+import io.covey.routing.ShardAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * The wills that this shard has dispatched and that another shard may still publish again [order is kept].
+ *
+ * <p>A shard drops a second attempt by the will's origin, but only if it got the first one. A shard whose first subscriber
+ * came later would deliver the will after newer messages of the client. Therefore such a shard gets a marker with the
+ * origin before the client's next message on the will's topic. Bounded by the outboxes. Owned by the shard's loop.
+ */
+final class DispatchedWills {
+    /** If the outbox took longer to remove a will, another shard has probably been given it. */
+    private static final int SLOW_MILLIS = 100;
+
+    /** No Topic Filter matches it, so a marker reaches no client, also on a node of an earlier release. */
+    private static final Message MARKER =
+            new Message("$share/will", new byte[0], QoS.AT_LEAST_ONCE, false, Properties.EMPTY, 0, Message.NEVER);
+
+    private final Lanes lanes;
+    private final Channels channels;
+    private final RecentOrigins recent;
+    private final Map<String, List<Dispatched>> byClient = new HashMap<>();
+
+    /** @param informed the shards that have been sent the will or a marker */
+    private record Dispatched(String topic, Origin origin, long atMillis, Set<ShardAddress> informed) {}
+
+    DispatchedWills(Lanes lanes, Channels channels, RecentOrigins recent) {
+        this.lanes = lanes;
+        this.channels = channels;
+        this.recent = recent;
+    }
+
+    boolean isEmpty() {
+        return byClient.isEmpty();
+    }
+
+    /** Notes a will that is being sent to these other shards. */
+    void add(Publication will, List<ShardAddress> shards) {
+        byClient.computeIfAbsent(will.publisher, id -> new ArrayList<>(1))
+                .add(new Dispatched(
+                        will.message.topic(),
+                        Objects.requireNonNull(will.origin, "a will has the number of its outbox entry"),
+                        lanes.loop.monotonicMillis(),
+                        new HashSet<>(shards)));
+    }
+
+    /** Marks the publisher's wills of the same topic as delivered, here and at those of the shards that do not know them. */
+    void precede(Publication later, List<ShardAddress> shards) {
+        for (Dispatched will : byClient.getOrDefault(later.publisher, List.of())) {
+            if (will.topic.equals(later.message.topic())) {
+                recent.isRepeat(will.origin);
+                for (ShardAddress shard : shards) {
+                    if (will.informed.add(shard)) {
+                        channels.offer(shard, new ShardMessage.Publishes.Item(later.publisher, MARKER, will.origin, null));
+                    }
+                }
+            }
+        }
+    }
+
+    /** Forgets a will that its outbox has removed, after a second attempt that has begun has had time to arrive. */
+    void finished(String clientId, Origin origin) {
+        for (Dispatched will : byClient.getOrDefault(clientId, List.of())) {
+            if (will.origin.equals(origin)) {
+                if (lanes.loop.monotonicMillis() - will.atMillis < SLOW_MILLIS) {
+                    forget(clientId, will);
+                } else {
+                    lanes.loop.schedule(1_000L * Opening.MILLIS_MAX, () -> forget(clientId, will));
+                }
+                return;
+            }
+        }
+    }
+
+    private void forget(String clientId, Dispatched will) {
+        byClient.computeIfPresent(clientId, (id, wills) -> {
+            wills.remove(will);
+            return wills.isEmpty() ? null : wills;
+        });
+    }
+}
