@@ -66,7 +66,7 @@ final class LocalSession implements ClientConnection {
     }
 
     /**
-     * Opens the session. Until {@link #sendTo} the cluster sends no messages to it.
+     * Opens the session. Until {@link #copy} the cluster sends no messages to it.
      *
      * @param cluster accepts the connection
      * @param receiveMaximum how many messages may be on their way to the remote broker
@@ -91,14 +91,10 @@ final class LocalSession implements ClientConnection {
                 credentials.password()));
     }
 
-    /** Passes this cluster's acknowledgements to {@code from} from now on. */
-    void receiveFrom(Incoming from) {
-        incoming = from;
-    }
-
-    /** Passes the session's messages to {@code to} from now on. */
-    void sendTo(Outgoing to) {
+    /** Copies messages in both directions from now on. */
+    void copy(Outgoing to, Incoming from) {
         outgoing = to;
+        incoming = from;
         releases.forEach(to::release);
         releases.clear();
         if (input != null && !over) {

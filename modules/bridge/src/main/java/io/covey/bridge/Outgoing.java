@@ -99,10 +99,10 @@ final class Outgoing {
 
     // From this cluster.
 
-    /** Begins to take messages from the session. */
+    /** Begins to send; until then messages are held. */
     void start() {
         started = true;
-        local.sendTo(this);
+        sendHeld();
     }
 
     /** Takes a message from the session. This cluster is sending, so it must not be called back. */
@@ -208,7 +208,7 @@ final class Outgoing {
     }
 
     private boolean maySend(Transfer transfer) {
-        if (isolated != null || !link.output.isWritable()) {
+        if (!started || isolated != null || !link.output.isWritable()) {
             return false;
         }
         if (transfer.copy().qos() != QoS.AT_MOST_ONCE && !windowAdmits(transfer)) {

@@ -57,7 +57,9 @@ final class Relay {
     }
 
     void start() {
-        local.receiveFrom(incoming);
+        // Before the SUBACK: this cluster does not read from a session that is not writable, and the SUBACK may be
+        // behind a backlog.
+        local.copy(outgoing, incoming);
         if (!sessionPresent) {
             incoming.forgetPacketIds();
         }

@@ -12,6 +12,7 @@ import io.covey.protocol.Publish;
 import io.covey.wire.RemoteInput;
 import io.covey.wire.RemoteOutput;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 
 /** A TCP connection between the bridge and the {@link ModelRemote}. What the bridge sends passes the strict decoder. */
 final class ModelLink implements RemoteOutput {
@@ -22,6 +23,8 @@ final class ModelLink implements RemoteOutput {
     private final RemoteInput bridge;
     private final long latencyMicros;
     private final PacketDecoder decoder = new PacketDecoder(1 << 28);
+    private final ArrayDeque<ControlPacket> unread = new ArrayDeque<>();
+    private boolean reads = true;
     private boolean closedByBridge;
     private boolean closedByRemote;
     private boolean cut;
@@ -64,7 +67,16 @@ final class ModelLink implements RemoteOutput {
     }
 
     @Override
-    public void reading(boolean on) {}
+    public void reading(boolean on) {
+        reads = on;
+        bridgeLoop.submit(this::read);
+    }
+
+    private void read() {
+        while (reads && !cut && !closedByBridge && !unread.isEmpty()) {
+            bridge.packet(unread.remove());
+        }
+    }
 
     @Override
     public boolean isWritable() {
@@ -83,9 +95,8 @@ final class ModelLink implements RemoteOutput {
     void toBridge(ControlPacket packet) {
         if (!closedByRemote) {
             bridgeLoop.schedule(latencyMicros, () -> {
-                if (!cut && !closedByBridge) {
-                    bridge.packet(packet);
-                }
+                unread.add(packet);
+                read();
             });
         }
     }

@@ -47,8 +47,6 @@ final class ModelRemote {
     /** A reaction to a PUBLISH: acknowledge and discard it, as Mosquitto does for its ACL in MQTT 3.1.1. */
     static final Object DISCARD = "discard";
 
-    private static final int WINDOW = 20;
-
     final Map<String, String> retained = new TreeMap<>();
 
     /** The messages that it has accepted from the bridge, in order. */
@@ -75,6 +73,7 @@ final class ModelRemote {
     boolean storesRetained = true;
     boolean retainedForWildcards = true;
     boolean copyPerSubscription = true;
+    int window = 20;
     int connAcksToLose;
     int packetBytesMax = Integer.MAX_VALUE;
     int filtersPerPacketMax = Integer.MAX_VALUE;
@@ -352,7 +351,7 @@ final class ModelRemote {
     }
 
     private void pump(Session session) {
-        while (session.link != null && !session.queue.isEmpty() && session.inFlight.size() < WINDOW) {
+        while (session.link != null && !session.queue.isEmpty() && session.inFlight.size() < window) {
             Publish next = session.queue.remove();
             if (next.qos() != QoS.AT_MOST_ONCE) {
                 next = with(next, false, ++session.packetId);

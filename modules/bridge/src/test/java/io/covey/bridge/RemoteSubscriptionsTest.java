@@ -136,6 +136,17 @@ class RemoteSubscriptionsTest {
         assertThat(model.log()).contains("lower QoS", "bridges.hub.max-qos");
     }
 
+    /** The SUBACK comes behind the backlog, which makes this cluster apply back-pressure. */
+    @Test
+    void aLargeBacklogBeforeTheSubAckDoesNotStallTheBridge() {
+        remote.window = 1_024;
+        model.start("a/# in 2").time.pass(1);
+        List<String> payloads = IntStream.range(0, 2_000).mapToObj(i -> i + "x".repeat(10_000)).toList();
+        model.whileOffline(() -> payloads.forEach(payload -> remote.publish("a/1", payload, 2, false)));
+
+        assertThat(model.device.received.size()).isEqualTo(payloads.size());
+    }
+
     @Test
     void aNewRemoteSessionCostsFewCommands() {
         model.start("a/# in 2");
