@@ -42,14 +42,15 @@ final class EmqxRules {
             throw mistake(term, place, "tuples such as {allow, {username, \"ann\"}, subscribe, [\"news/#\"]}.");
         }
         List<Object> parts = rule.parts();
-        String topics = parts.size() < 4 ? " #" : " " + topics(parts.get(3), term, place);
+        boolean allTopics = parts.size() < 4 || parts.get(3).equals("all");
+        String topics = allTopics ? " #" : " " + topics(parts.get(3), term, place);
         List<Rule> rules = new ArrayList<>();
         for (String who : who(parts.get(1), term, place)) {
             for (String action : actions(parts.size() < 3 ? "all" : parts.get(2), term, place)) {
                 Rule read = RuleText.parse(parts.get(0) + who + action + topics, place);
                 // A rule without topics is for all of them, also for those of the broker.
                 List<TopicPattern> meant =
-                        parts.size() < 4 ? List.of(new TopicPattern("#", false, false, true)) : read.topics();
+                        allTopics ? List.of(new TopicPattern("#", false, false, true)) : read.topics();
                 rules.add(new Rule(place, term.text(), read.allow(), read.who(), read.operations(), meant, false));
             }
         }
@@ -105,13 +106,17 @@ final class EmqxRules {
                 && limited.parts().size() == 2
                 && limited.parts().get(1) instanceof List<?> limits) {
             String name = String.valueOf(limited.parts().get(0));
-            List<String> levels = List.of("");
+            List<String> levels = List.of();
+            boolean limitsQos = false;
             String retain = "";
             for (Object limit : limits) {
                 List<Object> pair = limit instanceof Tuple tuple ? tuple.parts() : List.of();
                 if (pair.size() == 2 && pair.get(0).equals("qos")) {
                     List<?> values = pair.get(1) instanceof List<?> list ? list : List.of(pair.get(1));
-                    levels = values.stream().map(level -> " qos " + level).toList();
+                    levels = joined(
+                            levels,
+                            values.stream().map(level -> " qos " + level).toList());
+                    limitsQos = true;
                 } else if (pair.size() == 2 && pair.get(0).equals("retain") && name.equals("publish")) {
                     retain = pair.get(1).equals("all") ? "" : " retain " + pair.get(1);
                 } else {
@@ -119,7 +124,7 @@ final class EmqxRules {
                 }
             }
             String rest = retain;
-            return both(actions(name, term, place), levels).stream()
+            return both(actions(name, term, place), limitsQos ? levels : List.of("")).stream()
                     .map(each -> each + rest)
                     .toList();
         }
@@ -140,7 +145,12 @@ final class EmqxRules {
                     && tuple.parts().size() == 2
                     && tuple.parts().get(0).equals("eq");
             Object filter = exact ? ((Tuple) topic).parts().get(1) : topic;
-            texts.add((exact ? "eq " : "") + quoted(String.valueOf(filter), term, place));
+            if (!(filter instanceof String text)) {
+                throw mistake(term, place, "strings and {eq, \"...\"} as topics");
+            }
+            boolean prefixed = !exact && text.startsWith("eq ");
+            texts.add((exact || prefixed ? "eq " : "")
+                    + quoted(prefixed ? text.substring("eq ".length()) : text, term, place));
         }
         return String.join(", ", texts);
     }

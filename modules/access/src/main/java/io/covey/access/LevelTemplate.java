@@ -18,7 +18,7 @@ record LevelTemplate(List<String> parts) {
 
     /** How EMQX writes placeholders. */
     private static final Map<String, String> FOREIGN =
-            Map.of("clientid", ClientValues.CLIENT_ID, "username", ClientValues.USER_NAME);
+            Map.of("clientid", ClientValues.CLIENT_ID, "username", ClientValues.USER_NAME, "cert_common_name", "cn");
 
     private static final String FOREIGN_ATTRIBUTE = "client_attrs.";
 
@@ -43,7 +43,7 @@ record LevelTemplate(List<String> parts) {
 
     private static String name(Matcher found) {
         if (found.group("letter") != null) {
-            return found.group("letter");
+            return found.group("letter").equals("c") ? ClientValues.CLIENT_ID : ClientValues.USER_NAME;
         }
         if (found.group("attribute") != null) {
             return found.group("attribute");

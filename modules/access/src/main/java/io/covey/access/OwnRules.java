@@ -23,6 +23,9 @@ final class OwnRules {
     private static final List<String> FIELDS =
             List.of("permission", "action", "topic", "topics", "qos", "retain", "ipaddr");
 
+    private static final Map<String, String> ACTIONS = Map.of("pub", "publish", "sub", "subscribe");
+    private static final Map<String, String> FLAGS = Map.of("0", "false", "1", "true");
+
     private OwnRules() {}
 
     /** The rules in a JSON object, or null if it has no {@code acl}. */
@@ -76,7 +79,7 @@ final class OwnRules {
 
     /** The older form: lists of topics by what is allowed on them. */
     private static void addTopics(Map<?, ?> acl, String field, String action, List<Rule> rules) {
-        if (acl.get(field) != null) {
+        if (acl.get(field) != null && !list(acl.get(field)).isEmpty()) {
             rules.add(parse("allow " + action + " " + topics(list(acl.get(field)))));
         }
     }
@@ -87,7 +90,7 @@ final class OwnRules {
                 throw mistake("no field '" + field + "', only " + String.join(", ", FIELDS));
             }
         }
-        String action = String.valueOf(rule.get("action"));
+        String action = normalized(rule.get("action"), ACTIONS);
         if (!List.of("publish", "subscribe", "all").contains(action)) {
             throw mistake("publish, subscribe or all as action");
         }
@@ -97,19 +100,32 @@ final class OwnRules {
         }
         String address = option("address", rule.get("ipaddr"));
         String topics = topics(rule.get("topic") == null ? list(rule.get("topics")) : List.of(rule.get("topic")));
-        List<String> levels = rule.get("qos") == null
-                ? List.of("")
-                : list(rule.get("qos")).stream().map(qos -> option("qos", qos)).toList();
-        for (String qos : levels) {
+        for (String qos : qosOptions(rule.get("qos"))) {
             if (!action.equals("subscribe")) {
                 boolean any = rule.get("retain") == null || rule.get("retain").equals("all");
-                String retain = any ? "" : option("retain", rule.get("retain"));
+                String retain = any ? "" : option("retain", normalized(rule.get("retain"), FLAGS));
                 rules.add(parse(permission + address + " publish" + qos + retain + " " + topics));
             }
             if (!action.equals("publish")) {
                 rules.add(parse(permission + address + " subscribe" + qos + " " + topics));
             }
         }
+    }
+
+    private static String normalized(@Nullable Object value, Map<String, String> aliases) {
+        String text = String.valueOf(value);
+        return aliases.getOrDefault(text, text);
+    }
+
+    /** Reads a level, a list of levels, or a string such as "0,1". */
+    private static List<String> qosOptions(@Nullable Object qos) {
+        if (qos == null) {
+            return List.of("");
+        }
+        List<?> levels = qos instanceof String text ? List.of(text.split(",", -1)) : list(qos);
+        return levels.stream()
+                .map(level -> option("qos", String.valueOf(level).strip()))
+                .toList();
     }
 
     private static String option(String name, @Nullable Object value) {
@@ -119,7 +135,9 @@ final class OwnRules {
     private static String topics(List<?> topics) {
         List<String> quoted = new ArrayList<>();
         for (Object topic : topics) {
-            String text = String.valueOf(topic);
+            if (!(topic instanceof String text)) {
+                throw mistake("strings as topics");
+            }
             quoted.add(text.startsWith("eq ") ? "eq " + quoted(text.substring("eq ".length())) : quoted(text));
         }
         return String.join(", ", quoted);

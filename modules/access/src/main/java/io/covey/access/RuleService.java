@@ -7,6 +7,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.jose4j.json.JsonUtil;
+import org.jose4j.lang.JoseException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,7 +73,20 @@ final class RuleService {
         if (status != OK && status != NO_CONTENT) {
             throw new IOException("it answered with the status " + status);
         }
+        if (status == OK && isOtherObject(body)) {
+            throw new IOException("its response has no field acl; use status 204 for a client without rules");
+        }
         return new Found(status == NO_CONTENT ? null : OwnRules.of(body, client));
+    }
+
+    /** Detects a response such as {"error": "..."}, which must not count as "no rules for this client". */
+    private static boolean isOtherObject(String body) {
+        try {
+            Map<String, Object> fields = JsonUtil.parseJson(body);
+            return !fields.isEmpty() && !fields.containsKey(ClientIdentity.ACL);
+        } catch (JoseException malformed) {
+            return false; // OwnRules denies everything and reports the syntax error
+        }
     }
 
     /** Tells the first failure after an answer, since each client causes another one. */

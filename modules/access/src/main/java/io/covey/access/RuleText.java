@@ -102,13 +102,23 @@ final class RuleText {
         if (takes("user")) {
             who = takes("matching")
                     ? withPattern(true)
-                    : new Who(value("a user name"), who.clientId(), who.addresses(), who.names(), who.patterns());
+                    : new Who(
+                            only(who.userName(), "a user name"),
+                            who.clientId(),
+                            who.addresses(),
+                            who.names(),
+                            who.patterns());
         } else if (takes("client")) {
             who = takes("matching")
                     ? withPattern(false)
-                    : new Who(who.userName(), value("a client id"), who.addresses(), who.names(), who.patterns());
+                    : new Who(
+                            who.userName(),
+                            only(who.clientId(), "a client id"),
+                            who.addresses(),
+                            who.names(),
+                            who.patterns());
         } else if (takes("address")) {
-            String range = value("an address");
+            String range = only(who.addresses(), "an address");
             try {
                 who = new Who(who.userName(), who.clientId(), AddressRange.of(range), who.names(), who.patterns());
             } catch (IllegalArgumentException noRange) {
@@ -118,6 +128,14 @@ final class RuleText {
             return false;
         }
         return true;
+    }
+
+    /** Reads a condition's value. A second one would replace the first and widen the rule. */
+    private String only(@Nullable Object earlier, String what) {
+        if (earlier != null) {
+            throw mistake(what + " only once; write a rule for each");
+        }
+        return value(what);
     }
 
     private Who withPattern(boolean ofUser) {
@@ -148,6 +166,9 @@ final class RuleText {
             limitedQos = true;
             String max = levels.group("max");
             int min = Integer.parseInt(levels.group("min"));
+            if (max != null && Integer.parseInt(max) < min) {
+                throw mistake("the lower level first after 'qos'");
+            }
             operations = Operation.ofQos(operations, min, max == null ? min : Integer.parseInt(max));
         }
         if (takes("retain")) {

@@ -1,8 +1,10 @@
 package io.covey.access;
 
 import io.covey.routing.LevelKey;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,11 @@ final class RuleTree {
 
     /** Rules for a SUBSCRIBE with exactly one filter, by that filter. */
     private @Nullable Map<String, Entry[]> exact;
+
+    /** Deny rules with placeholders, in their order. */
+    private @Nullable List<Denial> denials;
+
+    private record Denial(Entry entry, TopicPattern topics) {}
 
     /**
      * A rule for the topics of one filter.
@@ -106,11 +113,32 @@ final class RuleTree {
             }
             return;
         }
+        if (topics.placeholders() && !entry.rule.allow()) {
+            denials = denials == null ? new ArrayList<>(1) : denials;
+            denials.add(new Denial(entry, topics));
+        }
         link(root, entry, topics);
         if (topics.dollar()) {
             dollar = dollar == null ? new Node() : dollar;
             link(dollar, entry, topics);
         }
+    }
+
+    /** Returns the deny rules that this tree would miss because of a client's unusable values, or null if none. */
+    @Nullable
+    RuleTree denialsFor(ClientIdentity client) {
+        if (denials == null) {
+            return null;
+        }
+        RuleTree missed = null;
+        for (Denial denial : denials) {
+            TopicPattern topics = denial.topics.denialFor(client);
+            if (topics != null) {
+                missed = missed == null ? new RuleTree() : missed;
+                missed.add(denial.entry, topics);
+            }
+        }
+        return missed;
     }
 
     private static void link(Node from, Entry entry, TopicPattern topics) {

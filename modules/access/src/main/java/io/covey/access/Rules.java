@@ -83,6 +83,12 @@ final class Rules {
         }
         add(ofClients.getOrDefault(client.clientId(), List.of()), client, trees);
         add(others.values(), client, trees);
+        for (RuleTree tree : List.copyOf(trees)) {
+            RuleTree denials = tree.denialsFor(client);
+            if (denials != null) {
+                trees.add(denials);
+            }
+        }
         return new ClientRules(List.copyOf(trees), new ClientValues(client));
     }
 

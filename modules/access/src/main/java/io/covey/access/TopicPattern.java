@@ -1,6 +1,9 @@
 package io.covey.access;
 
 import io.covey.protocol.TopicFilters;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The topics of a rule.
@@ -14,10 +17,57 @@ record TopicPattern(String filter, boolean placeholders, boolean exact, boolean 
     /** More levels than any client may use by default. The bound protects the stack. */
     private static final int LEVELS_MAX = 1_000;
 
+    /** Bounds the memory that a client can claim by putting slashes into its client id. */
+    private static final int VALUE_LEVELS_MAX = 16;
+
     static final String ALLOWED = "a Topic Filter: + and # stand alone between slashes, and # comes last";
 
     static boolean isFilter(String text) {
         return TopicFilters.isValidFilter(text) && TopicFilters.levels(text) <= LEVELS_MAX;
+    }
+
+    /**
+     * Returns what this pattern of a deny rule covers for a client whose values the rule tree does not match. A value
+     * with slashes or a leading dollar sign is inserted literally. A value that cannot be part of a topic denies
+     * everything from its level on.
+     *
+     * @return null if the rule tree matches the values itself, or if the client lacks one of them
+     */
+    @Nullable
+    TopicPattern denialFor(ClientIdentity client) {
+        List<String> levels = new ArrayList<>();
+        boolean unmatched = false;
+        for (String level : filter.split("/", -1)) {
+            LevelTemplate template = LevelTemplate.of(level);
+            List<String> parts = template == null ? List.of(level) : template.parts();
+            StringBuilder text = new StringBuilder(parts.get(0));
+            for (int i = 1; i < parts.size(); i += 2) {
+                String value = ClientValues.raw(client, parts.get(i));
+                if (value == null) {
+                    return null;
+                }
+                if (!isLiteral(value)) {
+                    levels.add("#");
+                    return literal(levels);
+                }
+                unmatched |= !ClientValues.isOneLevel(value) || value.startsWith("$");
+                text.append(value).append(parts.get(i + 1));
+            }
+            levels.add(text.toString());
+        }
+        return unmatched ? literal(levels) : null;
+    }
+
+    private static boolean isLiteral(String value) {
+        return !value.isEmpty()
+                && value.indexOf('+') < 0
+                && value.indexOf('#') < 0
+                && TopicFilters.levels(value) <= VALUE_LEVELS_MAX;
+    }
+
+    private TopicPattern literal(List<String> levels) {
+        return new TopicPattern(
+                String.join("/", levels), false, false, dollar || levels.get(0).equals("#"));
     }
 
     static boolean beginsWithWildcard(String filter) {

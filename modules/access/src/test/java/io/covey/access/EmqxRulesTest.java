@@ -123,4 +123,32 @@ class EmqxRulesTest {
             }
         }
     }
+
+    @Test
+    void denyRulesHoldInEverySpelling() {
+        ClientRules ann = rules(
+                "ann",
+                "10.0.0.1",
+                """
+                {deny, all, subscribe, ["eq plant/#"]}.
+                {deny, all, {publish, [{qos, 1}, {qos, 2}]}, all}.
+                {allow, all}.
+                """);
+
+        assertThat(subscribe(ann, "plant/#")).isFalse();
+        assertThat(subscribe(ann, "plant/1")).isTrue();
+        assertThat(publish(ann, "a", QoS.AT_LEAST_ONCE, false)).isFalse();
+        assertThat(publish(ann, "$a", QoS.EXACTLY_ONCE, false)).isFalse();
+        assertThat(publish(ann, "a", QoS.AT_MOST_ONCE, false)).isTrue();
+    }
+
+    @Test
+    void theCommonNameIsAPlaceholder() {
+        ClientRules device = new Rules(
+                        EmqxRules.read(List.of("{allow, all, subscribe, [\"d/${cert_common_name}\"]}."), "acl.conf"))
+                .of(new ClientIdentity("c1", null, "10.0.0.1", Map.of("cn", "press")));
+
+        assertThat(subscribe(device, "d/press")).isTrue();
+        assertThat(subscribe(device, "d/c1")).isFalse();
+    }
 }

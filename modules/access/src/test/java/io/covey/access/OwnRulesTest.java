@@ -100,6 +100,9 @@ class OwnRulesTest {
                 "[{\"permission\": \"allow\", \"action\": \"publish\", \"topic\": \"a\", \"qos\": [7]}]",
                 "[{\"permission\": \"allow user bob\", \"action\": \"publish\", \"topic\": \"a\"}]",
                 "[{\"permission\": \"allow\", \"action\": \"publish\", \"topic\": \"a\\\", b\"}]",
+                "[{\"permission\": \"deny\", \"action\": \"publish\", \"topic\": [\"a\"]}]",
+                "[{\"permission\": \"deny\", \"action\": \"publish\", \"topics\": [null]}]",
+                "[{\"permission\": \"deny\", \"action\": \"publish\", \"topic\": \"a\", \"qos\": \"2-0\"}]",
                 "[{"
             })
     void whatCannotBeReadAllowsNothingAndIsTold(String acl) {
@@ -110,5 +113,22 @@ class OwnRulesTest {
                 .singleElement()
                 .asString()
                 .startsWith("the acl that came with its log-in cannot be used: ");
+    }
+
+    @Test
+    void acceptsTheShortFormsOfEmqx() {
+        Permissions own = permissions(
+                """
+                [{"permission": "allow", "action": "pub", "topic": "a", "qos": "0,1", "retain": 0},
+                 {"permission": "allow", "action": "sub", "topic": "b"}]
+                """);
+
+        assertThat(own.mayPublish("a", QoS.AT_LEAST_ONCE, false)).isTrue();
+        assertThat(own.mayPublish("a", QoS.AT_LEAST_ONCE, true)).isFalse();
+        assertThat(own.mayPublish("a", QoS.EXACTLY_ONCE, false)).isFalse();
+        assertThat(own.maySubscribe("b", QoS.AT_MOST_ONCE, false)).isTrue();
+        assertThat(publishes(permissions("{\"pub\": [\"a\"], \"sub\": [], \"all\": []}"), "a"))
+                .isTrue();
+        assertThat(publishes(permissions("{\"pub\": []}", "allow all"), "a")).isFalse();
     }
 }

@@ -130,4 +130,11 @@ class RuleServiceTest {
     void anAddressOfAnotherKindStopsTheStart() {
         assertThatThrownBy(() -> open("access.http.url=ftp://here")).isInstanceOf(ConfigurationException.class);
     }
+
+    @Test
+    void anErrorObjectDoesNotMeanNoRules() throws Exception {
+        body = "{\"error\": \"database is down\"}";
+
+        assertThat(ask(open("access.rules=allow all"), ANN)).isNull();
+    }
 }

@@ -193,4 +193,43 @@ class RuleTextTest {
             }
         }
     }
+
+    @Test
+    void aDenyRuleHoldsForAClientIdWithASlash() {
+        ClientRules rules = rules(null, "a/b", "deny dev/%c/config", "allow #");
+
+        assertThat(publish(rules, "dev/a/b/config")).isFalse();
+        assertThat(publish(rules, "dev/a/b/state")).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"+", "a#", "", "////////////////"})
+    void aDenyRuleWithAnUnusableValueCoversEverythingFromThatLevel(String clientId) {
+        ClientRules rules = rules(null, clientId, "deny dev/%c/config", "allow #");
+
+        assertThat(publish(rules, "dev/x/state")).isFalse();
+        assertThat(publish(rules, "other")).isTrue();
+    }
+
+    @Test
+    void anAttributeNamedLikeAPlaceholderIsNotTheClientId() {
+        ClientRules rules = new Rules(
+                        List.of(RuleText.parse("allow %{c}, %{u}, x/${client_attrs.c}", Place.line("rules", 1))))
+                .of(new ClientIdentity("FR", "ann", "10.0.0.1", Map.of("c", "DE")));
+
+        assertThat(List.of("DE", "x/DE")).allMatch(topic -> publish(rules, topic));
+        assertThat(List.of("FR", "x/FR", "ann")).noneMatch(topic -> publish(rules, topic));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "allow user a user b t",
+                "allow client a client b t",
+                "allow address 10.0.0.1 address 10.0.0.0/8 t",
+                "deny publish qos 2-1 t"
+            })
+    void aRuleThatWouldLoseAConditionIsRejected(String rule) {
+        assertThatThrownBy(() -> rules(null, "c", rule)).isInstanceOf(ConfigurationException.class);
+    }
 }

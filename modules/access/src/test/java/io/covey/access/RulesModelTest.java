@@ -103,7 +103,9 @@ class RulesModelTest {
         for (Rule rule : rules) {
             if (rule.who().matches(client)
                     && (rule.operations() & operation) != 0
-                    && rule.topics().stream().anyMatch(pattern -> includes(pattern, topic, client))) {
+                    && rule.topics().stream()
+                            .anyMatch(pattern ->
+                                    rule.allow() ? includes(pattern, topic, client) : denies(pattern, topic, client))) {
                 return rule;
             }
         }
@@ -118,6 +120,67 @@ class RulesModelTest {
         }
         boolean shifted = topic.startsWith("$") && pattern.dollar();
         return TopicFilters.matches(filter.replace("%{site}", "b"), shifted ? "x" + topic : topic);
+    }
+
+    /** A deny rule takes values literally, and covers everything from the first value that no topic can contain. */
+    private static boolean denies(TopicPattern pattern, String topic, ClientIdentity client) {
+        List<String> levels = new ArrayList<>();
+        for (String level : pattern.filter().replace("%{site}", "b").split("/", -1)) {
+            String value = level.contains("%c") ? client.clientId() : level.contains("%u") ? client.userName() : "-";
+            if (value == null) {
+                return false;
+            }
+            if (value.isEmpty() || value.matches(".*[+#].*")) {
+                levels.add("#");
+                break;
+            }
+            levels.add(level.replace("%c", value).replace("%u", value));
+        }
+        String filter = String.join("/", levels);
+        boolean shifted = topic.startsWith("$") && (pattern.dollar() || filter.equals("#"));
+        return TopicFilters.matches(filter, shifted ? "x" + topic : topic);
+    }
+
+    /** Compared with plain text substitution, no value gains a topic: neither by an allow rule nor by voiding a deny rule. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void noValueWidensRights(int seed) {
+        random = new Random(seed);
+        draw(false);
+        rules.add(RuleText.parse("allow #, $s/#", Place.line("rules", 99)));
+        Rules tree = new Rules(rules);
+
+        for (String name : NAMES) {
+            ClientIdentity client = new ClientIdentity(name, name, "10.0.0.1", Map.of("site", "b"));
+            ClientRules own = tree.of(client);
+            for (String topic : TOPICS) {
+                int operation = 1 << random.nextInt(10);
+                assertThat(!own.allow(topic, operation) || allowsBySubstitution(client, topic, operation))
+                        .as(() -> client + " to " + topic + ", operation " + operation + ", rules " + rules)
+                        .isTrue();
+            }
+        }
+    }
+
+    /** Uses the client id for both placeholders. A wildcard in it works in deny rules only. */
+    private boolean allowsBySubstitution(ClientIdentity client, String topic, int operation) {
+        String name = client.clientId();
+        for (Rule rule : rules) {
+            if (!rule.who().matches(client) || (rule.operations() & operation) == 0) {
+                continue;
+            }
+            String value = rule.allow() ? name.replaceAll("[+#]", "none") : name;
+            for (TopicPattern pattern : rule.topics()) {
+                String filter = pattern.filter()
+                        .replace("%c", value)
+                        .replace("%u", value)
+                        .replace("%{site}", "b");
+                if (TopicFilters.isValidFilter(filter) && TopicFilters.matches(filter, topic)) {
+                    return rule.allow();
+                }
+            }
+        }
+        return false;
     }
 
     private static @Nullable String with(String filter, String placeholder, @Nullable String value) {
