@@ -54,13 +54,18 @@ final class ScramDialogue implements Dialogue {
             if (first.isChannelBindingRequired()) {
                 return Reply.end(Verdict.refused("it wants SCRAM with channel binding, which Covey does not offer"));
             }
-            ScramHash hash = hashes.apply(first.getUsername());
+            // Read from the message, since the parser returns the name in escaped form [RFC 5802, 5.1].
+            String user = message.split(",", -1)[2]
+                    .substring("n=".length())
+                    .replace("=2C", ",")
+                    .replace("=3D", "=");
+            ScramHash hash = hashes.apply(user);
             String nonce = first.getClientNonce() + nonces.get();
             String reply =
                     "r=" + nonce + ",s=" + Base64.getEncoder().encodeToString(hash.salt()) + ",i=" + hash.iterations();
             int header = message.indexOf(',', message.indexOf(',') + 1) + 1;
             challenge = new Challenge(
-                    first.getUsername(),
+                    user,
                     hash,
                     nonce,
                     Base64.getEncoder()

@@ -10,7 +10,9 @@ import io.covey.connection.AuthenticationStep;
 import io.covey.protocol.ReasonCode;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,6 +55,20 @@ class ScramTest {
                 .isEqualTo("v=6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4=");
     }
 
+    /** RFC 5802, section 5.1. */
+    @Test
+    void decodesCommaAndEqualsSignInUserNames() {
+        List<String> users = new ArrayList<>();
+        ScramHash pencil = ScramHash.of(bytes("pencil"));
+        Dialogue dialogue = new ScramDialogue(user -> {
+            users.add(user);
+            return pencil;
+        });
+
+        assertThat(reply(dialogue, "n,,n=cn=3Da=2Cb=3D2C,r=x").verdict()).isNull();
+        assertThat(users).containsExactly("cn=a,b=2C");
+    }
+
     @Test
     void whatIsNotTheClientsTurnOrProofIsRefused() {
         for (String last : new String[] {
@@ -68,7 +84,9 @@ class ScramTest {
 
             assertThat(reply(dialogue, last).verdict()).as(last).isInstanceOf(Verdict.Refused.class);
         }
-        for (String first : new String[] {"", "n", "n,,", "p=tls-unique,,n=user,r=x", "n,,n=user", LAST}) {
+        for (String first : new String[] {
+            "", "n", "n,,", "p=tls-unique,,n=user,r=x", "n,,n=user", "n,,m=x,n=user,r=x", "n,,,n=user,r=x", LAST
+        }) {
             assertThat(reply(example(), first).verdict()).as(first).isInstanceOf(Verdict.Refused.class);
         }
     }
