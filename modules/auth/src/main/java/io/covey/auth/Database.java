@@ -88,7 +88,6 @@ final class Database implements AutoCloseable {
      * Asks a query. A connection that turns out to be dead is replaced by a new one.
      *
      * @param values of the placeholders
-     * @return the rows; none where a value is such that no row can have it
      */
     List<SqlRow> ask(SqlQuery query, List<@Nullable String> values) throws SQLException {
         long beginNanos = System.nanoTime();
@@ -100,12 +99,8 @@ final class Database implements AutoCloseable {
                 keep(session);
                 return rows;
             } catch (SQLException failed) {
-                String state = String.valueOf(failed.getSQLState());
                 if (!session.isClosed()) {
                     keep(session);
-                    if (state.startsWith("22") || isForLetters(failed, values)) { // 22: such as letters for a number
-                        return List.of();
-                    }
                     throw failed;
                 }
                 session.close();
@@ -119,6 +114,11 @@ final class Database implements AutoCloseable {
                 session = open();
             }
         }
+    }
+
+    /** Returns whether a query failed because of a value, such as letters for a number (SQLSTATE class 22). */
+    static boolean isDataError(SQLException failed, List<@Nullable String> values) {
+        return String.valueOf(failed.getSQLState()).startsWith("22") || isForLetters(failed, values);
     }
 
     /** Whether a value has letters that its column cannot have. With plain letters it is the query that joins what does not fit. */

@@ -5,6 +5,7 @@ import io.covey.connection.AuthenticationStep;
 import io.covey.protocol.ReasonCode;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -30,8 +31,12 @@ final class SqlLogIn implements LogInMethod {
     /** How many users of one query are looked at, such as one for the client id and one for all. */
     private static final int USERS_MAX = 16;
 
+    /** The column in which a query with {@code %P} can return the result of its comparison. */
+    private static final String AUTHENTICATED = "authenticated";
+
     private final Database database;
     private final SqlQuery query;
+    private final boolean filtersByPassword;
     private final @Nullable SqlQuery rulesQuery;
     private final KnownAnswers answers;
     private final boolean isLast;
@@ -63,6 +68,7 @@ final class SqlLogIn implements LogInMethod {
         this.database = database;
         this.verified = verified;
         this.query = settings.query;
+        this.filtersByPassword = query.filtersByPassword();
         this.rulesQuery = settings.rulesQuery;
         this.answers = new KnownAnswers(settings.cacheSeconds);
         this.isLast = settings.isLast;
@@ -74,16 +80,26 @@ final class SqlLogIn implements LogInMethod {
     /** Asks about a client without a name, so that the operator learns of mistakes before the first one comes. */
     private Verdict tried() {
         try {
-            database.ask(query, Collections.nCopies(query.placeholders().size(), ""));
+            probe(query);
             if (rulesQuery != null) {
-                database.ask(
-                        rulesQuery,
-                        Collections.nCopies(rulesQuery.placeholders().size(), ""));
+                probe(rulesQuery);
             }
         } catch (SQLException failed) {
             LOG.warn("the database of auth.sql.url cannot be asked, and its users cannot log in: {}", reason(failed));
         }
         return Verdict.unknown();
+    }
+
+    private void probe(SqlQuery probed) throws SQLException {
+        List<@Nullable String> values =
+                Collections.nCopies(probed.placeholders().size(), "");
+        try {
+            database.ask(probed, values);
+        } catch (SQLException failed) {
+            if (!Database.isDataError(failed, values)) { // an empty string does not fit every column type
+                throw failed;
+            }
+        }
     }
 
     @Override
@@ -111,8 +127,22 @@ final class SqlLogIn implements LogInMethod {
         if (!isTrial && database.isAway()) {
             return away();
         }
+        List<@Nullable String> values = query.values(client);
+        List<SqlRow> users;
         try {
-            return verdict(client, database.ask(query, query.values(client)));
+            users = database.ask(query, values);
+        } catch (SQLException failed) {
+            if (!Database.isDataError(failed, values)) {
+                return unavailable(reason(failed));
+            }
+            if (!query.hasOnlyUserName()) { // a known user must not reach the next method by making the query fail
+                return refused(
+                        client, 0, "auth.sql.query failed on a value of this client: SQLSTATE " + failed.getSQLState());
+            }
+            users = List.of();
+        }
+        try {
+            return verdict(client, users);
         } catch (SQLException failed) {
             return unavailable(reason(failed));
         }
@@ -145,13 +175,32 @@ final class SqlLogIn implements LogInMethod {
         }
         SqlRow first = users.get(0);
         if (query.hasPassword()) {
-            return first.saysNo() ? Verdict.refused("auth.sql.query says no to its password") : accepted(client, first);
+            return comparedByDatabase(client, first);
         }
         String column = StoredPassword.column(first.names());
         return column == null
                 ? unavailable("auth.sql.query has no column password_hash or password in its result, but "
                         + String.join(", ", first.names()))
                 : compared(client, users.subList(0, Math.min(users.size(), USERS_MAX)), column);
+    }
+
+    private Verdict comparedByDatabase(LogInRequest client, SqlRow user) throws SQLException {
+        Verdict wrong = Verdict.refused("auth.sql.query says no to its password");
+        boolean named = user.names().contains(AUTHENTICATED);
+        if (filtersByPassword && !named) {
+            return user.saysNo() ? wrong : accepted(client, user);
+        }
+        String column = named ? AUTHENTICATED : user.names().get(0);
+        if (named || user.names().size() == 1) {
+            if (user.isTrue(column) || String.valueOf(user.text(column)).matches("[1-9]\\d*")) {
+                return accepted(client, user);
+            }
+            if (user.isFalse(column)) {
+                return wrong;
+            }
+        }
+        return unavailable("the result of auth.sql.query does not show whether the password is right; compare %P in"
+                + " the WHERE clause, or return true or false in a column named " + AUTHENTICATED);
     }
 
     private Verdict compared(LogInRequest client, List<SqlRow> users, String column) throws SQLException {
@@ -224,8 +273,9 @@ final class SqlLogIn implements LogInMethod {
         Map<String, String> attributes = new HashMap<>();
         for (String column : user.values().keySet()) {
             boolean isFact = !StoredPassword.COLUMNS.contains(column) && !SqlRules.COLUMNS.contains(column);
-            if (isFact && !user.isBinary(column)) {
-                attributes.put(column, String.valueOf(user.text(column)));
+            if (isFact) {
+                attributes.put(
+                        column, user.isBinary(column) ? JsonAttributes.UNUSABLE : String.valueOf(user.text(column)));
             }
         }
         String rules = rules(client, user);
@@ -240,8 +290,15 @@ final class SqlLogIn implements LogInMethod {
         if (own != null || rulesQuery == null) {
             return own;
         }
-        List<SqlRow> rows = database.ask(rulesQuery, rulesQuery.values(client));
-        if (rows.size() == Database.ROWS_MAX) { // a denial may be among those that are missing
+        // The user table may match names more loosely than the rule table: "ANNA" must not escape the rules of "anna".
+        String stored = user.text("username");
+        List<@Nullable String> sent = rulesQuery.values(client);
+        List<@Nullable String> canonical = stored == null ? sent : rulesQuery.values(client, stored);
+        List<SqlRow> rows = new ArrayList<>(database.ask(rulesQuery, canonical));
+        if (!canonical.equals(sent)) {
+            rows.addAll(database.ask(rulesQuery, sent));
+        }
+        if (rows.size() >= Database.ROWS_MAX) { // a denial may be among those that are missing
             throw new SQLException("auth.sql.rules-query finds too many rules, " + rows.size() + " or more");
         }
         return SqlRules.ofRows(rows);

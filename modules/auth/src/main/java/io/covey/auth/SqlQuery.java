@@ -5,6 +5,7 @@ import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -16,14 +17,14 @@ import org.jspecify.annotations.Nullable;
  * text.
  *
  * @param text with {@code ?} for each placeholder
- * @param placeholders their names in the order of the text
+ * @param placeholders their names in the order of the text; parts of the certificate are in braces
  */
 record SqlQuery(String text, List<String> placeholders) {
     private static final String PASSWORD = "P";
 
     /** The names of {@code %u} and others, as EMQX writes them in {@code ${}}. */
     private static final Map<String, String> FOREIGN =
-            Map.of("username", "u", "clientid", "c", "password", PASSWORD, "peerhost", "a", "cert_common_name", "cn");
+            Map.of("username", "u", "clientid", "c", "password", PASSWORD, "peerhost", "a", "cert_common_name", "{cn}");
 
     private static final String PLACEHOLDER = "%([ucaP])(?![A-Za-z0-9_])|%\\{([^{}]+)}|\\$\\{([^{}]+)}";
     private static final Pattern ONE = Pattern.compile(PLACEHOLDER);
@@ -75,7 +76,7 @@ record SqlQuery(String text, List<String> placeholders) {
             return placeholder.group(1);
         }
         if (placeholder.group(2) != null) {
-            return placeholder.group(2);
+            return "{" + placeholder.group(2) + "}";
         }
         String name = FOREIGN.get(placeholder.group(3));
         if (name == null) {
@@ -92,21 +93,38 @@ record SqlQuery(String text, List<String> placeholders) {
         return placeholders.contains(PASSWORD);
     }
 
+    /** Returns whether the query returns no row for a wrong password, as far as its text shows. */
+    boolean filtersByPassword() {
+        Iterator<String> names = placeholders.iterator();
+        return PasswordClause.isFilter(TOKEN.matcher(text)
+                .replaceAll(token -> token.group().equals("?") && names.next().equals(PASSWORD) ? " ? " : " "));
+    }
+
+    /** Returns whether the user name is the only value in the query. */
+    boolean hasOnlyUserName() {
+        return placeholders.stream().allMatch("u"::equals);
+    }
+
     /** The values of the placeholders for a client, in their order; null where the client has none. */
     List<@Nullable String> values(LogInRequest client) {
+        return values(client, client.userName());
+    }
+
+    /** Returns the values of the placeholders, with the given name for {@code %u}. */
+    List<@Nullable String> values(LogInRequest client, @Nullable String userName) {
         Map<String, String> certificate = CertificateAttributes.of(client.peer().certificate());
         List<@Nullable String> values = new ArrayList<>();
         for (String placeholder : placeholders) {
             values.add(
                     switch (placeholder) {
-                        case "u" -> client.userName();
+                        case "u" -> userName;
                         case "c" -> client.clientId();
                         case "a" -> client.host();
                         case PASSWORD ->
                             client.connect().password() == null
                                     ? null
                                     : new String(client.password(), StandardCharsets.UTF_8);
-                        default -> certificate.get(placeholder);
+                        default -> certificate.get(placeholder.substring(1, placeholder.length() - 1));
                     });
         }
         return values;

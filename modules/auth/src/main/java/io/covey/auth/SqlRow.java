@@ -23,7 +23,7 @@ record SqlRow(List<String> names, Map<String, Object> values) {
     /** How databases and their drivers write that something is so. */
     private static final Set<String> TRUE = Set.of("true", "t", "1", "yes", "y", "on");
 
-    private static final Set<String> FALSE = Set.of("false", "f", "0", "\0");
+    private static final Set<String> FALSE = Set.of("false", "f", "0", "\0", "no", "n", "off");
 
     /** Reads the row at which a result stands. */
     static SqlRow of(ResultSet result) throws SQLException {
@@ -75,10 +75,13 @@ record SqlRow(List<String> names, Map<String, Object> values) {
 
     /** Whether the row says only no, as a count or a comparison does. Access rules in a single column say nothing about the password. */
     boolean saysNo() {
-        String only = text(names.get(0));
-        return names.size() == 1
-                && !SqlRules.COLUMNS.contains(names.get(0))
-                && (only == null || FALSE.contains(only.toLowerCase(Locale.ROOT)));
+        return names.size() == 1 && !SqlRules.COLUMNS.contains(names.get(0)) && isFalse(names.get(0));
+    }
+
+    /** Returns whether a column is null, false or 0. */
+    boolean isFalse(String column) {
+        String text = text(column);
+        return text == null || FALSE.contains(text.toLowerCase(Locale.ROOT));
     }
 
     /** Whether a column says that something is so, as a boolean, a number or a word. */

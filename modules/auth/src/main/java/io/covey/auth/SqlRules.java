@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -20,7 +21,8 @@ final class SqlRules {
     /** The columns of a user that this reads. */
     static final Set<String> COLUMNS = Set.of("is_superuser", "acl", "publish_acl", "subscribe_acl");
 
-    private static final String ALL =
+    /** The ACL of a superuser. */
+    static final String ALL =
             object(List.of(Map.of("permission", "allow", "action", "all", "topics", List.of("#", "$SYS/#"))));
 
     private static final Map<String, Object> NOTHING_ELSE =
@@ -35,7 +37,7 @@ final class SqlRules {
             return ALL;
         }
         String acl = user.text("acl");
-        if (acl != null && !acl.isBlank()) {
+        if (acl != null && !acl.isBlank() && !acl.strip().equals("null")) {
             return raw(acl);
         }
         boolean hasTopics = user.names().contains("publish_acl") || user.names().contains("subscribe_acl");
@@ -65,7 +67,7 @@ final class SqlRules {
         Map<String, Object> rule = new LinkedHashMap<>(Map.of("permission", "allow", "action", action));
         fields.forEach((name, value) -> {
             switch (String.valueOf(name)) {
-                case "pattern" -> rule.put("topic", String.valueOf(value));
+                case "pattern" -> rule.put("topic", value);
                 case "max_qos" ->
                     rule.put(
                             "qos",
@@ -91,14 +93,15 @@ final class SqlRules {
         for (SqlRow row : rows) {
             Map<String, Object> rule = new LinkedHashMap<>();
             for (String name : List.of("permission", "action", "topic")) {
-                rule.put(name, String.valueOf(row.text(name)));
+                rule.put(name, Objects.requireNonNullElse(row.text(name), ""));
             }
             String qos = row.text("qos");
             if (qos != null) {
                 rule.put("qos", COMMA.splitAsStream(qos.strip()).toList());
             }
             if (row.values().containsKey("retain") && !"all".equals(row.text("retain"))) {
-                rule.put("retain", row.isTrue("retain"));
+                boolean valid = row.isTrue("retain") || row.isFalse("retain");
+                rule.put("retain", valid ? row.isTrue("retain") : String.valueOf(row.text("retain")));
             }
             rules.add(rule);
         }

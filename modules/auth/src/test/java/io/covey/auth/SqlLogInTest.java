@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationLoader;
 import io.covey.protocol.ReasonCode;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -261,5 +263,75 @@ class SqlLogInTest {
         insert("'anna', rawtohex(" + HASH + "), 'slat_foo123', TRUE, NULL, 'north'");
 
         assertThat(ask(logIn, "anna", "public")).isInstanceOf(Verdict.Accepted.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT %P = 'public', site FROM mqtt_user WHERE username = %u",
+                "SELECT is_superuser, %P = 'public' FROM mqtt_user WHERE username = %u",
+                "SELECT count(*), max(site) FROM mqtt_user WHERE username = %u AND %P = 'public'",
+                "SELECT max(is_superuser) AS is_superuser FROM mqtt_user WHERE username = %u AND %P = 'public'",
+                "SELECT CASE WHEN %P = 'public' THEN 'ok' ELSE 'denied' END FROM mqtt_user WHERE username = %u",
+                "SELECT CASE WHEN %P = 'public' THEN 1 ELSE -1 END FROM mqtt_user WHERE username = %u"
+            })
+    void noShapeOfResultAcceptsAWrongPassword(String query) throws Exception {
+        Verdict verdict = ask(logIn(true, 0, "auth.sql.query=" + query), "anna", "wrong");
+
+        assertThat(why(verdict)).containsAnyOf("a column named authenticated", "says no to its password");
+    }
+
+    @Test
+    void theDocumentedRulesQueryRunsOnTheSchemaOfMosquittoGoAuth() throws Exception {
+        execute(
+                "CREATE TABLE test_user (id BIGINT, username VARCHAR(100), password_hash VARCHAR(200), is_admin BOOLEAN)");
+        execute("CREATE TABLE test_acl (id BIGINT, test_user_id BIGINT, topic VARCHAR(200), rw INT)");
+        execute("INSERT INTO test_user VALUES (1, 'ben', rawtohex(hash('SHA256', 'public')), FALSE)");
+        execute("INSERT INTO test_acl VALUES (1, 1, 'own', 2), (2, 2, 'other', 2), (3, 1, 'none', 0)");
+        String page = Files.readString(Path.of("..", "..", "docs", "access-rules.md"));
+        int start = page.indexOf("SELECT 'allow' AS permission");
+        SqlLogIn logIn = logIn(
+                true,
+                0,
+                "auth.sql.query=SELECT password_hash FROM test_user WHERE username = %u",
+                "auth.sql.rules-query="
+                        + page.substring(start, page.indexOf("```", start)).replace('\n', ' '));
+
+        assertThat(rules(ask(logIn, "ben", "public")))
+                .contains("own", "publish")
+                .doesNotContain("other", "none");
+    }
+
+    @Test
+    void theColumnAuthenticatedDecides() throws Exception {
+        SqlLogIn logIn = logIn(
+                true,
+                0,
+                "auth.sql.query=SELECT site, %P = 'public' AS authenticated FROM mqtt_user WHERE username = %u");
+
+        assertThat(ask(logIn, "anna", "public")).isInstanceOf(Verdict.Accepted.class);
+        assertThat(refusal(ask(logIn, "anna", "wrong"))).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
+    }
+
+    @Test
+    void aClientIdThatMakesAQueryFailGainsNothing() throws Exception {
+        execute("CREATE TABLE acl (device INT, permission VARCHAR(5), action VARCHAR(9), topic VARCHAR(99))");
+        execute("INSERT INTO acl VALUES (7, 'deny', 'all', 'a')");
+        execute("UPDATE mqtt_user SET is_superuser = FALSE");
+        SqlLogIn rules = logIn(true, 0, "auth.sql.rules-query=SELECT * FROM acl WHERE device = %c");
+        SqlLogIn users = logIn(false, 0, "auth.sql.query=SELECT * FROM mqtt_user WHERE username = %u AND id = %c");
+
+        assertThat(refusal(ask(rules, "anna", "public"))).isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
+        assertThat(refusal(ask(users, "anna", "public"))).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
+    }
+
+    @Test
+    void anotherSpellingOfTheUserNameHasTheSameRules() throws Exception {
+        execute("CREATE TABLE acl (username VARCHAR(9), permission VARCHAR(5), action VARCHAR(9), topic VARCHAR(99))");
+        execute("INSERT INTO acl VALUES ('anna', 'deny', 'all', 'a')");
+        execute("UPDATE mqtt_user SET is_superuser = FALSE");
+        SqlLogIn logIn = logIn(true, 0, "auth.sql.rules-query=SELECT * FROM acl WHERE username = %u");
+
+        assertThat(rules(ask(logIn, "ANNA", "public"))).contains("deny");
     }
 }

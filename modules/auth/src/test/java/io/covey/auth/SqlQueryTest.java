@@ -25,8 +25,8 @@ class SqlQueryTest {
                 "SELECT 1 WHERE a = %u AND b = %c | SELECT 1 WHERE a = ? AND b = ? | u c",
                 "SELECT 1 WHERE a = '%u' AND b = \"%c\" | SELECT 1 WHERE a = ? AND b = ? | u c",
                 "SELECT 1 WHERE a = ${username} AND b = '${clientid}' | SELECT 1 WHERE a = ? AND b = ? | u c",
-                "SELECT 1 WHERE a=${password}AND b=${peerhost}AND c=${cert_common_name} | SELECT 1 WHERE a=?AND b=?AND c=? | P a cn",
-                "SELECT 1 WHERE h = crypt(%P, h) AND u = %u AND ou = %{ou} | SELECT 1 WHERE h = crypt(?, h) AND u = ? AND ou = ? | P u ou",
+                "SELECT 1 WHERE a=${password}AND b=${peerhost}AND c=${cert_common_name} | SELECT 1 WHERE a=?AND b=?AND c=? | P a {cn}",
+                "SELECT 1 WHERE h = crypt(%P, h) AND u = %u AND ou = %{ou} | SELECT 1 WHERE h = crypt(?, h) AND u = ? AND ou = ? | P u {ou}",
                 "SELECT '?', 'it''s $1', \"%s\" -- %u ? | SELECT '?', 'it''s $1', \"%s\" -- %u ? |",
                 "SELECT 1 WHERE a LIKE '%client%' AND u = %u /* ${x} */ | SELECT 1 WHERE a LIKE '%client%' AND u = ? /* ${x} */ | u",
             })
@@ -61,5 +61,34 @@ class SqlQueryTest {
 
         assertThat(read("SELECT 1 WHERE %c, %u, %P, %a, %{cn}").values(client))
                 .containsExactly("c1", null, null, "127.0.0.1", null);
+    }
+
+    @Test
+    void partsOfTheCertificateAreNotValuesThatTheClientChooses() {
+        LogInRequest client = new LogInRequest(TestLogIn.connect("c1", "anna", "x"), TestLogIn.HERE);
+        SqlQuery query = read("SELECT 1 WHERE %{c}, %{u}, %{a}, %{P}");
+
+        assertThat(query.values(client)).containsExactly(null, null, null, null);
+        assertThat(query.hasPassword()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "SELECT a, b FROM t WHERE u = %u AND h = crypt(%P, h) LIMIT 1 | true",
+                "SELECT a, (SELECT json_agg(r) FROM r WHERE u = %u) FROM t WHERE p = %P | true",
+                "SELECT a, max(b) FROM t WHERE u = %u AND p = %P GROUP BY a | true",
+                "SELECT a, 'count(' FROM t WHERE u IS NOT DISTINCT FROM %u AND p = %P | true",
+                "SELECT a, p = %P FROM t WHERE u = %u | false",
+                "SELECT a, 'where', p = %P FROM t WHERE u = %u | false",
+                "SELECT a, coalesce(max(b), 0) FROM t WHERE u = %u AND p = %P | false",
+                "SELECT a, EXISTS(SELECT 1 FROM t WHERE u = %u AND p = %P) | false",
+                "SELECT * FROM login(%u, %P) | false",
+                "SELECT a, b FROM t WHERE u = %u ORDER BY p = %P | false",
+                "SELECT a, b FROM t WHERE u = %u AND p = %P UNION SELECT 0, 0 | false"
+            })
+    void onlyAPasswordInTheWhereClauseFiltersRows(String query, boolean filters) {
+        assertThat(read(query).filtersByPassword()).isEqualTo(filters);
     }
 }

@@ -147,4 +147,19 @@ class SqlRulesTest {
     void othersAreNone(String no) {
         assertThat(SqlRules.ofUser(row("is_superuser", no))).isNull();
     }
+
+    @Test
+    void anInvalidDenyRowAllowsNothing() {
+        for (SqlRow invalid : List.of(
+                row("permission", "deny", "action", "publish", "topic", null),
+                row("permission", "deny", "action", "publish", "topic", "x", "retain", "maybe"))) {
+            assertThat(publishes(permissions(SqlRules.ofRows(List.of(invalid))), "also"))
+                    .isFalse();
+        }
+    }
+
+    @Test
+    void aJsonNullDoesNotReplaceTheRulesQuery() {
+        assertThat(SqlRules.ofUser(row("acl", "null"))).isNull();
+    }
 }

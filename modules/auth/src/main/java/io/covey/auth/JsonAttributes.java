@@ -1,0 +1,39 @@
+package io.covey.auth;
+
+import io.covey.access.ClientIdentity;
+import java.util.HashMap;
+import java.util.Map;
+import org.jose4j.json.JsonUtil;
+
+/** Converts the claims of a token, or the response of an HTTP service, into client attributes for authorization. */
+final class JsonAttributes {
+    /** Stands for a value that cannot be part of a topic: allow rules ignore it, and deny rules fail closed. */
+    static final String UNUSABLE = "";
+
+    private JsonAttributes() {}
+
+    /** Returns the fields of an object as attributes, without the name that is reserved for the client's ACL. */
+    static Map<String, String> ofFields(Map<?, ?> fields) {
+        Map<String, String> attributes = new HashMap<>();
+        fields.forEach((name, value) -> {
+            if (value != null && !ClientIdentity.ACL.equals(name)) {
+                boolean scalar = value instanceof String || value instanceof Number || value instanceof Boolean;
+                attributes.put(String.valueOf(name), scalar ? value.toString() : UNUSABLE);
+            }
+        });
+        return attributes;
+    }
+
+    /** Returns the attributes that EMQX's fields {@code client_attrs}, {@code acl} and {@code is_superuser} define. */
+    static Map<String, String> ofEmqxFields(Map<String, Object> fields) {
+        Map<String, String> attributes =
+                ofFields(fields.get("client_attrs") instanceof Map<?, ?> named ? named : Map.of());
+        Object acl = fields.get(ClientIdentity.ACL);
+        if (Boolean.TRUE.equals(fields.get("is_superuser"))) {
+            attributes.put(ClientIdentity.ACL, SqlRules.ALL);
+        } else if (acl != null) {
+            attributes.put(ClientIdentity.ACL, JsonUtil.toJson(Map.of(ClientIdentity.ACL, acl)));
+        }
+        return attributes;
+    }
+}
