@@ -4,6 +4,7 @@ import io.covey.config.ConfigurationException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import org.jose4j.jwt.JwtClaims;
 import org.jspecify.annotations.Nullable;
 
@@ -11,9 +12,10 @@ import org.jspecify.annotations.Nullable;
  * What a claim of a token has to be.
  *
  * @param claim its name
- * @param wanted a text, {@code %c} for the client id or {@code %u} for the user name of the CONNECT
+ * @param key the configuration key that requires it
+ * @param wanted the accepted values: each a text, {@code %c} for the client id or {@code %u} for the user name of the CONNECT
  */
-record ClaimRule(String claim, String wanted) {
+record ClaimRule(String claim, String key, List<String> wanted) {
     /** @param key the configuration key, for the message about a mistake */
     static List<ClaimRule> parse(List<String> rules, String key) {
         List<ClaimRule> parsed = new ArrayList<>();
@@ -26,7 +28,7 @@ record ClaimRule(String claim, String wanted) {
                         key + ": '" + rule
                                 + "' is not allowed; it takes claims with their values, such as sub=%u, clientid=%c, iss=factory");
             }
-            parsed.add(new ClaimRule(claim, wanted));
+            parsed.add(new ClaimRule(claim, key, List.of(wanted)));
         }
         return List.copyOf(parsed);
     }
@@ -34,21 +36,31 @@ record ClaimRule(String claim, String wanted) {
     /** Why a token does not keep this rule, or null. A claim with several values keeps it when one of them does. */
     @Nullable
     String violation(JwtClaims claims, LogInRequest client) {
-        String value = value(client);
+        List<String> accepted = wanted.stream()
+                .map(each -> value(each, client))
+                .filter(Objects::nonNull)
+                .toList();
         Object given = claims.getClaimValue(claim);
         Collection<?> values =
                 given instanceof Collection<?> several ? several : given == null ? List.of() : List.of(given);
         for (Object each : values) {
-            if (value != null && each.toString().equals(value)) {
+            if (each != null && accepted.contains(each.toString())) {
                 return null;
             }
         }
         return "the claim " + claim + " of its token is " + (given == null ? "missing" : "'" + given + "'")
-                + ", and auth.jwt.claims wants "
-                + (value == null ? "a user name, which the client has not sent" : "'" + value + "'");
+                + ", and " + key + " wants "
+                + (accepted.isEmpty()
+                        ? "a user name, which the client has not sent"
+                        : "'" + String.join("' or '", accepted) + "'");
     }
 
-    private @Nullable String value(LogInRequest client) {
+    /** Returns whether this rule restricts the audience to values that the client cannot choose. */
+    boolean checksAudience() {
+        return claim.equals("aud") && !wanted.contains("%c") && !wanted.contains("%u");
+    }
+
+    private static @Nullable String value(String wanted, LogInRequest client) {
         return switch (wanted) {
             case "%c" -> client.clientId();
             case "%u" -> client.userName();

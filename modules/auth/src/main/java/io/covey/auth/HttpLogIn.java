@@ -1,6 +1,5 @@
 package io.covey.auth;
 
-import io.covey.access.ClientIdentity;
 import io.covey.access.JsonService;
 import io.covey.connection.AuthenticationStep;
 import io.covey.protocol.ReasonCode;
@@ -24,22 +23,28 @@ final class HttpLogIn implements LogInMethod {
     private static final int OK = 200;
     private static final int NO_CONTENT = 204;
     private static final int FAILED = 500;
-    private static final long MILLIS_PER_SECOND = 1_000;
 
     /** What VerneMQ's services may change of a client, and which would make it somebody else. */
     private static final List<String> IDENTITY = List.of("username", "client_id", "subscriber_id", "mountpoint");
 
     private final JsonService service;
-    private final boolean isWebhook;
+    private final Dialect dialect;
     private final KnownAnswers answers;
 
+    /** The values of {@code auth.http.request}. */
+    enum Dialect {
+        COVEY,
+        EMQX,
+        VERNEMQ
+    }
+
     /**
-     * @param isWebhook whether the service is asked as by VerneMQ
+     * @param dialect the form of the request, and whether a status without a body authenticates
      * @param cacheSeconds how long an answer that lets a client in is used again
      */
-    HttpLogIn(JsonService service, boolean isWebhook, int cacheSeconds) {
+    HttpLogIn(JsonService service, Dialect dialect, int cacheSeconds) {
         this.service = service;
-        this.isWebhook = isWebhook;
+        this.dialect = dialect;
         this.answers = new KnownAnswers(cacheSeconds);
     }
 
@@ -54,7 +59,7 @@ final class HttpLogIn implements LogInMethod {
             answer.accept(known);
         } else {
             service.ask(
-                    isWebhook ? webhookQuestion(client) : question(client),
+                    dialect == Dialect.VERNEMQ ? webhookQuestion(client) : question(client),
                     (status, body) -> verdict(client, status, body),
                     HttpLogIn::unreachable,
                     verdict -> {
@@ -87,8 +92,11 @@ final class HttpLogIn implements LogInMethod {
         return fields;
     }
 
-    private static Verdict verdict(LogInRequest client, int status, String body) throws IOException {
+    private Verdict verdict(LogInRequest client, int status, String body) throws IOException {
         if (status == NO_CONTENT || status == OK && body.isBlank()) {
+            if (dialect == Dialect.VERNEMQ || dialect == Dialect.EMQX && status == OK) {
+                throw new IOException("its response has the status " + status + " and no body with a result");
+            }
             return Verdict.accepted(client.userName());
         }
         if (status >= FAILED) {
@@ -114,30 +122,23 @@ final class HttpLogIn implements LogInMethod {
         return switch (String.valueOf(answer.get("result"))) {
             case "allow", "ok" ->
                 new Verdict.Accepted(
-                        client.userName(),
-                        attributes(answer.get("client_attrs"), answer.get(ClientIdentity.ACL)),
-                        validMillis(answer.get("expire_at")));
+                        client.userName(), JsonAttributes.ofEmqxFields(answer), validMillis(answer.get("expire_at")));
             case "ignore", "next" -> Verdict.unknown();
             case "deny" -> Verdict.refused("the service of auth.http.url refuses it");
             default -> throw new IOException("its answer has no result that is allow, deny or ignore");
         };
     }
 
-    private static Map<String, String> attributes(@Nullable Object given, @Nullable Object acl) {
-        Map<String, String> attributes = new HashMap<>();
-        if (given instanceof Map<?, ?> named) {
-            named.forEach((name, value) -> attributes.put(String.valueOf(name), String.valueOf(value)));
+    private static long validMillis(@Nullable Object expireAt) throws IOException {
+        if (expireAt == null) {
+            return AuthenticationStep.FOR_EVER;
         }
-        if (acl != null) {
-            attributes.put(ClientIdentity.ACL, JsonUtil.toJson(Map.of(ClientIdentity.ACL, acl)));
+        try {
+            long seconds = expireAt instanceof Number number ? number.longValue() : Long.parseLong(expireAt.toString());
+            return Math.max(0, Math.multiplyExact(Math.max(0, seconds), 1_000L) - System.currentTimeMillis());
+        } catch (NumberFormatException | ArithmeticException invalid) {
+            throw new IOException("expire_at in its response is not a number of seconds since 1970", invalid);
         }
-        return attributes;
-    }
-
-    private static long validMillis(@Nullable Object expireAt) {
-        return expireAt instanceof Number seconds
-                ? Math.max(0, seconds.longValue() * MILLIS_PER_SECOND - System.currentTimeMillis())
-                : AuthenticationStep.FOR_EVER;
     }
 
     private static Verdict unreachable(String why) {

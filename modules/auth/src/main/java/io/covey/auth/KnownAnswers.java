@@ -2,6 +2,7 @@ package io.covey.auth;
 
 import io.covey.access.RecentAnswers;
 import io.covey.connection.AuthenticationStep;
+import java.security.cert.X509Certificate;
 import org.jspecify.annotations.Nullable;
 
 /** Clients that a service has let in lately, with the same credentials. Keeps no passwords but MACs. Any thread may use it. */
@@ -27,7 +28,15 @@ final class KnownAnswers {
     }
 
     private String key(LogInRequest client) {
-        String user = client.userName() == null ? "" : client.userName();
-        return mac.text(client.password(), client.clientId(), user, client.host());
+        // Covers every credential and peer property that a request or a query can contain.
+        X509Certificate certificate = client.peer().certificate();
+        return mac.text(
+                client.password(),
+                client.connect().password() == null ? "" : "=",
+                client.clientId(),
+                client.userName() == null ? "" : "=" + client.userName(),
+                client.host(),
+                client.peer().listener(),
+                certificate == null ? "" : certificate.getSubjectX500Principal().getName());
     }
 }

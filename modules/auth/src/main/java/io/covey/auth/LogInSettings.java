@@ -16,9 +16,13 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The part {@code auth} of the configuration: which log-in methods there are, and in which order. */
 public final class LogInSettings {
+    private static final Logger LOG = LoggerFactory.getLogger(LogInSettings.class);
+
     private static final String CHAIN = "auth.chain";
     private static final String DATABASE = "auth.sql.url";
     private static final Pattern DATABASES = Pattern.compile("jdbc:(postgresql|mariadb|mysql):.+");
@@ -162,18 +166,40 @@ public final class LogInSettings {
         return new TokenLogIn.Settings(
                 configuration.text("auth.jwt.from").equals("user-name"),
                 configuration.text("auth.jwt.user-claim"),
-                ClaimRule.parse(configuration.list("auth.jwt.claims"), "auth.jwt.claims"));
+                claimRules());
+    }
+
+    private List<ClaimRule> claimRules() {
+        List<ClaimRule> rules = new ArrayList<>();
+        requireClaim("iss", "auth.jwt.issuer", rules);
+        requireClaim("aud", "auth.jwt.audience", rules);
+        rules.addAll(ClaimRule.parse(configuration.list("auth.jwt.claims"), "auth.jwt.claims"));
+        return List.copyOf(rules);
+    }
+
+    private void requireClaim(String claim, String key, List<ClaimRule> rules) {
+        List<String> accepted = configuration.list(key);
+        if (!accepted.isEmpty()) {
+            rules.add(new ClaimRule(claim, key, accepted));
+        }
+    }
+
+    /** Returns whether tokens that an identity provider issued for other applications are accepted. */
+    boolean acceptsAnyAudience() {
+        return has("auth.jwt.jwks-url") && claimRules().stream().noneMatch(ClaimRule::checksAudience);
     }
 
     private HttpLogIn service() {
-        boolean isWebhook = configuration.text("auth.http.request").equals("vernemq");
+        HttpLogIn.Dialect dialect = HttpLogIn.Dialect.valueOf(
+                configuration.text("auth.http.request").toUpperCase(Locale.ROOT));
+        boolean isWebhook = dialect == HttpLogIn.Dialect.VERNEMQ;
         String[] headers = isWebhook ? new String[] {"vernemq-hook", "auth_on_register"} : new String[0];
         JsonService service = new JsonService(
                 configuration.address("auth.http.url"),
                 configuration.text("auth.http.authorization"),
                 Duration.ofMillis(configuration.number("auth.http.timeout")),
                 headers);
-        return new HttpLogIn(service, isWebhook, configuration.integer("auth.http.cache"));
+        return new HttpLogIn(service, dialect, configuration.integer("auth.http.cache"));
     }
 
     private Database database() {
@@ -230,6 +256,10 @@ public final class LogInSettings {
     /** The same for a node that may share with others which passwords it has compared. */
     public LogIn open(AccessControl access, VerifiedPasswords verified) {
         LogInThreads threads = new LogInThreads(passwordThreads(), configuration.integer("auth.password-waiting"));
+        if (acceptsAnyAudience()) {
+            LOG.warn(
+                    "auth.jwt.jwks-url is set without an audience check: any token that the identity provider signs, even for another application or tenant, authenticates a client; set auth.jwt.audience and auth.jwt.issuer");
+        }
         List<LogInMethod> methods = new ArrayList<>();
         if (!passwords.isEmpty()) {
             methods.add(new GivenPasswords(passwords));

@@ -7,9 +7,13 @@ import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.Key;
-import java.security.PublicKey;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.regex.Pattern;
+import org.bouncycastle.asn1.ASN1Primitive;
+import org.bouncycastle.asn1.ASN1Sequence;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 import org.bouncycastle.cert.X509CertificateHolder;
@@ -18,6 +22,7 @@ import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.jose4j.jwk.JsonWebKey;
 import org.jose4j.jwk.JsonWebKeySet;
+import org.jose4j.jwk.OctetSequenceJsonWebKey;
 import org.jose4j.jws.JsonWebSignature;
 import org.jose4j.keys.HmacKey;
 import org.jose4j.lang.JoseException;
@@ -30,6 +35,14 @@ final class TokenKeys {
 
     /** A shorter secret can be found by trying all texts of that length. */
     private static final int SECRET_BYTES_MIN = 8;
+
+    /**
+     * Marks of public text, which must never become an HMAC secret: damaged PEM, JWK, OpenSSH and XML keys, a URL, and
+     * the Base64 of RSA, EC and EdDSA key headers.
+     */
+    private static final Pattern PUBLIC_TEXT = Pattern.compile(
+            "BEGIN [A-Z0-9 ]*(KEY|CERTIFICATE)|\"kty\"|ssh-(rsa|ed25519) |ecdsa-sha2-|<RSAKeyValue|^https?://"
+                    + "|BgkqhkiG9w0BAQ|CSqGSIb3DQEB|KoZIzj0CAQ|ByqGSM49Ag|MCowBQYDK2Vw|MEMwBQYDK2Vx|MII...KCA|MIGJAoGB");
 
     private final List<JsonWebKey> keys;
 
@@ -53,7 +66,11 @@ final class TokenKeys {
             if (text.startsWith("{")) {
                 return ofSet(text);
             }
-            return text.contains("-----BEGIN") ? ofPem(text) : ofSecret(text);
+            if (text.contains("-----BEGIN")) {
+                return ofPem(text);
+            }
+            SubjectPublicKeyInfo bare = barePublicKey(text);
+            return bare == null ? ofSecret(text) : new TokenKeys(List.of(jwk(bare)));
         } catch (IOException | JoseException mistake) {
             throw unusable(file, mistake);
         }
@@ -77,15 +94,12 @@ final class TokenKeys {
     }
 
     private static TokenKeys ofPem(String text) throws IOException, JoseException {
-        JcaPEMKeyConverter converter =
-                new JcaPEMKeyConverter().setAlgorithmMapping(X9ObjectIdentifiers.id_ecPublicKey, "EC");
         List<JsonWebKey> keys = new ArrayList<>();
         try (PEMParser parser = new PEMParser(new StringReader(text))) {
             for (Object next = parser.readObject(); next != null; next = parser.readObject()) {
                 SubjectPublicKeyInfo info = publicKey(next);
                 if (info != null) {
-                    PublicKey key = converter.getPublicKey(info);
-                    keys.add(JsonWebKey.Factory.newJwk(key));
+                    keys.add(jwk(info));
                 }
             }
         }
@@ -93,6 +107,30 @@ final class TokenKeys {
             throw new JoseException("there is no public key in it");
         }
         return new TokenKeys(keys);
+    }
+
+    private static JsonWebKey jwk(SubjectPublicKeyInfo info) throws IOException, JoseException {
+        return JsonWebKey.Factory.newJwk(new JcaPEMKeyConverter()
+                .setAlgorithmMapping(X9ObjectIdentifiers.id_ecPublicKey, "EC")
+                .getPublicKey(info));
+    }
+
+    /** Reads a public key or certificate in Base64 or hex without PEM lines, as Keycloak shows it; else null. */
+    private static @Nullable SubjectPublicKeyInfo barePublicKey(String text) {
+        String digits = text.replaceAll("\\s", "");
+        try {
+            byte[] der = digits.chars().allMatch(HexFormat::isHexDigit)
+                    ? HexFormat.of().parseHex(digits)
+                    : Base64.getDecoder().decode(digits.replace('-', '+').replace('_', '/'));
+            if (!(ASN1Primitive.fromByteArray(der) instanceof ASN1Sequence sequence)) {
+                return null;
+            }
+            return sequence.size() == 2
+                    ? SubjectPublicKeyInfo.getInstance(sequence)
+                    : new X509CertificateHolder(der).getSubjectPublicKeyInfo();
+        } catch (IOException | RuntimeException notDer) {
+            return null; // Bouncy Castle reports arbitrary bytes with several unchecked exceptions
+        }
     }
 
     private static @Nullable SubjectPublicKeyInfo publicKey(Object part) {
@@ -106,6 +144,10 @@ final class TokenKeys {
     }
 
     private static TokenKeys ofSecret(String text) throws JoseException {
+        if (PUBLIC_TEXT.matcher(text).find()) {
+            throw new JoseException(
+                    "it looks like a public key or a URL, and as an HMAC secret it would let anyone sign tokens");
+        }
         byte[] secret = text.getBytes(StandardCharsets.UTF_8);
         if (secret.length < SECRET_BYTES_MIN) {
             throw new JoseException(
@@ -120,6 +162,7 @@ final class TokenKeys {
         List<JsonWebKey> candidates = keys.stream()
                 .filter(key ->
                         id == null || key.getKeyId() == null || key.getKeyId().equals(id))
+                .filter(key -> mayVerify(key, signature.getAlgorithmHeaderValue()))
                 .toList();
         for (JsonWebKey candidate : candidates) {
             if (candidates.size() == 1 || isOf(signature, candidate.getKey())) {
@@ -127,6 +170,19 @@ final class TokenKeys {
             }
         }
         throw new UnresolvableKeyException("no key fits");
+    }
+
+    /** Applies the restrictions that a key declares [RFC 7517, 4.2 to 4.4], and the minimum length of secrets. */
+    private static boolean mayVerify(JsonWebKey key, @Nullable String algorithm) {
+        List<String> operations = key.getKeyOps();
+        String declared = key.getAlgorithm();
+        return (key.getUse() == null || key.getUse().equals("sig"))
+                && (operations == null || operations.contains("verify") || operations.contains("sign"))
+                && (declared == null
+                        || declared.equals(algorithm)
+                        || "EdDSA".equals(algorithm) && declared.startsWith("Ed"))
+                && !(key instanceof OctetSequenceJsonWebKey secret
+                        && secret.getOctetSequence().length < SECRET_BYTES_MIN);
     }
 
     private static boolean isOf(JsonWebSignature signature, Key key) {

@@ -1,16 +1,13 @@
 package io.covey.auth;
 
-import io.covey.access.ClientIdentity;
 import io.covey.connection.AuthenticationStep;
 import io.covey.protocol.ReasonCode;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import org.jose4j.json.JsonUtil;
 import org.jose4j.jwa.AlgorithmConstraints;
 import org.jose4j.jws.AlgorithmIdentifiers;
 import org.jose4j.jwt.JwtClaims;
@@ -128,7 +125,7 @@ final class TokenLogIn implements LogInMethod {
                 .setVerificationKeyResolver((signature, nesting) -> keys.keyOf(signature))
                 .setJwsAlgorithmConstraints(SIGNATURES)
                 .setRelaxVerificationKeyValidation() // secrets of other brokers may have less than 256 bits
-                .setSkipDefaultAudienceValidation() // auth.jwt.claims names the audience
+                .setSkipDefaultAudienceValidation() // a ClaimRule checks the audience
                 .setAllowedClockSkewInSeconds(CLOCKS_DIFFER_SECONDS)
                 .build();
     }
@@ -140,19 +137,15 @@ final class TokenLogIn implements LogInMethod {
                 return Verdict.refused(violation);
             }
         }
-        Map<String, String> attributes = new HashMap<>();
-        claims.getClaimsMap().forEach((name, value) -> {
-            if (value instanceof String || value instanceof Number || value instanceof Boolean) {
-                attributes.put(name, value.toString());
-            }
-        });
-        if (claims.hasClaim(ClientIdentity.ACL)) {
-            attributes.put(
-                    ClientIdentity.ACL,
-                    JsonUtil.toJson(Map.of(ClientIdentity.ACL, claims.getClaimValue(ClientIdentity.ACL))));
+        Map<String, String> attributes = JsonAttributes.ofFields(claims.getClaimsMap());
+        String user = attributes.get(settings.userClaim);
+        if (JsonAttributes.UNUSABLE.equals(user)) {
+            return Verdict.refused(
+                    "the claim " + settings.userClaim
+                            + " of its token is empty, a list or an object; set auth.jwt.user-claim to a claim with the user name");
         }
-        return new Verdict.Accepted(
-                attributes.get(settings.userClaim), attributes, validMillis(claims.getExpirationTime()));
+        attributes.putAll(JsonAttributes.ofEmqxFields(claims.getClaimsMap()));
+        return new Verdict.Accepted(user, attributes, validMillis(claims.getExpirationTime()));
     }
 
     private static long validMillis(@Nullable NumericDate end) {

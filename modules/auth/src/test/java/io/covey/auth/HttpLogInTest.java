@@ -3,13 +3,17 @@ package io.covey.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.covey.broker.Peer;
 import io.covey.connection.AuthenticationStep;
 import io.covey.protocol.ReasonCode;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -113,6 +117,7 @@ class HttpLogInTest {
         "200, '{\"result\":\"ok\",\"modifiers\":{\"username\":\"ben\"}}', SERVER_UNAVAILABLE",
         "200, '{\"result\":\"next\"}', BAD_USER_NAME_OR_PASSWORD",
         "200, '{\"result\":{\"error\":\"not_allowed\"}}', BAD_USER_NAME_OR_PASSWORD",
+        "200, '{\"result\":\"allow\",\"expire_at\":\"tomorrow\"}', SERVER_UNAVAILABLE",
         "401, '', BAD_USER_NAME_OR_PASSWORD",
         "403, 'no', BAD_USER_NAME_OR_PASSWORD",
         "200, 'ok', SERVER_UNAVAILABLE",
@@ -156,6 +161,49 @@ class HttpLogInTest {
             assertThat(logIn.ask("anna", "z")).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
             assertThat(logIn.ask("anna", "z")).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
             assertThat(asked).as("refusals are asked for again").hasSize(4);
+        }
+    }
+
+    @Test
+    void theCacheDistinguishesListeners() throws Exception {
+        try (TestLogIn logIn = logIn(60)) {
+            assertThat(logIn.ask("anna", "x")).isEqualTo(ReasonCode.SUCCESS);
+            status = 403;
+
+            CompletableFuture<AuthenticationStep> answer = new CompletableFuture<>();
+            logIn.logIn.authenticate(
+                    TestLogIn.connect("c", "anna", "x"),
+                    new Peer(TestLogIn.HERE.address(), "public", null, null),
+                    answer::complete);
+
+            assertThat(answer.get(TestLogIn.PATIENCE_SECONDS, TimeUnit.SECONDS).reason())
+                    .isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "emqx, 200, SERVER_UNAVAILABLE",
+        "emqx, 204, SUCCESS",
+        "vernemq, 200, SERVER_UNAVAILABLE",
+        "vernemq, 204, SERVER_UNAVAILABLE"
+    })
+    void anEmptyResponseAuthenticatesOnlyWhereTheOtherBrokerAcceptsIt(String dialect, int answered, ReasonCode expected)
+            throws Exception {
+        status = answered;
+        body = "";
+        try (TestLogIn logIn = logIn(0, dialect)) {
+            assertThat(logIn.ask("anna", "x")).isEqualTo(expected);
+        }
+    }
+
+    @Test
+    void clientAttributesCannotReplaceTheAclOrInventValues() throws Exception {
+        body = "{\"result\":\"allow\",\"client_attrs\":{\"acl\":\"{}\",\"site\":null,\"lines\":[1]}}";
+        try (TestLogIn logIn = logIn(0)) {
+            assertThat(logIn.ask("anna", "x")).isEqualTo(ReasonCode.SUCCESS);
+
+            assertThat(logIn.identity.attributes()).isEqualTo(Map.of("lines", JsonAttributes.UNUSABLE));
         }
     }
 }

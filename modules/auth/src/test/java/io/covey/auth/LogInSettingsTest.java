@@ -120,4 +120,19 @@ class LogInSettingsTest {
                     .hasMessageContaining("no such file");
         }
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "auth.jwt.issuer=idp, true",
+        "auth.jwt.claims=aud=%u, true",
+        "auth.jwt.claims=aud=mqtt, false",
+        "auth.jwt.audience=mqtt, false"
+    })
+    void detectsAKeySetWithoutAnAudienceCheck(String setting, boolean warns) {
+        List<String> settings = List.of("auth.jwt.jwks-url=http://127.0.0.1/keys", setting);
+
+        assertThat(LogInSettings.of(ConfigurationLoader.load(null, Map.of(), settings))
+                        .acceptsAnyAudience())
+                .isEqualTo(warns);
+    }
 }

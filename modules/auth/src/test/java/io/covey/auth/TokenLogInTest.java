@@ -21,11 +21,14 @@ import java.security.KeyPairGenerator;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.jose4j.jwk.JsonWebKey;
 import org.jose4j.jwk.JsonWebKeySet;
 import org.jose4j.jws.JsonWebSignature;
@@ -256,6 +259,135 @@ class TokenLogInTest {
                     .isInstanceOf(ConfigurationException.class)
                     .hasMessageStartingWith("auth.jwt.key-file: ")
                     .hasMessageContaining("it takes public keys");
+        }
+    }
+
+    @Test
+    void aPublicKeyWithoutPemLinesIsAPublicKey() throws Exception {
+        byte[] der = RSA.getPublic().getEncoded();
+        for (String text : List.of(
+                Base64.getEncoder().encodeToString(der),
+                Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der),
+                Base64.getUrlEncoder().withoutPadding().encodeToString(der),
+                HexFormat.of().formatHex(der))) {
+            try (TestLogIn logIn = withKeys(text)) {
+                assertThat(logIn.ask("u", token(claims("anna"), "HS256", new HmacKey(TestLogIn.bytes(text)), null)))
+                        .isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
+                assertThat(logIn.ask("u", token(claims("anna"), "RS256", RSA.getPrivate(), null)))
+                        .isEqualTo(ReasonCode.SUCCESS);
+            }
+        }
+    }
+
+    @Test
+    void otherPublicTextIsNoSecret() throws Exception {
+        byte[] der = RSA.getPublic().getEncoded();
+        String bare = Base64.getEncoder().encodeToString(der);
+        for (String text : List.of(
+                '"' + bare + '"',
+                bare.substring(0, 100),
+                Base64.getEncoder()
+                        .encodeToString(SubjectPublicKeyInfo.getInstance(der)
+                                .getPublicKeyData()
+                                .getBytes()),
+                pem(RSA.getPublic()).replace("-----", "---"),
+                "[" + JsonWebKey.Factory.newJwk(RSA.getPublic()).toJson() + "]",
+                "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5",
+                "https://login.example/keys")) {
+            assertThatThrownBy(() -> withKeys(text)).as(text).hasMessageContaining("would let anyone sign tokens");
+        }
+    }
+
+    @Test
+    void randomSecretsInBase64OrHexStaySecrets() throws Exception {
+        Random random = new Random(1);
+        for (int i = 0; i < 200; i++) {
+            byte[] bytes = new byte[32];
+            random.nextBytes(bytes);
+            bytes[0] = 0x30; // starts like a DER sequence of the right length
+            bytes[1] = 30;
+            String text = i % 2 == 0
+                    ? Base64.getEncoder().encodeToString(bytes)
+                    : HexFormat.of().formatHex(bytes);
+            JsonWebSignature signature = new JsonWebSignature();
+            signature.setAlgorithmHeaderValue("HS256");
+
+            assertThat(TokenKeys.parse(List.of(text), "keys").keyOf(signature).getEncoded())
+                    .isEqualTo(TestLogIn.bytes(text));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "sig, RS256, verify, true",
+        ",,, true",
+        "enc,,, false",
+        ", PS256,, false",
+        ", RSA-OAEP,, false",
+        ",, encrypt, false"
+    })
+    void aKeyVerifiesOnlyWhatItIsDeclaredFor(String use, String algorithm, String operation, boolean accepted)
+            throws Exception {
+        JsonWebKey key = JsonWebKey.Factory.newJwk(RSA.getPublic());
+        key.setUse(use);
+        key.setAlgorithm(algorithm);
+        key.setKeyOps(operation == null ? null : List.of(operation));
+        try (TestLogIn logIn = withKeys(new JsonWebKeySet(key).toJson())) {
+            assertThat(logIn.ask("u", token(claims("anna"), "RS256", RSA.getPrivate(), null)))
+                    .isEqualTo(accepted ? ReasonCode.SUCCESS : ReasonCode.BAD_USER_NAME_OR_PASSWORD);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "idp, mqtt, ''",
+        "idp, plant, ''",
+        "idp, shop, auth.jwt.audience",
+        "idp,, auth.jwt.audience",
+        "other, mqtt, auth.jwt.issuer",
+        ", mqtt, auth.jwt.issuer"
+    })
+    void checksIssuerAndAudience(String issuer, String audience, String violated) throws Exception {
+        JwtClaims claims = claims("anna");
+        if (issuer != null) {
+            claims.setIssuer(issuer);
+        }
+        if (audience != null) {
+            claims.setAudience("office", audience);
+        }
+        try (TestLogIn logIn = withKeys(SECRET, "auth.jwt.issuer=idp", "auth.jwt.audience=mqtt, plant")) {
+            AuthenticationStep step = logIn.step("c", "u", token(claims, "HS256", HMAC, null));
+
+            assertThat(step.reason())
+                    .isEqualTo(violated.isEmpty() ? ReasonCode.SUCCESS : ReasonCode.BAD_USER_NAME_OR_PASSWORD);
+            assertThat(step.why()).contains(violated);
+        }
+    }
+
+    @Test
+    void readsTheClaimsOfEmqx() throws Exception {
+        JwtClaims claims = claims("anna");
+        claims.setClaim("client_attrs", Map.of("site", "north"));
+        claims.setClaim("is_superuser", "false");
+        try (TestLogIn logIn = withKeys(SECRET)) {
+            logIn.ask("u", token(claims, "HS256", HMAC, null));
+            assertThat(logIn.identity.attributes())
+                    .containsEntry("site", "north")
+                    .doesNotContainKey("acl");
+
+            claims.setClaim("is_superuser", true);
+            logIn.ask("u", token(claims, "HS256", HMAC, null));
+            assertThat(logIn.identity.attributes()).containsEntry("acl", SqlRules.ALL);
+        }
+    }
+
+    @Test
+    void anUnusableUserClaimDoesNotMakeTheClientAnonymous() throws Exception {
+        JwtClaims claims = claims("anna");
+        claims.setClaim("name", List.of("anna"));
+        try (TestLogIn logIn = withKeys(SECRET, "auth.jwt.user-claim=name")) {
+            assertThat(logIn.step("c", "u", token(claims, "HS256", HMAC, null)).why())
+                    .contains("auth.jwt.user-claim");
         }
     }
 }

@@ -54,6 +54,11 @@ final class AccessKeys {
                             "",
                             "address from which the JSON Web Key Set of an identity provider comes; asked again every 5 minutes")
                     .knownAs("authentication (jwt): endpoint", "", ""),
+            Setting.list(
+                    "auth.jwt.audience",
+                    "",
+                    "accepted values of the claim aud; empty: not checked. Set it with auth.jwt.jwks-url, or tokens for other applications are accepted"),
+            Setting.list("auth.jwt.issuer", "", "accepted values of the claim iss; empty: not checked"),
             Setting.choice(
                             "auth.jwt.from",
                             "password",
@@ -64,7 +69,7 @@ final class AccessKeys {
             Setting.list(
                             "auth.jwt.claims",
                             "",
-                            "what claims have to be, such as sub=%u, clientid=%c, iss=factory; %u is the user name of CONNECT, %c the"
+                            "what claims have to be, such as sub=%u, clientid=%c, site=north; %u is the user name of CONNECT, %c the"
                                     + " client id")
                     .knownAs("authentication (jwt): verify_claims", "", ""),
             Setting.text(
@@ -138,8 +143,8 @@ final class AccessKeys {
             Setting.choice(
                     "auth.http.request",
                     "covey",
-                    List.of("covey", "vernemq"),
-                    "the form of the request; vernemq: as VerneMQ asks its webhook auth_on_register"),
+                    List.of("covey", "emqx", "vernemq"),
+                    "the protocol of the service; emqx: like covey, but status 200 without a body does not authenticate; vernemq: the webhook auth_on_register of VerneMQ"),
             Setting.secret("auth.http.authorization", "", "value of the header Authorization for that address")
                     .knownAs("authentication (http): headers", "", ""),
             Setting.number(
