@@ -141,7 +141,8 @@ class RemoteSubscriptionsTest {
     void aLargeBacklogBeforeTheSubAckDoesNotStallTheBridge() {
         remote.window = 1_024;
         model.start("a/# in 2").time.pass(1);
-        List<String> payloads = IntStream.range(0, 2_000).mapToObj(i -> i + "x".repeat(10_000)).toList();
+        List<String> payloads =
+                IntStream.range(0, 2_000).mapToObj(i -> i + "x".repeat(10_000)).toList();
         model.whileOffline(() -> payloads.forEach(payload -> remote.publish("a/1", payload, 2, false)));
 
         assertThat(model.device.received.size()).isEqualTo(payloads.size());

@@ -63,7 +63,8 @@ final class DispatchedWills {
                 recent.isRepeat(will.origin);
                 for (ShardAddress shard : shards) {
                     if (will.informed.add(shard)) {
-                        channels.offer(shard, new ShardMessage.Publishes.Item(later.publisher, MARKER, will.origin, null));
+                        channels.offer(
+                                shard, new ShardMessage.Publishes.Item(later.publisher, MARKER, will.origin, null));
                     }
                 }
             }

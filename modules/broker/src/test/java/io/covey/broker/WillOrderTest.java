@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.covey.broker.TestBuckets.Fault;
 import io.covey.bucket.Command;
 import io.covey.bucket.Partitions;
-import io.covey.bucket.Will;
 import io.covey.protocol.Connect;
 import io.covey.protocol.Properties;
 import io.covey.protocol.ProtocolVersion;
@@ -200,7 +199,8 @@ class WillOrderTest {
         TestCluster.TestNode other = cluster.start(3, 1);
         TestCluster.TestNode first = cluster.start(4, 1);
         first.client().connect(DEVICE, true, 0, will("offline", false));
-        cluster.buckets.script = submission -> submission.has(Command.FinishOutbox.class) ? Fault.REQUEST_LOST : Fault.NONE;
+        cluster.buckets.script =
+                submission -> submission.has(Command.FinishOutbox.class) ? Fault.REQUEST_LOST : Fault.NONE;
         TestClient second = first.client().connect(DEVICE, true, 0);
         pass(200);
         assertReceived("offline");
