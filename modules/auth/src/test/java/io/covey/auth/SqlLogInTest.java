@@ -14,6 +14,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -24,7 +25,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Against H2, a database in the memory of the test. DatabaseLogInTest of integration-tests has PostgreSQL and MariaDB. */
 class SqlLogInTest {
-    private static final String URL = "jdbc:h2:mem:users";
     private static final String EMQX =
             "CREATE TABLE mqtt_user (id INT, username VARCHAR_IGNORECASE(100), password_hash VARCHAR(100), salt VARCHAR(35),"
                     + " is_superuser BOOLEAN, created DATE, site CHAR(8))";
@@ -35,13 +35,16 @@ class SqlLogInTest {
     /** So many in a row, and the database is asked once a second. */
     private static final int FAILURES = 5;
 
+    /** Unique per test: H2 keeps a database open until the worker threads have released their connections. */
+    private final String url = "jdbc:h2:mem:" + UUID.randomUUID();
+
     private final List<SqlLogIn> opened = new ArrayList<>();
     private VerifiedPasswords verified = new VerifiedPasswords();
     private Connection database;
 
     @BeforeEach
     void create() throws SQLException {
-        database = DriverManager.getConnection(URL);
+        database = DriverManager.getConnection(url);
         execute(EMQX);
         insert("'anna', rawtohex(" + HASH + "), 'slat_foo123', TRUE, NULL, 'north'");
     }
@@ -49,7 +52,7 @@ class SqlLogInTest {
     @AfterEach
     void drop() throws SQLException {
         opened.forEach(SqlLogIn::close);
-        execute("SHUTDOWN");
+        database.close();
     }
 
     private void execute(String sql) throws SQLException {
@@ -65,7 +68,7 @@ class SqlLogInTest {
     private SqlLogIn logIn(boolean isLast, int cacheSeconds, String... assignments) {
         Configuration configuration = ConfigurationLoader.load(null, Map.of(), List.of(assignments));
         SqlLogIn logIn = new SqlLogIn(
-                new Database(URL + ";IFEXISTS=TRUE", "", configuration.secret("auth.sql.password"), 2_000),
+                new Database(url + ";IFEXISTS=TRUE", "", configuration.secret("auth.sql.password"), 2_000),
                 verified,
                 new SqlLogIn.Settings(
                         SqlQuery.of(configuration, "auth.sql.query"),
@@ -242,25 +245,20 @@ class SqlLogInTest {
     void aDatabaseThatIsGoneLetsNobodyInAndIsNotAskedForEach() throws Exception {
         SqlLogIn logIn = logIn(true, 60);
         assertThat(ask(logIn, "anna", "public")).isInstanceOf(Verdict.Accepted.class);
-        execute("SHUTDOWN");
+        execute("SET EXCLUSIVE 2"); // closes all other connections and rejects new ones
 
         assertThat(ask(logIn, "anna", "public")).as("known for a while").isInstanceOf(Verdict.Accepted.class);
         for (int i = 0; i < FAILURES; i++) {
             assertThat(refusal(ask(logIn, "ben", "public"))).isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
         }
         assertThat(why(ask(logIn, "ben", "public"))).contains("did not answer the last times");
-
-        database = DriverManager.getConnection(URL);
     }
 
     @Test
     void aConnectionThatHasDiedIsReplaced() throws Exception {
         SqlLogIn logIn = logIn(true, 0);
         assertThat(ask(logIn, "anna", "public")).isInstanceOf(Verdict.Accepted.class);
-        execute("SHUTDOWN");
-        database = DriverManager.getConnection(URL);
-        execute(EMQX);
-        insert("'anna', rawtohex(" + HASH + "), 'slat_foo123', TRUE, NULL, 'north'");
+        execute("SELECT ABORT_SESSION(session_id) FROM information_schema.sessions WHERE session_id <> SESSION_ID()");
 
         assertThat(ask(logIn, "anna", "public")).isInstanceOf(Verdict.Accepted.class);
     }
