@@ -63,6 +63,7 @@
     <jose4j.version>0.9.6</jose4j.version>
     <postgresql.version>42.7.15</postgresql.version>
     <mariadb.version>3.5.11</mariadb.version>
+    <hikaricp.version>7.0.2</hikaricp.version>
     <h2.version>2.3.232</h2.version>
     <picocli.version>4.7.7</picocli.version>
     <snakeyaml.version>2.10</snakeyaml.version>
@@ -219,6 +220,11 @@
         <groupId>org.mariadb.jdbc</groupId>
         <artifactId>mariadb-java-client</artifactId>
         <version>${mariadb.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.zaxxer</groupId>
+        <artifactId>HikariCP</artifactId>
+        <version>${hikaricp.version}</version>
       </dependency>
       <dependency>
         <groupId>com.h2database</groupId>

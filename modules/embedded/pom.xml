@@ -156,6 +156,10 @@
                   <shadedPattern>io.covey.lib.ongres</shadedPattern>
                 </relocation>
                 <relocation>
+                  <pattern>com.zaxxer.hikari</pattern>
+                  <shadedPattern>io.covey.lib.hikari</shadedPattern>
+                </relocation>
+                <relocation>
                   <pattern>at.favre.lib</pattern>
                   <shadedPattern>io.covey.lib.favre</shadedPattern>
                 </relocation>
