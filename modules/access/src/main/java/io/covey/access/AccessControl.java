@@ -21,11 +21,10 @@ public interface AccessControl {
     /**
      * Takes the operator's rules from a changed configuration, also for clients that are connected. May block.
      *
-     * @return false where they can be in force only after the next start of the node
      * @throws ConfigurationException if there is a mistake in them; the rules then stay as they are
      */
-    default boolean change(Configuration configuration) {
-        return false;
+    default void change(Configuration configuration) {
+        throw new UnsupportedOperationException("this access control has no configurable rules");
     }
 
     /** Looks whether the operator has changed anything. Called every second, and may block. */

@@ -40,7 +40,7 @@ public final class AccessRules implements AccessControl {
             List<Rule> configured = AccessRules.configured(configuration);
             String path = configuration.text("access.file");
             if (path.isEmpty()) {
-                return new Source(new Rules(configured), null);
+                return new Source(configured.isEmpty() ? Rules.NOT_CONFIGURED : new Rules(configured), null);
             }
             try {
                 return new Source(
@@ -54,10 +54,6 @@ public final class AccessRules implements AccessControl {
 
         Rules rules() {
             return file == null ? configured : file.content();
-        }
-
-        boolean isEmpty() {
-            return file == null && configured.isEmpty();
         }
     }
 
@@ -79,15 +75,8 @@ public final class AccessRules implements AccessControl {
     }
 
     @Override
-    public boolean change(Configuration configuration) {
-        Source changed = Source.of(configuration);
-        // Clients that connected while there was no rule are not asked for any, and those that connected under rules
-        // could do nothing without one.
-        if (service == null && changed.isEmpty() != source.isEmpty()) {
-            return false;
-        }
-        source = changed;
-        return true;
+    public void change(Configuration configuration) {
+        source = Source.of(configuration);
     }
 
     /**
@@ -186,10 +175,9 @@ public final class AccessRules implements AccessControl {
     }
 
     private Permissions permissions(ClientIdentity client, @Nullable RuleTree own) {
-        boolean restricted = own != null || service != null || !source.isEmpty();
-        return restricted
-                ? new RulePermissions(() -> source.rules(), client, own, refusals, endsRefusedPublisher)
-                : Permissions.ALL;
+        // Never Permissions.ALL: the first rule may be added while the client is connected.
+        return new RulePermissions(
+                () -> source.rules(), client, own, own == null && service == null, refusals, endsRefusedPublisher);
     }
 
     @Override

@@ -20,8 +20,12 @@ final class RulePermissions implements Permissions {
     private final Refusals refusals;
     private final boolean endsRefusedPublisher;
     private final @Nullable RuleTree brought;
+    private final boolean openWithoutRules;
     private Rules rules;
-    private ClientRules own;
+
+    /** Null while the client is unrestricted. */
+    private @Nullable ClientRules own;
+
     private String published = "";
     private int publishedAs;
     private String received = "";
@@ -29,27 +33,34 @@ final class RulePermissions implements Permissions {
     /**
      * @param source the rules that are in force at the moment
      * @param brought rules that came with the client, or null
+     * @param openWithoutRules whether the client is unrestricted while no rules are configured
      */
     RulePermissions(
             Supplier<Rules> source,
             ClientIdentity client,
             @Nullable RuleTree brought,
+            boolean openWithoutRules,
             Refusals refusals,
             boolean endsRefusedPublisher) {
         this.brought = brought;
+        this.openWithoutRules = openWithoutRules;
         this.source = source;
         this.client = client;
         this.refusals = refusals;
         this.endsRefusedPublisher = endsRefusedPublisher;
         this.rules = source.get();
-        this.own = rules.of(client, brought);
+        this.own = select(rules);
     }
 
-    private ClientRules own() {
+    private @Nullable ClientRules select(Rules all) {
+        return openWithoutRules && all == Rules.NOT_CONFIGURED ? null : all.of(client, brought);
+    }
+
+    private @Nullable ClientRules own() {
         Rules now = source.get();
         if (now != rules) {
             rules = now;
-            own = now.of(client, brought);
+            own = select(now);
             published = "";
             received = "";
         }
@@ -61,7 +72,7 @@ final class RulePermissions implements Permissions {
     public boolean mayPublish(String topic, QoS qos, boolean retain) {
         ClientRules current = own();
         int operation = Operation.publish(qos, retain);
-        if (topic == published && operation == publishedAs) {
+        if (current == null || topic == published && operation == publishedAs) {
             return true;
         }
         if (!current.allow(topic, operation)) {
@@ -75,7 +86,11 @@ final class RulePermissions implements Permissions {
 
     @Override
     public boolean maySubscribe(String filter, QoS qos, boolean shared) {
-        Decision decision = own().decideSubscribe(filter, qos, shared);
+        ClientRules current = own();
+        if (current == null) {
+            return true;
+        }
+        Decision decision = current.decideSubscribe(filter, qos, shared);
         if (!decision.allowed()) {
             tell("subscribe", filter, decision);
         }
@@ -85,6 +100,9 @@ final class RulePermissions implements Permissions {
     @Override
     public boolean mayReceive(String topic) {
         ClientRules current = own();
+        if (current == null) {
+            return true;
+        }
         if (topic.equals(received)) { // not always the same object, since messages come from other nodes, too
             return true;
         }
@@ -97,12 +115,14 @@ final class RulePermissions implements Permissions {
 
     @Override
     public @Nullable String whyNotSubscribe(String topic) {
-        return why(own().decideSubscribe(topic, QoS.AT_MOST_ONCE, false));
+        ClientRules current = own();
+        return current == null ? null : why(current.decideSubscribe(topic, QoS.AT_MOST_ONCE, false));
     }
 
     @Override
     public @Nullable String whyNotReceive(String topic) {
-        return why(own().decide(topic, Operation.RECEIVE));
+        ClientRules current = own();
+        return current == null ? null : why(current.decide(topic, Operation.RECEIVE));
     }
 
     private static @Nullable String why(Decision decision) {

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** All rules in their order: the first one that applies decides, and without one nothing is allowed. Immutable. */
 final class Rules {
+    /** Stands for a configuration without access.rules and access.file. An empty file, in contrast, denies everything. */
+    static final Rules NOT_CONFIGURED = new Rules(List.of());
+
     private final int size;
 
     /** Those for one User Name, by that name. */
@@ -55,10 +58,6 @@ final class Rules {
         longer.add(added);
         named.put(name, List.copyOf(longer));
         return added.tree;
-    }
-
-    boolean isEmpty() {
-        return size == 0;
     }
 
     /** How many there are, for the log. */

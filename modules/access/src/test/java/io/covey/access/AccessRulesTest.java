@@ -63,7 +63,7 @@ class AccessRulesTest {
         Permissions ann = permissions(rules, ANN);
         assertThat(ann.mayPublish("a", QoS.AT_MOST_ONCE, false)).isTrue();
 
-        assertThat(rules.change(configuration("access.rules=allow publish b"))).isTrue();
+        rules.change(configuration("access.rules=allow publish b"));
 
         assertThat(ann.mayPublish("a", QoS.AT_MOST_ONCE, false)).isFalse();
         assertThat(ann.mayPublish("b", QoS.AT_MOST_ONCE, false)).isTrue();
@@ -73,9 +73,38 @@ class AccessRulesTest {
     }
 
     @Test
-    void theFirstRuleAndTheEndOfAllWaitForTheNextStart() {
-        assertThat(open().change(configuration("access.rules=allow publish b"))).isFalse();
-        assertThat(open("access.rules=allow publish a").change(configuration())).isFalse();
+    void theFirstRuleAndTheRemovalOfTheLastApplyToConnectedClients() {
+        AccessControl rules = open();
+        Permissions ann = permissions(rules, ANN);
+        assertThat(rights(ann, "a")).containsOnly(true);
+
+        rules.change(configuration("access.rules=allow all b"));
+
+        assertThat(rights(ann, "a")).containsOnly(false);
+        assertThat(rights(ann, "b")).containsOnly(true);
+
+        rules.change(configuration());
+
+        assertThat(rights(ann, "a")).containsOnly(true);
+    }
+
+    @Test
+    void anEmptyFileSetAtRunTimeDeniesEverything() throws IOException {
+        AccessControl rules = open();
+        Permissions ann = permissions(rules, ANN);
+
+        rules.change(configuration("access.file=" + Files.writeString(file, "")));
+
+        assertThat(rights(ann, "a")).containsOnly(false);
+    }
+
+    private static List<Boolean> rights(Permissions permissions, String topic) {
+        return List.of(
+                publishes(permissions, topic),
+                permissions.maySubscribe(topic, QoS.AT_MOST_ONCE, false),
+                permissions.mayReceive(topic),
+                permissions.whyNotSubscribe(topic) == null,
+                permissions.whyNotReceive(topic) == null);
     }
 
     private static Permissions permissions(AccessControl rules, ClientIdentity client) {
@@ -86,11 +115,6 @@ class AccessRulesTest {
 
     private static boolean publishes(Permissions permissions, String topic) {
         return permissions.mayPublish(topic, QoS.AT_LEAST_ONCE, false);
-    }
-
-    @Test
-    void withoutRulesThereIsNothingToAsk() {
-        assertThat(permissions(open(), ANN)).isSameAs(Permissions.ALL);
     }
 
     @Test

@@ -149,9 +149,9 @@ public final class LogIn implements Authenticator, AutoCloseable {
         access.refresh();
     }
 
-    /** Takes the access rules from a changed configuration; returns and throws as {@link AccessControl#change} does. */
-    public boolean changeRules(Configuration configuration) {
-        return access.change(configuration);
+    /** Takes the access rules from a changed configuration; throws as {@link AccessControl#change} does. */
+    public void changeRules(Configuration configuration) {
+        access.change(configuration);
     }
 
     /** Ends the threads. Clients that wait get no answer. */

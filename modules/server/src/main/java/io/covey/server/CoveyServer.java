@@ -7,6 +7,7 @@ import io.covey.broker.Authenticator;
 import io.covey.broker.Node;
 import io.covey.cluster.ClusterSettings;
 import io.covey.config.Configuration;
+import io.covey.config.ConfigurationException;
 import io.covey.connection.SessionSettings;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeLifecycle;
@@ -262,11 +263,13 @@ final class CoveyServer implements Drain, Reload.Target {
         }
     }
 
-    /** Takes the access rules from a changed configuration. Returns whether they are in force, also for clients that are connected. */
     @Override
-    public boolean changeRules(Configuration configuration) {
+    public void changeRules(Configuration configuration) {
         LogIn users = logIn;
-        return users != null && users.changeRules(configuration);
+        if (users == null) {
+            throw new ConfigurationException("the node is still starting; retry when it is ready");
+        }
+        users.changeRules(configuration);
     }
 
     @Override

@@ -47,8 +47,8 @@ final class Reload implements Runnable, RunningSettings {
         /** Uses the bridges of a configuration, or throws a {@link ConfigurationException}. */
         void follow(Configuration now);
 
-        /** Uses the access rules of a configuration, or throws a {@link ConfigurationException}. Returns false where they have to wait for the next start. */
-        boolean changeRules(Configuration now);
+        /** Uses the access rules of a configuration, or throws a {@link ConfigurationException}. */
+        void changeRules(Configuration now);
 
         /** Uses the limits of a configuration for connections that begin from now on. */
         void changeLimits(Configuration now);
@@ -106,9 +106,14 @@ final class Reload implements Runnable, RunningSettings {
         setLevel(now);
         target.changeLimits(now);
         inForce = now;
-        if (RULES.stream().anyMatch(key -> isChanged(now, key)) && target.changeRules(now)) {
+        if (RULES.stream().anyMatch(key -> isChanged(now, key))) {
+            target.changeRules(now);
             RULES.forEach(key -> started.put(key, now.text(key)));
-            LOG.info("the changed access rules are in force");
+            if (RULES.stream().allMatch(key -> now.text(key).isEmpty())) {
+                LOG.warn("the last configured ACL rule was removed; access.rules and access.file restrict no client");
+            } else {
+                LOG.info("the changed access rules are in force");
+            }
         }
     }
 

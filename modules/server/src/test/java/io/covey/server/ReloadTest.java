@@ -43,11 +43,11 @@ class ReloadTest {
         }
 
         @Override
-        public boolean changeRules(Configuration now) {
+        public void changeRules(Configuration now) {
             if (now.text("access.rules").contains("mistake")) {
                 throw new ConfigurationException("access.rules: 'mistake' is not allowed");
             }
-            return rules.add(now);
+            rules.add(now);
         }
 
         @Override
