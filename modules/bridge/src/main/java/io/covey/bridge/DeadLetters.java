@@ -10,6 +10,7 @@ import io.covey.protocol.SubAck;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The dead-letter queue of a bridge: the queue of an offline session, so it is replicated and on disk, and the commands
@@ -102,7 +103,7 @@ final class DeadLetters implements LocalSession.Owner {
 
     private void describe(Consumer<Result.SessionDescription> next) {
         around.command(clientId(), new Command.Describe(clientId()), result -> {
-            Result.SessionDescription session = result instanceof Result.Described found ? found.session() : null;
+            Result.SessionDescription session = sessionOf(result);
             if (session != null && session.owner() == null) {
                 next.accept(session);
             } else {
@@ -122,14 +123,30 @@ final class DeadLetters implements LocalSession.Owner {
             }
             for (Letter letter : batch) {
                 pending.removeIf(each -> each.stored == letter.stored);
-                report(letter);
                 letter.stored.run();
             }
-            describe(after -> {
-                reportOverflow(after.queue().droppedByLimit() - before.queue().droppedByLimit());
+            around.command(clientId(), new Command.Describe(clientId()), after -> {
+                report(batch, before, sessionOf(after));
                 write();
             });
         });
+    }
+
+    private static Result.@Nullable SessionDescription sessionOf(@Nullable Result result) {
+        return result instanceof Result.Described found ? found.session() : null;
+    }
+
+    /** Logs each message. A full queue drops its oldest or the new message, depending on the overflow policy. */
+    private void report(
+            List<Letter> batch, Result.SessionDescription before, Result.@Nullable SessionDescription after) {
+        long dropped = after == null
+                ? 0
+                : after.queue().droppedByLimit() - before.queue().droppedByLimit();
+        String statement = dropped > 0
+                ? "bridge offered a message to its full dead-letter queue"
+                : "bridge moved a message to its dead-letter queue";
+        batch.forEach(letter -> report(letter, statement));
+        reportOverflow(dropped);
     }
 
     /** Clears RETAIN, since a replay must not replace a newer retained message. Reconciliation sends the current one. */
@@ -146,11 +163,11 @@ final class DeadLetters implements LocalSession.Owner {
         return new Command.Enqueue.Item(plain, letter.delivery.qos(), false, NO_SUBSCRIPTION_IDS);
     }
 
-    private void report(Letter letter) {
+    private void report(Letter letter, String statement) {
         Message message = letter.delivery.message();
         log.count(true, letter.reason);
         log.warn(
-                "bridge moved a message to its dead-letter queue",
+                statement,
                 BridgeLog.MESSAGE_LINES,
                 () -> "topic=" + BridgeLog.printable(message.topic()) + " qos="
                         + letter.delivery.qos().value()

@@ -12,7 +12,6 @@ import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -85,7 +84,9 @@ final class Incoming {
      * cluster would take its messages for duplicates.
      */
     void forgetPacketIds() {
-        Arrays.stream(unreleased.stream().toArray()).forEach(this::forget);
+        while (!unreleased.isEmpty()) {
+            forget(unreleased.nextSetBit(0));
+        }
     }
 
     private void forget(int packetId) {

@@ -219,7 +219,9 @@ class RejectedMessagesTest {
 
         assertThat(remote.payloads()).containsExactly("good");
         assertThat(model.deadLetters()).hasSize(3);
-        assertThat(model.log()).contains("WARN bridge dropped a message from its full dead-letter queue");
+        assertThat(model.log())
+                .contains("WARN bridge offered a message to its full dead-letter queue")
+                .contains("WARN bridge dropped a message from its full dead-letter queue");
     }
 
     @Test
