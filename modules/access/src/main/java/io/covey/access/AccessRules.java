@@ -141,7 +141,12 @@ public final class AccessRules implements AccessControl {
         } catch (ConfigurationException mistake) {
             throw new UnusableFileException(String.valueOf(mistake.getMessage()));
         }
-        return new Rules(all);
+        boolean fromMosquittoFile = lines.stream()
+                .map(TextFile::strip)
+                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                .limit(1)
+                .anyMatch(MosquittoRules::isLine);
+        return new Rules(all, fromMosquittoFile);
     }
 
     /** Reads lines in Covey's own form, in that of Mosquitto's {@code acl_file} or of EMQX's {@code acl.conf}. The first one tells which. */

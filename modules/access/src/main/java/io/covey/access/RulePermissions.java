@@ -135,6 +135,11 @@ final class RulePermissions implements Permissions {
         return endsRefusedPublisher;
     }
 
+    @Override
+    public boolean connectsWithoutDeniedWill() {
+        return source.get().fromMosquittoFile;
+    }
+
     private static String kept(String topic) {
         return topic.length() <= KEPT_TOPIC_CHARACTERS_MAX ? topic : "";
     }

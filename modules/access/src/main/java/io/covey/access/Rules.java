@@ -13,6 +13,7 @@ final class Rules {
     /** Stands for a configuration without access.rules and access.file. An empty file, in contrast, denies everything. */
     static final Rules NOT_CONFIGURED = new Rules(List.of());
 
+    final boolean fromMosquittoFile;
     private final int size;
 
     /** Those for one User Name, by that name. */
@@ -27,6 +28,11 @@ final class Rules {
     private record Group(Who who, RuleTree tree) {}
 
     Rules(List<Rule> rules) {
+        this(rules, false);
+    }
+
+    Rules(List<Rule> rules, boolean fromMosquittoFile) {
+        this.fromMosquittoFile = fromMosquittoFile;
         size = rules.size();
         for (int i = 0; i < rules.size(); i++) {
             Rule rule = rules.get(i);

@@ -21,6 +21,7 @@ final class Admission {
     private Terms terms;
     private Permissions permissions = Permissions.ALL;
     private long validUntilMillis = KeepAlive.NONE;
+    private boolean willDenied;
     private boolean lost;
     private long hinted;
 
@@ -76,18 +77,24 @@ final class Admission {
         permissions = step.permissions();
         validUntilMillis = KeepAlive.after(step.validMillis(), nowMillis);
         GuardedWill will = guardedWill();
-        return will == null || will.isAllowedBy(permissions) ? null : ReasonCode.NOT_AUTHORIZED;
+        willDenied = will != null && !will.isAllowedBy(permissions);
+        return willDenied && !permissions.connectsWithoutDeniedWill() ? ReasonCode.NOT_AUTHORIZED : null;
+    }
+
+    boolean isWillDenied() {
+        return willDenied;
     }
 
     /** The Will about which the client's permissions decide; null where there is none, or where the client may do everything. */
     @Nullable
     GuardedWill guardedWill() {
-        return permissions == Permissions.ALL ? null : Handshake.guardedWill(connect, settings);
+        return permissions == Permissions.ALL || willDenied ? null : Handshake.guardedWill(connect, settings);
     }
 
     /** What the broker is asked to open. */
     OpenRequest openRequest(long nowMillis) {
-        return Handshake.openRequest(connect, terms, settings, nowMillis);
+        // A denied Will is not stored, because the bucket would publish it unchecked if this node failed.
+        return Handshake.openRequest(connect, terms, settings, !willDenied, nowMillis);
     }
 
     /** Notes that an earlier connection began the session. */

@@ -208,6 +208,9 @@ public final class Connection {
             refuse(refusal); // [MQTT-3.1.4-2] [MQTT-4.12.0-4]
             return;
         }
+        if (client.isWillDenied()) {
+            effects.report(ConnectionEvent.PUBLISH_REFUSED, ReasonCode.NOT_AUTHORIZED);
+        }
         phase = ConnectionPhase.OPENING;
         effects.open(client.openRequest(nowMillis));
     }

@@ -161,8 +161,9 @@ final class Handshake {
     }
 
     /** The request for the client's session. */
-    static OpenRequest openRequest(Connect connect, Terms terms, SessionSettings settings, long nowMillis) {
-        Connect.Will will = keptWill(connect, settings);
+    static OpenRequest openRequest(
+            Connect connect, Terms terms, SessionSettings settings, boolean withWill, long nowMillis) {
+        Connect.Will will = withWill ? keptWill(connect, settings) : null;
         return new OpenRequest(
                 connect,
                 terms.clientId(),

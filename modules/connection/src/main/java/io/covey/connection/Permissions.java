@@ -70,4 +70,9 @@ public interface Permissions {
     default boolean endsRefusedPublisher() {
         return false;
     }
+
+    /** Returns whether a client whose Will is denied connects without it, as with Mosquitto. Otherwise it is refused. */
+    default boolean connectsWithoutDeniedWill() {
+        return false;
+    }
 }

@@ -170,6 +170,11 @@ class PermissionsTest {
         public boolean endsRefusedPublisher() {
             return ends;
         }
+
+        @Override
+        public boolean connectsWithoutDeniedWill() {
+            return true;
+        }
     }
 
     private final Changing changing = new Changing(false);
@@ -270,5 +275,17 @@ class PermissionsTest {
         client.sendConnect().authenticated(SUCCESS);
 
         assertThat(client.effects.opening).isNotNull();
+    }
+
+    @Test
+    void aDeniedWillIsNotStoredWhenTheClientConnectsWithoutIt() {
+        TestClient client = new TestClient();
+        client.will = new Connect.Will("status", bytes("x"), QoS.AT_LEAST_ONCE, true, Properties.EMPTY);
+        changing.refused.add("status");
+
+        client.sendConnect().authenticated(AuthenticationStep.success(changing));
+
+        assertThat(client.effects.opening.will()).isNull();
+        assertThat(client.events()).containsExactly(ConnectionEvent.PUBLISH_REFUSED);
     }
 }
