@@ -41,6 +41,8 @@ public sealed interface Command {
      * @param ticket {@link #NO_TICKET} at the first attempt, {@link Result.Occupied#ticket} at the next, or {@link #AT_ONCE}
      * @param queue limits of the session's queue. Members of earlier releases know only {@link QueueLimits#OF_BUCKET} ({@link
      *     UpkeepCommand#QUEUE_LIMITS})
+     * @param user the authenticated user to whom the session is bound, or {@link #ANONYMOUS}. Null turns binding off: the
+     *     session opens for any client and loses its binding
      */
     record OpenSession(
             String clientId,
@@ -50,12 +52,29 @@ public sealed interface Command {
             int receiveMaximum,
             @Nullable Will will,
             long ticket,
-            QueueLimits queue)
+            QueueLimits queue,
+            @Nullable String user)
             implements Command {
+        /** The {@code user} of a client without an authenticated user. It cannot open a bound session and binds none. */
+        public static final String ANONYMOUS = "";
+
         /** Stands in the first attempt. */
         public static final long NO_TICKET = 0;
         /** Takes the session without asking the connection that has it. The first release did so always. */
         public static final long AT_ONCE = -1;
+
+        /** Creates a command that does not bind the session to a user. */
+        public OpenSession(
+                String clientId,
+                ShardAddress owner,
+                boolean cleanStart,
+                long expirySeconds,
+                int receiveMaximum,
+                @Nullable Will will,
+                long ticket,
+                QueueLimits queue) {
+            this(clientId, owner, cleanStart, expirySeconds, receiveMaximum, will, ticket, queue, null);
+        }
 
         /** With the bucket's limits for the queue. */
         public OpenSession(
@@ -77,12 +96,13 @@ public sealed interface Command {
 
         @Override
         public long sizeBytes() {
-            return BYTES + (will == null ? 0 : will.message().sizeBytes());
+            return BYTES + (will == null ? 0 : will.message().sizeBytes()) + (user == null ? 0 : 2L * user.length());
         }
 
         /** The next attempt for the same CONNECT. */
         public OpenSession withTicket(long ticket) {
-            return new OpenSession(clientId, owner, cleanStart, expirySeconds, receiveMaximum, will, ticket, queue);
+            return new OpenSession(
+                    clientId, owner, cleanStart, expirySeconds, receiveMaximum, will, ticket, queue, user);
         }
     }
 

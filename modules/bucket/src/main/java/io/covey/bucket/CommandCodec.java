@@ -32,6 +32,7 @@ final class CommandCodec {
     private static final int SETTLE = 20;
     private static final int READ_NODES = 21;
     private static final int OPEN_WITH_QUEUE_LIMITS = 22;
+    private static final int OPEN_WITH_USER = 23;
 
     private CommandCodec() {}
 
@@ -92,8 +93,10 @@ final class CommandCodec {
     }
 
     private static void writeOpen(ByteWriter out, Command.OpenSession open) {
-        boolean limited = !open.queue().equals(QueueLimits.OF_BUCKET);
-        out.u8(limited ? OPEN_WITH_QUEUE_LIMITS : OPEN_SESSION).string(open.clientId());
+        String user = open.user();
+        boolean limited = user != null || !open.queue().equals(QueueLimits.OF_BUCKET);
+        out.u8(user != null ? OPEN_WITH_USER : limited ? OPEN_WITH_QUEUE_LIMITS : OPEN_SESSION)
+                .string(open.clientId());
         open.owner().write(out);
         out.bool(open.cleanStart()).varLong(open.expirySeconds()).varInt(open.receiveMaximum());
         Will will = open.will();
@@ -104,6 +107,9 @@ final class CommandCodec {
         out.i64(open.ticket());
         if (limited) {
             open.queue().write(out);
+        }
+        if (user != null) {
+            out.string(user);
         }
     }
 
@@ -137,7 +143,7 @@ final class CommandCodec {
                 new Command.Append(Message.read(in), in.string(), Origin.read(in), Lists.read(in, ByteReader::string));
             case ACKNOWLEDGE ->
                 new Command.Acknowledge(in.string(), in.varLong(), Lists.readLongs(in), Lists.readLongs(in));
-            case OPEN_SESSION, OPEN_WITH_QUEUE_LIMITS ->
+            case OPEN_SESSION, OPEN_WITH_QUEUE_LIMITS, OPEN_WITH_USER ->
                 new Command.OpenSession(
                         in.string(),
                         ShardAddress.read(in),
@@ -146,7 +152,8 @@ final class CommandCodec {
                         in.varInt(),
                         in.bool() ? Will.read(in) : null,
                         format < 3 ? Command.OpenSession.AT_ONCE : in.i64(),
-                        tag == OPEN_SESSION ? QueueLimits.OF_BUCKET : QueueLimits.read(in));
+                        tag == OPEN_SESSION ? QueueLimits.OF_BUCKET : QueueLimits.read(in),
+                        tag == OPEN_WITH_USER ? in.string() : null);
             case CLOSE_SESSION -> new Command.CloseSession(in.string(), in.varLong(), in.i64(), in.bool(), in.i64());
             case SUBSCRIBE -> new Command.Subscribe(in.string(), in.varLong(), Lists.read(in, Subscription::read));
             case UNSUBSCRIBE -> new Command.Unsubscribe(in.string(), in.varLong(), Lists.read(in, ByteReader::string));

@@ -23,6 +23,9 @@ public sealed interface Result {
      */
     record Fenced() implements Result {}
 
+    /** The bucket rejected a {@link Command.OpenSession} and changed nothing, because the session is bound to another user. */
+    record BoundToOtherUser() implements Result {}
+
     /**
      * The bucket has no room for a new session or subscription, and changed nothing. The client gets 0x97 in CONNACK or SUBACK.
      */

@@ -32,6 +32,7 @@ final class ResultCodec {
     private static final int DESCRIBED = 16;
     private static final int OCCUPIED = 17;
     private static final int NODES = 18;
+    private static final int BOUND_TO_OTHER_USER = 19;
 
     private static final int HANDED_OVER = 64;
 
@@ -84,6 +85,8 @@ final class ResultCodec {
         } else if (result instanceof Result.Occupied occupied) {
             occupied.shard().write(out.u8(OCCUPIED));
             out.varLong(occupied.epoch()).varLong(occupied.ticket());
+        } else if (result instanceof Result.BoundToOtherUser) {
+            out.u8(BOUND_TO_OTHER_USER);
         } else if (result instanceof Result.Closed closed) {
             out.u8(CLOSED).bool(closed.ended());
         } else if (result instanceof Result.SubscriptionsChanged changed) {
@@ -170,6 +173,7 @@ final class ResultCodec {
             case REFUSED -> new Result.Refused(Objects.requireNonNull(Shortage.read(in)));
             case OPENED -> readOpened(in, format);
             case OCCUPIED -> new Result.Occupied(ShardAddress.read(in), in.varLong(), in.varLong());
+            case BOUND_TO_OTHER_USER -> new Result.BoundToOtherUser();
             case CLOSED -> new Result.Closed(in.bool());
             case SUBSCRIPTIONS_CHANGED -> new Result.SubscriptionsChanged(Lists.read(in, ByteReader::bool));
             case APPENDED ->

@@ -24,6 +24,10 @@ final class SessionState {
     private long ticket;
 
     private @Nullable ShardAddress owner;
+
+    /** The only user who may open this session, or null if any client may. */
+    private @Nullable String user;
+
     private int window;
     private long expirySeconds;
     private @Nullable Will will;
@@ -68,6 +72,20 @@ final class SessionState {
         return owner;
     }
 
+    @Nullable
+    String user() {
+        return user;
+    }
+
+    void bindTo(@Nullable String newUser) {
+        user = Command.OpenSession.ANONYMOUS.equals(newUser) ? null : newUser;
+    }
+
+    /** Returns whether the binding denies this user, where null means that binding is off. An expired session denies nobody. */
+    boolean denies(@Nullable String connecting, long nowMillis) {
+        return user != null && connecting != null && !user.equals(connecting) && nowMillis < endsAtMillis();
+    }
+
     /** How many messages the connection may have before the client completes one; 0 without a connection. */
     int window() {
         return window;
@@ -103,6 +121,7 @@ final class SessionState {
         epoch = newEpoch;
         ticket = open.ticket() > Command.OpenSession.NO_TICKET ? open.ticket() : newEpoch;
         owner = open.owner();
+        bindTo(open.user());
         window = newWindow;
         expirySeconds = open.expirySeconds();
         will = open.will();
@@ -169,7 +188,7 @@ final class SessionState {
 
     /** Tells the ledger the present bytes of this session, without its queue. */
     void account(Ledger ledger) {
-        long bytes = baseBytes(clientId, will) + (durable == null ? 0 : durable.bytes());
+        long bytes = baseBytes(clientId, will, user) + (durable == null ? 0 : durable.bytes());
         ledger.add(bytes - accountedBytes);
         accountedBytes = bytes;
     }
@@ -181,9 +200,10 @@ final class SessionState {
     }
 
     /** An estimate of the bytes of a session without subscriptions. */
-    static long baseBytes(String clientId, @Nullable Will will) {
+    static long baseBytes(String clientId, @Nullable Will will, @Nullable String user) {
         return SESSION_BYTES
                 + 2L * clientId.length()
+                + (user == null ? 0 : 2L * user.length())
                 + (will == null ? 0 : WILL_BYTES + will.message().sizeBytes());
     }
 }

@@ -74,6 +74,9 @@ final class SessionTable {
     /** Answers a CONNECT. */
     Result open(Command.OpenSession open, long nowMillis) {
         SessionState present = sessions.get(open.clientId());
+        if (present != null && present.denies(open.user(), nowMillis)) {
+            return new Result.BoundToOtherUser(); // before the takeover, which would disconnect the rightful user
+        }
         Result no = present == null ? refuse(open) : postpone(present, open);
         if (no != null) {
             return no;
@@ -118,7 +121,7 @@ final class SessionTable {
     private @Nullable Result refuse(Command.OpenSession open) {
         Shortage shortage = sessions.size() >= ledger.limits().sessionsMax()
                 ? Shortage.SESSIONS
-                : ledger.shortageForSessions(SessionState.baseBytes(open.clientId(), open.will()));
+                : ledger.shortageForSessions(SessionState.baseBytes(open.clientId(), open.will(), open.user()));
         if (shortage == null) {
             return null;
         }

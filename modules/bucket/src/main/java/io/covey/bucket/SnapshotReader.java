@@ -60,6 +60,7 @@ final class SnapshotReader {
         long ticket = format < 3 ? epoch : epoch - in.varLong();
         int flags = in.u8();
         SessionState session = new SessionState(clientId, incarnation, (flags & 1) != 0, ledger);
+        session.bindTo((flags & 16) != 0 ? in.string() : null);
         ShardAddress owner = (flags & 2) != 0 ? ShardAddress.read(in) : null;
         Will will = (flags & 4) != 0 ? Will.read(in) : null;
         session.restoreConnection(epoch, ticket, owner, in.varInt());

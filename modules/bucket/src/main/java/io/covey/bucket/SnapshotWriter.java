@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * only its index.
  */
 final class SnapshotWriter {
-    /** The newest version of the form, used only if the snapshot has back-references to payloads. This release also reads the earlier ones. */
+    /** The newest version of the form, used only if the snapshot has back-references to payloads or a session that is bound to a user. This release also reads the earlier ones. */
     static final int FORMAT = 5;
 
     private static final int FORMAT_WITH_QUEUE_LIMITS = 4;
@@ -34,10 +34,7 @@ final class SnapshotWriter {
     }
 
     void write(BucketVersion version, long owner, long timeMillis, SenderTable senders, BucketState state) {
-        out.u8(
-                state.sessions().sessions().stream().anyMatch(SnapshotWriter::hasQueueLimits)
-                        ? FORMAT_WITH_QUEUE_LIMITS
-                        : FORMAT_WITHOUT_QUEUE_LIMITS);
+        out.u8(oldestSufficientFormat(state));
         version.write(out);
         out.i64(owner).i64(timeMillis);
         out.varLong(state.sessions().lastEpoch())
@@ -60,6 +57,17 @@ final class SnapshotWriter {
         state.ledger().write(out);
     }
 
+    private static int oldestSufficientFormat(BucketState state) {
+        int format = FORMAT_WITHOUT_QUEUE_LIMITS;
+        for (SessionState session : state.sessions().sessions()) {
+            if (session.user() != null) {
+                return FORMAT;
+            }
+            format = hasQueueLimits(session) ? FORMAT_WITH_QUEUE_LIMITS : format;
+        }
+        return format;
+    }
+
     private static boolean hasQueueLimits(SessionState session) {
         DurableState durable = session.durable();
         return durable != null && !durable.queue().own().equals(QueueLimits.OF_BUCKET);
@@ -68,11 +76,19 @@ final class SnapshotWriter {
     private void session(SessionState session) {
         ShardAddress owner = session.owner();
         Will will = session.will();
+        String user = session.user();
         DurableState durable = session.durable();
         out.string(session.clientId()).varLong(session.incarnation()).varLong(session.epoch());
         out.varLong(session.epoch() - session.ticket());
         boolean limited = hasQueueLimits(session);
-        out.u8((durable != null ? 1 : 0) | (owner != null ? 2 : 0) | (will != null ? 4 : 0) | (limited ? 8 : 0));
+        out.u8((durable != null ? 1 : 0)
+                | (owner != null ? 2 : 0)
+                | (will != null ? 4 : 0)
+                | (limited ? 8 : 0)
+                | (user != null ? 16 : 0));
+        if (user != null) {
+            out.string(user);
+        }
         if (owner != null) {
             owner.write(out);
         }

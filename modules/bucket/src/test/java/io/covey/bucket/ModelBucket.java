@@ -52,6 +52,7 @@ final class ModelBucket {
 
     static final class Session {
         String clientId;
+        String user = "";
         long incarnation;
         long epoch;
         long ticket;
@@ -244,6 +245,13 @@ final class ModelBucket {
         if (old == null && sessions.size() >= limits.sessionsMax()) {
             return new Result.Refused(Shortage.SESSIONS);
         }
+        if (old != null
+                && open.user() != null
+                && !old.user.isEmpty()
+                && !old.user.equals(open.user())
+                && old.endsAt() > now) {
+            return new Result.BoundToOtherUser();
+        }
         if (old != null && old.owner != null && open.ticket() == 0 && !old.owner.equals(open.owner())) {
             return new Result.Occupied(old.owner, old.epoch, ++lastEpoch);
         }
@@ -280,6 +288,7 @@ final class ModelBucket {
         session.epoch = epoch;
         session.ticket = open.ticket() > 0 ? open.ticket() : epoch;
         session.owner = open.owner();
+        session.user = open.user() == null ? "" : open.user();
         session.window = open.receiveMaximum() + Math.max(open.receiveMaximum(), limits.handedAheadMin());
         session.expirySeconds = open.expirySeconds();
         session.will = open.will();

@@ -170,6 +170,7 @@ final class RandomCommands {
     }
 
     private Command open(String clientId, ShardAddress sender, long lastEpoch, long nowMillis) {
+        String[] users = {null, null, null, null, "ann", "ann", "bob", Command.OpenSession.ANONYMOUS};
         long[] expiries = {0, 5, 20, 0xFFFF_FFFFL};
         Will will = random.nextInt(3) > 0
                 ? null
@@ -181,7 +182,9 @@ final class RandomCommands {
                 expiries[random.nextInt(expiries.length)],
                 1 + random.nextInt(4),
                 will,
-                ticket(lastEpoch));
+                ticket(lastEpoch),
+                QueueLimits.OF_BUCKET,
+                users[random.nextInt(users.length)]);
     }
 
     /** No ticket, {@link Command.OpenSession#AT_ONCE}, or a ticket that the bucket may have given lately. */
