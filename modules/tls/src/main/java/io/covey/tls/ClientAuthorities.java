@@ -2,28 +2,26 @@ package io.covey.tls;
 
 import java.net.Socket;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Date;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
+import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The authorities whose certificates a listener accepts from clients, and what they have revoked. {@link #refresh} reads the files again; connections that exist
- * go on. From any thread.
+ * The authorities whose certificates a listener accepts from clients, and what they have revoked. {@link #refresh} reads the files again, and
+ * {@link #revocation} applies the changes to connected clients. From any thread.
  */
 public final class ClientAuthorities extends X509ExtendedTrustManager {
     private static final Logger LOG = LoggerFactory.getLogger(ClientAuthorities.class);
@@ -32,12 +30,17 @@ public final class ClientAuthorities extends X509ExtendedTrustManager {
     private final Path file;
     private final @Nullable Path listsFile;
     private final Clock clock;
-    private volatile X509ExtendedTrustManager trusted;
+    private volatile TrustAnchors trusted;
+
+    /** Subjects of the certificates that were removed from the file. Only their chains need another signature check. */
+    private final Set<X500Principal> removed = ConcurrentHashMap.newKeySet();
+
     private volatile @Nullable RevocationLists lists;
     private final AtomicInteger revision = new AtomicInteger();
     private byte[] read;
     private byte[] readLists;
     private boolean outdated;
+    private int expiredAnchors;
 
     /** The mistake that the log has told last for each file, so that it is not repeated with each look. */
     private final Map<Path, String> told = new HashMap<>();
@@ -47,13 +50,17 @@ public final class ClientAuthorities extends X509ExtendedTrustManager {
         this.listsFile = listsFile;
         this.clock = clock;
         this.read = CertificateReader.bytes(file, false);
-        this.trusted = trusting(file, read);
+        this.trusted = TrustAnchors.read(file, read, clock);
         this.readLists = NOTHING;
     }
 
     /** Reads the certificates of the authorities: PEM, in any order. */
     public static ClientAuthorities read(Path file) throws CertificateException {
-        return new ClientAuthorities(file, null, Clock.systemUTC());
+        return read(file, Clock.systemUTC());
+    }
+
+    static ClientAuthorities read(Path file, Clock clock) throws CertificateException {
+        return new ClientAuthorities(file, null, clock);
     }
 
     /** The same authorities, whose revocation lists are in a file: PEM, or one list as DER. */
@@ -81,30 +88,34 @@ public final class ClientAuthorities extends X509ExtendedTrustManager {
         return next == null ? null : next.toInstant();
     }
 
-    static X509ExtendedTrustManager trusting(Path file, byte[] bytes) throws CertificateException {
-        CertificateReader reader = new CertificateReader(false, "");
-        reader.read(file, bytes);
-        List<X509Certificate> authorities = reader.certificates();
-        if (authorities.isEmpty()) {
-            throw new CertificateException(false, "it has no certificate; it takes PEM text with BEGIN CERTIFICATE");
+    /** Returns when the next certificate in the file expires, or {@link Instant#MAX} if all have. */
+    public Instant nextExpiry() {
+        return trusted.nextExpiry();
+    }
+
+    /** Returns whether the file has a key of a type that BoringSSL does not accept from clients. */
+    public boolean hasEdDsaOrP521Key() {
+        return trusted.hasEdDsaOrP521Key();
+    }
+
+    /**
+     * Checks the chain of a connected client again. Expiry of a certificate or revocation list is not a revocation: it
+     * only affects new connections.
+     *
+     * @return why the chain is no longer accepted, or null
+     */
+    public @Nullable String revocation(X509Certificate[] chain) {
+        TrustAnchors anchors = trusted;
+        RevocationLists current = lists;
+        if (current != null && current.revokes(chain, anchors.certificates())) {
+            return "its certificate has been revoked";
         }
-        try {
-            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-            store.load(null, null);
-            for (int i = 0; i < authorities.size(); i++) {
-                store.setCertificateEntry(String.valueOf(i), authorities.get(i));
-            }
-            TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-            factory.init(store);
-            for (TrustManager each : factory.getTrustManagers()) {
-                if (each instanceof X509ExtendedTrustManager found) {
-                    return found;
-                }
-            }
-            throw new IllegalStateException("this Java has no PKIX trust manager");
-        } catch (GeneralSecurityException | java.io.IOException impossible) {
-            throw new IllegalStateException("certificates in memory cannot be trusted", impossible);
-        }
+        boolean affected = Arrays.stream(chain)
+                .anyMatch(link -> removed.contains(link.getIssuerX500Principal())
+                        || removed.contains(link.getSubjectX500Principal()));
+        return affected && !anchors.anchors(chain)
+                ? "its CA or pinned certificate was removed from client-ca-file"
+                : null;
     }
 
     /** Reads the files again, and uses what has changed for new connections. A file that cannot be used is logged, and what it had before stays. Blocks on the disk. */
@@ -112,11 +123,12 @@ public final class ClientAuthorities extends X509ExtendedTrustManager {
         refresh(file, "the authorities that were read before stay in use", bytes -> {
             if (!Arrays.equals(bytes, read)) {
                 read = bytes;
-                trusted = trusting(file, bytes);
+                replaceAnchors(TrustAnchors.read(file, bytes, clock));
                 revision.incrementAndGet();
                 LOG.info("new authorities for the certificates of clients; file={}", file);
             }
         });
+        warnOfExpiredAnchors();
         Path of = listsFile;
         if (of != null) {
             refresh(of, "the revocation lists that were read before stay in use", bytes -> {
@@ -129,6 +141,27 @@ public final class ClientAuthorities extends X509ExtendedTrustManager {
             });
             warnOfOldLists();
         }
+    }
+
+    private void replaceAnchors(TrustAnchors next) {
+        Set<X509Certificate> kept = Set.copyOf(next.certificates());
+        trusted.certificates().stream()
+                .filter(each -> !kept.contains(each))
+                .forEach(each -> removed.add(each.getSubjectX500Principal()));
+        trusted = next;
+    }
+
+    private void warnOfExpiredAnchors() {
+        int count = trusted.expiredCount();
+        if (count > expiredAnchors) {
+            revision.incrementAndGet(); // their clients must not resume TLS sessions either
+            LOG.warn(
+                    "CA or pinned certificates have expired, and their clients are rejected; file={} expired={} total={}; renew or remove them",
+                    file,
+                    count,
+                    trusted.certificates().size());
+        }
+        expiredAnchors = count;
     }
 
     /** Uses the bytes of a file. */
@@ -166,28 +199,28 @@ public final class ClientAuthorities extends X509ExtendedTrustManager {
     private void checkRevoked(X509Certificate[] chain) throws java.security.cert.CertificateException {
         RevocationLists present = lists;
         if (present != null) {
-            present.check(chain, List.of(trusted.getAcceptedIssuers()));
+            present.check(chain, trusted.certificates());
         }
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, @Nullable SSLEngine engine)
             throws java.security.cert.CertificateException {
-        trusted.checkClientTrusted(chain, authType, engine);
+        trusted.check(manager -> manager.checkClientTrusted(chain, authType, engine));
         checkRevoked(chain);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, @Nullable Socket socket)
             throws java.security.cert.CertificateException {
-        trusted.checkClientTrusted(chain, authType, socket);
+        trusted.check(manager -> manager.checkClientTrusted(chain, authType, socket));
         checkRevoked(chain);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType)
             throws java.security.cert.CertificateException {
-        trusted.checkClientTrusted(chain, authType);
+        trusted.check(manager -> manager.checkClientTrusted(chain, authType));
         checkRevoked(chain);
     }
 
@@ -211,6 +244,6 @@ public final class ClientAuthorities extends X509ExtendedTrustManager {
 
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-        return trusted.getAcceptedIssuers();
+        return trusted.certificates().toArray(X509Certificate[]::new);
     }
 }

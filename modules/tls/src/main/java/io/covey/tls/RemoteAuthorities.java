@@ -3,6 +3,7 @@ package io.covey.tls;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.time.Clock;
 import java.util.Arrays;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -18,13 +19,13 @@ public final class RemoteAuthorities extends X509ExtendedTrustManager {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteAuthorities.class);
 
     private final Path file;
-    private volatile X509ExtendedTrustManager trusted;
+    private volatile TrustAnchors trusted;
     private byte[] read;
 
     private RemoteAuthorities(Path file) throws CertificateException {
         this.file = file;
         this.read = CertificateReader.bytes(file, false);
-        this.trusted = ClientAuthorities.trusting(file, read);
+        this.trusted = TrustAnchors.read(file, read, Clock.systemUTC());
     }
 
     /** Reads the certificates of the authorities, or of the servers themselves: PEM, in any order. */
@@ -38,7 +39,7 @@ public final class RemoteAuthorities extends X509ExtendedTrustManager {
         try {
             bytes = CertificateReader.bytes(file, false);
             if (!Arrays.equals(bytes, read)) {
-                trusted = ClientAuthorities.trusting(file, bytes);
+                trusted = TrustAnchors.read(file, bytes, Clock.systemUTC());
                 LOG.info("new authorities for the certificates of servers; file={}", file);
             }
         } catch (CertificateException mistake) {
@@ -50,19 +51,19 @@ public final class RemoteAuthorities extends X509ExtendedTrustManager {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, @Nullable SSLEngine engine)
             throws java.security.cert.CertificateException {
-        trusted.checkServerTrusted(chain, authType, engine);
+        trusted.check(manager -> manager.checkServerTrusted(chain, authType, engine));
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, @Nullable Socket socket)
             throws java.security.cert.CertificateException {
-        trusted.checkServerTrusted(chain, authType, socket);
+        trusted.check(manager -> manager.checkServerTrusted(chain, authType, socket));
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType)
             throws java.security.cert.CertificateException {
-        trusted.checkServerTrusted(chain, authType);
+        trusted.check(manager -> manager.checkServerTrusted(chain, authType));
     }
 
     @Override
@@ -85,7 +86,7 @@ public final class RemoteAuthorities extends X509ExtendedTrustManager {
 
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-        return trusted.getAcceptedIssuers();
+        return trusted.certificates().toArray(X509Certificate[]::new);
     }
 
     @Override

@@ -133,6 +133,18 @@ final class RevocationLists {
         }
     }
 
+    /** Returns whether a list, expired or not, names a certificate of the chain. */
+    boolean revokes(X509Certificate[] chain, Collection<X509Certificate> authorities) {
+        for (int i = 0; i < chain.length; i++) {
+            Signed list =
+                    listOf(chain[i].getIssuerX500Principal(), i + 1 < chain.length ? chain[i + 1] : null, authorities);
+            if (list != null && list.list.isRevoked(chain[i])) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private @Nullable Signed listOf(
             X500Principal issuer, @Nullable X509Certificate next, Collection<X509Certificate> authorities) {
         for (Signed each : lists) {

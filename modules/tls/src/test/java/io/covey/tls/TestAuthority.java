@@ -50,12 +50,22 @@ final class TestAuthority {
 
     X509Certificate sign(String subject, KeyPair of, GeneralName... alternativeNames)
             throws GeneralSecurityException, OperatorCreationException, IOException {
+        return sign(subject, of, Duration.ofDays(30), alternativeNames);
+    }
+
+    /** Returns another certificate for this CA's name and key. */
+    X509Certificate reissue(Duration validity) throws GeneralSecurityException, OperatorCreationException, IOException {
+        return sign(name, keys, validity);
+    }
+
+    X509Certificate sign(String subject, KeyPair of, Duration validity, GeneralName... alternativeNames)
+            throws GeneralSecurityException, OperatorCreationException, IOException {
         Instant now = Instant.now();
         X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
                         new X500Principal(name),
                         BigInteger.valueOf(serial++),
                         Date.from(now.minus(Duration.ofDays(1))),
-                        Date.from(now.plus(Duration.ofDays(30))),
+                        Date.from(now.plus(validity)),
                         new X500Principal(subject),
                         of.getPublic())
                 .addExtension(Extension.basicConstraints, true, new BasicConstraints(subject.equals(name)));

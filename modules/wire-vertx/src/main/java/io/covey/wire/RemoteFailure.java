@@ -51,6 +51,8 @@ final class RemoteFailure {
         String told = all.toString().toLowerCase(Locale.ROOT);
         if (told.contains("no subject alternative") || told.contains("no name matching") || told.contains("hostname")) {
             return "its certificate is for another name: " + last.getMessage();
+        } else if (told.contains("pinned certificate has expired")) {
+            return "its CA or pinned certificate in the bridge's ca-file has expired";
         } else if (told.contains("validity check")) {
             return "its certificate has expired, or is not valid yet: " + last.getMessage();
         } else if (told.contains("pkix path") || told.contains("certification path") || told.contains("trust anchor")) {

@@ -1,0 +1,163 @@
+package io.covey.tls;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
+import java.security.interfaces.EdECPublicKey;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The certificates of a CA file: CAs and pinned certificates. Java's trust manager never checks the validity period of a
+ * trust anchor, so this class gives it only those that have not expired. Thread-safe.
+ */
+final class TrustAnchors {
+    private static final int P_384_BITS = 384;
+
+    private final List<X509Certificate> certificates;
+    private final X509ExtendedTrustManager includingExpired;
+    private final Clock clock;
+    private volatile Unexpired unexpired;
+
+    /**
+     * @param manager null if all anchors have expired
+     * @param until when the next one expires
+     */
+    private record Unexpired(@Nullable X509ExtendedTrustManager manager, int count, Instant since, Instant until) {}
+
+    /** One of the checks of a trust manager. */
+    interface Check {
+        void run(X509ExtendedTrustManager manager) throws java.security.cert.CertificateException;
+    }
+
+    private TrustAnchors(List<X509Certificate> certificates, Clock clock) {
+        this.certificates = List.copyOf(certificates);
+        this.clock = clock;
+        includingExpired = manager(certificates);
+        unexpired = unexpiredAt(clock.instant());
+    }
+
+    static TrustAnchors read(Path file, byte[] bytes, Clock clock) throws CertificateException {
+        CertificateReader reader = new CertificateReader(false, "");
+        reader.read(file, bytes);
+        if (reader.certificates().isEmpty()) {
+            throw new CertificateException(false, "it has no certificate; it takes PEM text with BEGIN CERTIFICATE");
+        }
+        return new TrustAnchors(reader.certificates(), clock);
+    }
+
+    /** Returns all anchors, including expired ones. */
+    List<X509Certificate> certificates() {
+        return certificates;
+    }
+
+    int expiredCount() {
+        return certificates.size() - unexpired().count;
+    }
+
+    /** Returns when the next anchor expires, or {@link Instant#MAX} if all have. */
+    Instant nextExpiry() {
+        return unexpired().until;
+    }
+
+    /** Runs the check against the anchors that have not expired. */
+    void check(Check check) throws java.security.cert.CertificateException {
+        Unexpired current = unexpired();
+        if (current.manager != null) {
+            try {
+                check.run(current.manager);
+                return;
+            } catch (java.security.cert.CertificateException rejected) {
+                if (current.count == certificates.size()) {
+                    throw rejected;
+                }
+            }
+        }
+        check.run(includingExpired); // throws if the chain has another fault
+        throw new CertificateExpiredException("the CA or pinned certificate has expired");
+    }
+
+    /** Returns whether the chain contains an anchor or a certificate that an anchor signed. Ignores validity periods. */
+    boolean anchors(X509Certificate[] chain) {
+        for (X509Certificate link : chain) {
+            if (certificates.stream().anyMatch(anchor -> anchor.equals(link) || hasSigned(anchor, link))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean hasSigned(X509Certificate issuer, X509Certificate certificate) {
+        if (!issuer.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
+            return false;
+        }
+        try {
+            certificate.verify(issuer.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException otherKey) {
+            return false;
+        }
+    }
+
+    boolean hasEdDsaOrP521Key() {
+        return certificates.stream()
+                .map(X509Certificate::getPublicKey)
+                .anyMatch(key -> key instanceof EdECPublicKey
+                        || (key instanceof ECPublicKey ec
+                                && ec.getParams().getCurve().getField().getFieldSize() > P_384_BITS));
+    }
+
+    private Unexpired unexpired() {
+        Instant now = clock.instant();
+        Unexpired current = unexpired;
+        boolean clockSetBack = now.isBefore(current.since) && current.count < certificates.size();
+        if (now.isAfter(current.until) || clockSetBack) {
+            current = unexpiredAt(now);
+            unexpired = current;
+        }
+        return current;
+    }
+
+    private Unexpired unexpiredAt(Instant now) {
+        List<X509Certificate> valid = certificates.stream()
+                .filter(each -> !now.isAfter(each.getNotAfter().toInstant()))
+                .toList();
+        Instant until = valid.stream()
+                .map(each -> each.getNotAfter().toInstant())
+                .min(Instant::compareTo)
+                .orElse(Instant.MAX);
+        if (valid.size() == certificates.size()) {
+            return new Unexpired(includingExpired, valid.size(), now, until);
+        }
+        return new Unexpired(valid.isEmpty() ? null : manager(valid), valid.size(), now, until);
+    }
+
+    private static X509ExtendedTrustManager manager(List<X509Certificate> anchors) {
+        try {
+            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+            store.load(null, null);
+            for (int i = 0; i < anchors.size(); i++) {
+                store.setCertificateEntry(String.valueOf(i), anchors.get(i));
+            }
+            TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+            factory.init(store);
+            for (TrustManager each : factory.getTrustManagers()) {
+                if (each instanceof X509ExtendedTrustManager found) {
+                    return found;
+                }
+            }
+            throw new IllegalStateException("this Java has no PKIX trust manager");
+        } catch (GeneralSecurityException | IOException impossible) {
+            throw new IllegalStateException("cannot create an in-memory trust store", impossible);
+        }
+    }
+}
