@@ -33,6 +33,7 @@ public final class LogIn implements Authenticator, AutoCloseable {
 
     private final List<LogInMethod> methods;
     private final boolean allowAnonymous;
+    private final boolean bindsSessions;
     private final AccessControl access;
     private final LogInThreads threads;
     private final ScheduledExecutorService refresher =
@@ -40,9 +41,16 @@ public final class LogIn implements Authenticator, AutoCloseable {
 
     /**
      * @param allowAnonymous whether clients without any credentials may connect
+     * @param bindsSessions whether a session can only be opened by the user who created it
      * @param threads the threads of the methods; closed with this
      */
-    LogIn(List<LogInMethod> methods, boolean allowAnonymous, AccessControl access, LogInThreads threads) {
+    LogIn(
+            List<LogInMethod> methods,
+            boolean allowAnonymous,
+            boolean bindsSessions,
+            AccessControl access,
+            LogInThreads threads) {
+        this.bindsSessions = bindsSessions;
         this.methods = List.copyOf(methods);
         this.allowAnonymous = allowAnonymous;
         this.access = access;
@@ -60,6 +68,7 @@ public final class LogIn implements Authenticator, AutoCloseable {
         LogInThreads threads = new LogInThreads(1, waitingMax);
         return new LogIn(
                 List.of(PasswordLogIn.open(passwordFile, threads, new VerifiedPasswords(), true)),
+                false,
                 false,
                 AccessControl.OPEN,
                 threads);
@@ -113,12 +122,17 @@ public final class LogIn implements Authenticator, AutoCloseable {
                 if (permissions == null) {
                     answer.accept(AuthenticationStep.of(ReasonCode.SERVER_UNAVAILABLE));
                 } else {
-                    answer.accept(AuthenticationStep.success(reply.data(), permissions, accepted.validMillis()));
+                    answer.accept(AuthenticationStep.success(reply.data(), permissions, accepted.validMillis())
+                            .identifiedBy(accepted.credential(), sessionUser(accepted)));
                 }
             });
         } else if (reply.verdict() instanceof Verdict.Refused refused) {
             answer.accept(AuthenticationStep.refused(refused.reason(), refused.why()));
         }
+    }
+
+    private @Nullable String sessionUser(Verdict.Accepted accepted) {
+        return bindsSessions ? Objects.requireNonNullElse(accepted.userName(), "") : null;
     }
 
     private static ClientIdentity identity(LogInRequest client, Verdict.Accepted accepted) {
@@ -141,6 +155,11 @@ public final class LogIn implements Authenticator, AutoCloseable {
                 REFRESH_SECONDS,
                 REFRESH_SECONDS,
                 TimeUnit.SECONDS);
+    }
+
+    /** Returns a number that grows whenever credentials may have been revoked. */
+    public int revision() {
+        return methods.stream().mapToInt(LogInMethod::revision).sum();
     }
 
     /** Reads files again that have changed. Any thread may call this. */

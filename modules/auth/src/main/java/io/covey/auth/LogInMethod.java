@@ -25,6 +25,11 @@ interface LogInMethod {
     /** Reads files again that have changed. Called every second on a thread that may wait for the disk. */
     default void refresh() {}
 
+    /** Returns a number that grows whenever credentials of this method may have been revoked. */
+    default int revision() {
+        return 0;
+    }
+
     /** Ends what runs in the background. */
     default void close() {}
 }

@@ -24,6 +24,7 @@ public final class LogInSettings {
     private static final Logger LOG = LoggerFactory.getLogger(LogInSettings.class);
 
     private static final String CHAIN = "auth.chain";
+    private static final String BIND_SESSIONS = "auth.bind-sessions";
     private static final String DATABASE = "auth.sql.url";
     private static final Pattern DATABASES = Pattern.compile("jdbc:(postgresql|mariadb|mysql):.+");
 
@@ -63,6 +64,12 @@ public final class LogInSettings {
                     + configuration.source("auth.allow-anonymous")
                     + ") is not allowed without auth.password-file or another way to log in, since no client could"
                     + " connect; set auth.password-file");
+        }
+        if (chain.isEmpty() && passwords.isEmpty() && configuration.isOn(BIND_SESSIONS)) {
+            throw configuration.notAllowed(
+                    BIND_SESSIONS,
+                    "true",
+                    "false, unless an authentication method such as auth.password-file identifies users");
         }
         tokenSettings();
         if (has("auth.http.url")) {
@@ -267,7 +274,7 @@ public final class LogInSettings {
         for (Method method : chain) {
             methods.add(open(method, threads, verified, method == chain.get(chain.size() - 1)));
         }
-        return new LogIn(methods, allowAnonymous, access, threads);
+        return new LogIn(methods, allowAnonymous, configuration.isOn(BIND_SESSIONS), access, threads);
     }
 
     private int passwordThreads() {

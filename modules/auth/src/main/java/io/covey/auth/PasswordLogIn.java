@@ -4,11 +4,13 @@ import io.covey.config.UnusableFileException;
 import io.covey.config.WatchedFile;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets in clients whose user name and password are in the password file. A changed file counts within seconds; clients that are connected stay connected.
+ * Lets in clients whose user name and password are in the password file. A changed file counts within seconds, also for connected
+ * clients: removing a user or changing the hash revokes the credential.
  *
  * <p>Where no other method follows, a CONNECT with an unknown user name takes as long as one with a wrong password, so that nobody can find out which users
  * exist.
@@ -65,7 +67,7 @@ final class PasswordLogIn implements LogInMethod {
         if (client.isAnonymous() || hash == null && !isLast) {
             answer.accept(Verdict.unknown());
         } else if (hash != null && verified.isKnown(given, hash)) {
-            answer.accept(Verdict.accepted(user));
+            answer.accept(accepted(user, hash));
         } else {
             threads.find(() -> compare(user, given, hash, users.slowest), answer);
         }
@@ -75,7 +77,7 @@ final class PasswordLogIn implements LogInMethod {
     private Verdict compare(@Nullable String user, byte[] password, @Nullable String hash, String slowest) {
         // Of many clients with one user name that came together, the first has proved it.
         if (hash != null && verified.isKnown(password, hash)) {
-            return Verdict.accepted(user);
+            return accepted(user, hash);
         }
         if (hash == null || !PasswordHash.matches(password, hash)) {
             if (hash == null || PasswordHash.duration(hash) < PasswordHash.duration(slowest)) {
@@ -84,15 +86,33 @@ final class PasswordLogIn implements LogInMethod {
             return Verdict.refused("");
         }
         verified.add(password, hash);
-        return Verdict.accepted(user);
+        return accepted(user, hash);
+    }
+
+    private Verdict accepted(@Nullable String user, @Nullable String hash) {
+        String name = Objects.requireNonNull(user, "only a named user has a hash");
+        return Verdict.accepted(name, () -> {
+            String current = file.content().file.hashOf(name);
+            if (current == null) {
+                return "its user was deleted from the password file";
+            }
+            return current.equals(hash) ? null : "the password of its user has changed";
+        });
     }
 
     @Override
     public @Nullable Dialogue dialogue(String method, LogInRequest client) {
         Users users = file.content();
-        return method.equals(ScramDialogue.METHOD) && users.hasScram
-                ? new ScramDialogue(user -> scramHash(users.file, user))
-                : null;
+        if (!method.equals(ScramDialogue.METHOD) || !users.hasScram) {
+            return null;
+        }
+        Dialogue scram = new ScramDialogue(user -> scramHash(users.file, user));
+        return (data, answer) -> scram.next(data, reply -> answer.accept(revocable(reply, users.file)));
+    }
+
+    private Dialogue.Reply revocable(Dialogue.Reply reply, PasswordFile users) {
+        String user = reply.verdict() instanceof Verdict.Accepted accepted ? accepted.userName() : null;
+        return user == null ? reply : new Dialogue.Reply(accepted(user, users.hashOf(user)), reply.data());
     }
 
     private ScramHash scramHash(PasswordFile users, String user) {
@@ -104,5 +124,10 @@ final class PasswordLogIn implements LogInMethod {
     @Override
     public void refresh() {
         file.refresh();
+    }
+
+    @Override
+    public int revision() {
+        return file.revision();
     }
 }

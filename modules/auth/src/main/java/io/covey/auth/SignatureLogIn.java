@@ -38,7 +38,11 @@ final class SignatureLogIn implements LogInMethod {
         if (secret == null) {
             answer.accept(Verdict.unknown());
         } else if (isSigned(client, secret)) {
-            answer.accept(Verdict.accepted(accessKey));
+            answer.accept(Verdict.accepted(
+                    accessKey,
+                    () -> secret.equals(keys.content().secretOf(accessKey))
+                            ? null
+                            : "its access key was deleted or has another secret key"));
         } else {
             answer.accept(Verdict.refused("its signature does not fit its client id and access key; the password is"
                     + " Base64(HMAC-SHA1(secret key, client id or group id))"));
@@ -74,5 +78,10 @@ final class SignatureLogIn implements LogInMethod {
     @Override
     public void refresh() {
         keys.refresh();
+    }
+
+    @Override
+    public int revision() {
+        return keys.revision();
     }
 }

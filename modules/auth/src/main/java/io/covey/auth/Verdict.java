@@ -1,6 +1,7 @@
 package io.covey.auth;
 
 import io.covey.connection.AuthenticationStep;
+import io.covey.connection.Credential;
 import io.covey.protocol.ReasonCode;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +17,14 @@ sealed interface Verdict {
      * @param userName the user that the access rules go by, or null
      * @param attributes further facts for access rules, by name
      * @param validMillis how long the proof holds, or {@link AuthenticationStep#FOR_EVER}
+     * @param credential reports a later revocation
      */
-    record Accepted(@Nullable String userName, Map<String, String> attributes, long validMillis) implements Verdict {}
+    record Accepted(@Nullable String userName, Map<String, String> attributes, long validMillis, Credential credential)
+            implements Verdict {
+        Accepted(@Nullable String userName, Map<String, String> attributes, long validMillis) {
+            this(userName, attributes, validMillis, Credential.IRREVOCABLE);
+        }
+    }
 
     /**
      * The client must not connect, whatever other methods would say.
@@ -34,6 +41,11 @@ sealed interface Verdict {
     /** The client is this user. */
     static Verdict accepted(@Nullable String userName) {
         return new Accepted(userName, Map.of(), AuthenticationStep.FOR_EVER);
+    }
+
+    /** The client is this user until the credential is revoked. */
+    static Verdict accepted(@Nullable String userName, Credential credential) {
+        return new Accepted(userName, Map.of(), AuthenticationStep.FOR_EVER, credential);
     }
 
     static Verdict refused(ReasonCode reason) {

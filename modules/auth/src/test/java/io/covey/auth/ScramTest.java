@@ -146,4 +146,29 @@ class ScramTest {
                 .isEqualTo(ScramHash.ofNobody("x", mac).salt())
                 .isNotEqualTo(ScramHash.ofNobody("y", mac).salt());
     }
+
+    @Test
+    void deletingAUserOrChangingThePasswordRevokesOnlyThatUser() throws Exception {
+        Path file = directory.resolve("passwords");
+        PasswordFile.change(file, users -> users.withScram("anna", bytes("a"))
+                .with("ben", bytes("b"), 4)
+                .with("cleo", bytes("c"), 4));
+        try (TestLogIn logIn = new TestLogIn("auth.password-file=" + file)) {
+            AuthenticationStep anna = scram(logIn, "anna", "a");
+            AuthenticationStep ben = logIn.step("c", "ben", "b");
+            AuthenticationStep cachedBen = logIn.step("c", "ben", "b");
+            AuthenticationStep cleo = logIn.step("c", "cleo", "c");
+            assertThat(anna.credential().revocation()).isNull();
+
+            PasswordFile.change(
+                    file, users -> users.withScram("anna", bytes("new")).without("ben"));
+            logIn.logIn.refresh();
+
+            assertThat(logIn.logIn.revision()).isPositive();
+            assertThat(anna.credential().revocation()).contains("password of its user has changed");
+            assertThat(ben.credential().revocation()).contains("deleted");
+            assertThat(cachedBen.credential().revocation()).contains("deleted");
+            assertThat(cleo.credential().revocation()).isNull();
+        }
+    }
 }

@@ -79,4 +79,19 @@ class SignatureLogInTest {
         assertThatThrownBy(() -> new TestLogIn("auth.signature-file=" + file))
                 .hasMessageContaining("line 1: not of the form access-key:secret-key");
     }
+
+    @Test
+    void changingASecretKeyRevokesItsClients(@TempDir Path temporary) throws Exception {
+        Path keys = Files.writeString(temporary.resolve("keys"), "one:secret\ntwo:secret\n");
+        try (TestLogIn node = new TestLogIn("auth.signature-file=" + keys)) {
+            var one = node.step("c", "one", SignatureLogIn.signature("c", "secret"));
+            var two = node.step("c", "two", SignatureLogIn.signature("c", "secret"));
+
+            Files.writeString(keys, "one:secret\ntwo:another secret\n");
+            node.logIn.refresh();
+
+            assertThat(one.credential().revocation()).isNull();
+            assertThat(two.credential().revocation()).contains("access key");
+        }
+    }
 }

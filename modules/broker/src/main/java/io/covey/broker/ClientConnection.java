@@ -29,6 +29,11 @@ public interface ClientConnection extends PacketOutput {
         return null;
     }
 
+    /** Returns why the client certificate is no longer accepted, for the log; null if it is, or if there is none. */
+    default @Nullable String certificateRevocation() {
+        return null;
+    }
+
     /** The client's name in a certificate that a proxy in front has verified, where the operator wants that; else null. */
     default @Nullable String certifiedName() {
         return null;

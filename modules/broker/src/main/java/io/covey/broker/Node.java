@@ -266,6 +266,11 @@ public final class Node {
         eachShard(shard -> shard.disconnectClient(clientId));
     }
 
+    /** Closes this node's connections whose credential or certificate has been revoked, with 0x87. From any thread. */
+    public void disconnectRevoked() {
+        eachShard(Shard::disconnectRevoked);
+    }
+
     /** Lists sessions of the whole cluster whose client ids come after this one, at most {@code max}, sorted by client id. From any thread. */
     public void findClients(SessionFilter filter, String after, int max, ClientsAnswer answer) {
         Shard shard = shards.get(0);

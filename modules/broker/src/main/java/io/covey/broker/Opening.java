@@ -6,6 +6,7 @@ import io.covey.bucket.Result;
 import io.covey.bucket.UpkeepCommand;
 import io.covey.connection.AuthenticationStep;
 import io.covey.connection.Connection;
+import io.covey.connection.Credential;
 import io.covey.connection.OpenRequest;
 import io.covey.protocol.Auth;
 import io.covey.protocol.Connect;
@@ -37,6 +38,8 @@ final class Opening {
     private Command.@Nullable OpenSession asked;
     private long number;
     private String refusal = "";
+    private Credential credential = Credential.IRREVOCABLE;
+    private @Nullable String sessionUser;
     private long kickedUpTo = -1;
     private long waitingSinceMicros = -1;
     private long untilMillis = Long.MAX_VALUE;
@@ -92,9 +95,30 @@ final class Opening {
         if (shard.mayServe() && !output.isClosed()) {
             untilMillis = Long.MAX_VALUE;
             refusal = step.why();
+            if (step.reason() == ReasonCode.SUCCESS) {
+                credential = step.credential();
+                sessionUser = step.sessionUser();
+                if (closeIfRevoked()) { // revoked while the authenticator was checking it
+                    return;
+                }
+            }
             connection.authenticated(step, shard.nowMillis());
             client.settle();
         }
+    }
+
+    /** Closes the connection with 0x87 if its credential or certificate has been revoked, and returns whether it did. */
+    boolean closeIfRevoked() {
+        if (output.isClosed()) {
+            return false;
+        }
+        String revocation = credential.revocation();
+        revocation = revocation == null ? output.certificateRevocation() : revocation;
+        if (revocation != null) {
+            refusal = revocation;
+            client.shutDown(ReasonCode.NOT_AUTHORIZED);
+        }
+        return revocation != null;
     }
 
     // The session.
@@ -120,7 +144,8 @@ final class Opening {
                 request.receiveMaximum(),
                 request.will(),
                 Command.OpenSession.NO_TICKET,
-                queueLimits()));
+                queueLimits(),
+                sessionUser));
     }
 
     private QueueLimits queueLimits() {
@@ -160,6 +185,12 @@ final class Opening {
         if (result instanceof Result.Refused) {
             client.finish();
             refuse(ReasonCode.QUOTA_EXCEEDED);
+        } else if (result instanceof Result.BoundToOtherUser) {
+            client.finish();
+            refusal =
+                    "the session of this client id belongs to another user (auth.bind-sessions); use another client id,"
+                            + " or delete the session";
+            refuse(ReasonCode.NOT_AUTHORIZED); // [MQTT-3.1.4-2]
         } else if (result instanceof Result.Occupied occupied && connection.wantsSession()) {
             beginWaiting();
             shard.vacancies.await(client, occupied);

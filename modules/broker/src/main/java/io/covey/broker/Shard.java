@@ -182,6 +182,10 @@ final class Shard implements BucketCommands {
         connections.remove(connection);
     }
 
+    void disconnectRevoked() {
+        new RevocationScan(this, List.copyOf(connections).iterator()).run();
+    }
+
     /** Counts stuck sessions: one more, or one less. */
     void countStuck(int by) {
         stuck += by;

@@ -6,6 +6,7 @@ import io.covey.connection.PacketOutput;
 import io.covey.protocol.ControlPacket;
 import io.covey.protocol.Delivery;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Sends packets to one client until its connection is closed, and stops reading from it while there is no room. Owned by the shard's loop. */
 final class WireOutput implements PacketOutput {
@@ -127,6 +128,11 @@ final class WireOutput implements PacketOutput {
 
     String remoteAddress() {
         return wire.remoteAddress();
+    }
+
+    @Nullable
+    String certificateRevocation() {
+        return wire.certificateRevocation();
     }
 
     /** Who is at the other end. */

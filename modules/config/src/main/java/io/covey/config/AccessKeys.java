@@ -17,6 +17,10 @@ final class AccessKeys {
                             "users and the hashes of their passwords, written by scripts/covey passwd or mosquitto_passwd; read again when it changes")
                     .knownAs("authentication (password_based:built_in_database)", "", "password_file")
                     .inVerneMq("vmq_passwd.password_file"),
+            Setting.onOff(
+                    "auth.bind-sessions",
+                    false,
+                    "whether a session belongs to the user who created it, so that other users cannot take over its client id"),
             Setting.number(
                     "auth.password-threads",
                     0L,

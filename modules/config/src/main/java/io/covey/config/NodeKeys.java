@@ -72,6 +72,11 @@ final class NodeKeys {
                             "require_certificate")
                     .inVerneMq("listener.*.require_certificate"),
             Setting.choice(
+                    "listeners.*.tls-library",
+                    "auto",
+                    List.of("auto", "java"),
+                    "auto prefers BoringSSL, whose handshakes are faster; java also accepts Ed25519 and P-521 client certificates from a CA with another key type"),
+            Setting.choice(
                             "listeners.*.certificate-identity",
                             "none",
                             List.of("none", "user-name", "client-id", "both"),

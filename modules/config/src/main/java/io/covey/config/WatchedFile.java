@@ -9,6 +9,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +28,7 @@ public final class WatchedFile<T> {
     private final int bytesMax;
     private final Parser<T> parser;
     private volatile T content;
+    private final AtomicInteger revision = new AtomicInteger();
     private FileStamp seen;
     private FileStamp looked;
 
@@ -71,6 +73,11 @@ public final class WatchedFile<T> {
         return content;
     }
 
+    /** Returns how often the content has changed. */
+    public int revision() {
+        return revision.get();
+    }
+
     /**
      * Reads the file if it has changed, but not while it still changes: a part of it could mean something else than the whole. So it must be the same at
      * two calls.
@@ -106,6 +113,7 @@ public final class WatchedFile<T> {
                 return false; // Kubernetes sets the owner of mounted secrets again every minute or so
             }
             content = parse(bytes);
+            revision.incrementAndGet();
             LOG.info("{} {} has changed and is in force; {}", kind, path, content);
             return true;
         } catch (UnusableFileException mistake) {

@@ -39,8 +39,9 @@ class AccessTest {
     @BeforeAll
     static void start() throws Exception {
         file = Files.writeString(directory.resolve("acl"), RULES);
-        Path passwords = NamedClient.passwords(directory.resolve("passwords"), "ann", "editor");
-        nodes = ClusterProcesses.start(2, List.of("access.file=" + file, "auth.password-file=" + passwords));
+        Path passwords = NamedClient.passwords(directory.resolve("passwords"), "ann", "editor", "leaver");
+        nodes = ClusterProcesses.start(
+                2, List.of("access.file=" + file, "auth.password-file=" + passwords, "auth.bind-sessions=true"));
     }
 
     @AfterAll
@@ -156,6 +157,67 @@ class AccessTest {
             }
         } finally {
             change(RULES);
+        }
+    }
+
+    private static ConnectBytes as(Probe clients, String role, String user) {
+        return clients.connect(role).userName(Bytes.utf8(user)).password(Bytes.utf8(NamedClient.PASSWORD));
+    }
+
+    @Test
+    void aDeletedUserIsDisconnectedAtEveryNode() throws Exception {
+        try (Probe first = nodes.probe(0, Mqtt.V5);
+                Probe second = nodes.probe(1, Mqtt.V5)) {
+            Wire here = first.accepted(as(first, "here", "leaver"));
+            Wire there = second.accepted(as(second, "there", "leaver"));
+            Wire other = second.accepted(as(second, "other", "ann"));
+
+            nodes.node(0).delete("/api/v1/users/leaver");
+
+            here.refused(0x87);
+            there.refused(0x87);
+            other.quiet();
+            Waiting.untilDone(
+                    "the log has the reason",
+                    () -> assertThat(nodes.node(1).log()).contains("its user was deleted from the password file"));
+        }
+    }
+
+    @Test
+    void anotherUserCannotTakeOverABoundSession() throws Exception {
+        try (Probe first = nodes.probe(0, Mqtt.V5);
+                Probe second = nodes.probe(1, Mqtt.V5)) {
+            byte[] clientId = Bytes.utf8("bound");
+            Wire owner =
+                    first.accepted(as(first, "", "ann").clientIdBytes(clientId).persistent());
+
+            second.send(as(second, "", "editor").clientIdBytes(clientId)).connectRefused(0x87);
+
+            owner.quiet();
+            second.accepted(as(second, "", "ann").clientIdBytes(clientId).persistent(), true);
+            Waiting.untilDone(
+                    "the log has the reason",
+                    () -> assertThat(nodes.node(1).log()).contains("belongs to another user"));
+        }
+    }
+
+    @Test
+    void withAMosquittoFileAClientConnectsWithoutItsDeniedWill() throws Exception {
+        try (Probe clients = nodes.probe(0, Mqtt.V5)) {
+            Wire editor = clients.accepted(as(clients, "editor", "editor")).subscribe("wills/#", 1);
+
+            clients.accepted(as(clients, "device", "ann").will("wills/ann", "denied", 1, false))
+                    .drop();
+            clients.accepted(as(clients, "device", "editor")
+                            .clientIdBytes(Bytes.utf8("will-editor"))
+                            .will("wills/editor", "allowed", 1, false))
+                    .drop();
+
+            editor.receive("wills/editor", "allowed");
+            editor.quiet();
+            Waiting.untilDone(
+                    "the log names the will",
+                    () -> assertThat(nodes.node(0).log()).contains("wills/ann"));
         }
     }
 }

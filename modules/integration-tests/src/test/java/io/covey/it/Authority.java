@@ -57,6 +57,10 @@ final class Authority {
         sign(name, subject, "DNS:localhost", List.of("-newkey", "ed25519", "-nodes"));
     }
 
+    void signP521(String name, String subject) throws IOException, InterruptedException {
+        sign(name, subject, "DNS:localhost", List.of("-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-521", "-nodes"));
+    }
+
     private void sign(String name, String subject, String alternativeName, List<String> newKey)
             throws IOException, InterruptedException {
         List<String> request =

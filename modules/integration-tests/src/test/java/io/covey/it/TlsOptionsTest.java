@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -37,7 +38,7 @@ class TlsOptionsTest {
         authority.sign("good", "/CN=good", "DNS:good");
         authority.sign("stolen", "/CN=stolen", "DNS:stolen");
         authority.revoke();
-        ports = LoopbackPorts.free(6);
+        ports = LoopbackPorts.free(8);
         List<String> settings = new ArrayList<>();
         for (String listener : List.of("several.", "checking.", "web.")) {
             String prefix = "listeners." + listener;
@@ -57,6 +58,18 @@ class TlsOptionsTest {
                 "listeners.several.certificates=" + authority.file("plant.key") + "," + authority.file("plant.crt"),
                 "listeners.checking.client-ca-file=" + authority.file("ca.crt"),
                 "listeners.checking.crl-file=" + authority.file("crl.pem")));
+        authority.signP521("p521", "/CN=p521");
+        for (String listener : List.of("java", "pinned")) {
+            String prefix = "listeners." + listener + ".";
+            boolean pinned = listener.equals("pinned");
+            settings.addAll(List.of(
+                    prefix + "type=tls",
+                    prefix + "port=" + ports[pinned ? 7 : 6],
+                    prefix + "certificate-file=" + authority.file("server.crt"),
+                    prefix + "key-file=" + authority.file("server.key"),
+                    prefix + "client-ca-file=" + authority.file(pinned ? "edwards.crt" : "ca.crt"),
+                    prefix + "tls-library=" + (pinned ? "auto" : "java")));
+        }
         List<String> javaOptions = test.getTestClass().orElseThrow() == TlsOptionsTest.class
                 ? List.of()
                 : List.of("-Dio.netty.handler.ssl.noOpenSsl=true");
@@ -146,11 +159,44 @@ class TlsOptionsTest {
                 .contains("Verify return code: 0 (ok)");
     }
 
+    @Test
+    void acceptsEd25519AndP521ClientCertificates() throws Exception {
+        assertThat(publish("edwards", ports[6])).isEmpty();
+        assertThat(publish("p521", ports[6])).isEmpty();
+        assertThat(node.log()).contains("listener pinned speaks TLS; library=Java");
+    }
+
+    private static Process connect(String name) throws Exception {
+        Process client = new ProcessBuilder(
+                        "openssl",
+                        "s_client",
+                        "-quiet",
+                        "-connect",
+                        "localhost:" + ports[3],
+                        "-cert",
+                        authority.file(name + ".crt"),
+                        "-key",
+                        authority.file(name + ".key"))
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        client.getOutputStream()
+                .write(new ConnectBytes(Mqtt.V311, "connected-" + name)
+                        .keepAlive(0)
+                        .bytes());
+        client.getOutputStream().flush();
+        assertThat(client.getInputStream().readNBytes(4)).containsExactly(0x20, 2, 0, 0);
+        return client;
+    }
+
     private static String publish(String name) throws Exception {
+        return publish(name, ports[3]);
+    }
+
+    private static String publish(String name, int port) throws Exception {
         return Authority.run(List.of(
                 "mosquitto_pub",
                 "-p",
-                "" + ports[3],
+                "" + port,
                 "--cafile",
                 authority.file("ca.crt"),
                 "--cert",
@@ -218,7 +264,21 @@ class TlsOptionsTest {
             assertThat(resume(version)).contains("Reused, ");
         }
 
-        authority.revoke("stolen");
+        Process good = connect("good");
+        Process stolen = connect("stolen");
+        try {
+            authority.revoke("stolen");
+
+            assertThat(stolen.waitFor(60, TimeUnit.SECONDS))
+                    .as("the revoked client is disconnected")
+                    .isTrue();
+            good.getOutputStream().write(new byte[] {(byte) 0xC0, 0});
+            good.getOutputStream().flush();
+            assertThat(good.getInputStream().readNBytes(2)).as("PINGRESP").containsExactly(0xD0, 0);
+        } finally {
+            good.destroy();
+            stolen.destroy();
+        }
 
         Waiting.untilDone("the node has read the new list", () -> assertThatThrownBy(() -> publish("stolen"))
                 .isInstanceOf(AssertionError.class));

@@ -23,7 +23,7 @@ record Refusal(String why, String remedy) {
                         ? new Refusal(
                                 "it sent nothing for one and a half times its Keep Alive",
                                 "look at its network, or raise its Keep Alive")
-                        : null;
+                        : reason == ReasonCode.NOT_AUTHORIZED && !detail.isEmpty() ? new Refusal(detail, "") : null;
             case SUBSCRIPTION_REFUSED -> subscription(reason, ClientLog.shown(detail));
             default -> null;
         };

@@ -167,6 +167,7 @@ final class CoveyServer implements Drain, Reload.Target {
                 }
             });
             CertificateWatch.begin(settings, opened, metrics, managementVertx);
+            watchRevocations(byMethods);
             while (runIncarnation(incarnation, users, deployed)) {
                 metrics.countRestart();
                 incarnation = random.nextLong() >>> 1;
@@ -220,6 +221,17 @@ final class CoveyServer implements Drain, Reload.Target {
                                 managementVertx.setTimer(TimeUnit.SECONDS.toMillis(seconds), timer -> task.run()),
                         peer -> metrics.countSlowed(peer.listener(), "takeovers"),
                         authenticator);
+    }
+
+    private void watchRevocations(LogIn users) {
+        RevocationWatch watch = new RevocationWatch(
+                () -> users.revision() + ListenerCertificates.revision(settings.listeners()), () -> {
+                    Node current = running.node();
+                    if (current != null) {
+                        current.disconnectRevoked();
+                    }
+                });
+        managementVertx.setPeriodic(RevocationWatch.POLL_MILLIS, timer -> watch.poll());
     }
 
     private void watchClock() {

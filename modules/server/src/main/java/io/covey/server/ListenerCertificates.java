@@ -51,12 +51,15 @@ final class ListenerCertificates {
         }
         ClientAuthorities authorities = authorities(configuration, prefix);
         ServerCertificates certificates = certificates(configuration, prefix, certificate, key);
+        boolean javaTls = configuration.text(prefix + "tls-library").equals("java");
         return new TlsSettings(
                 certificates,
                 authorities,
                 configuration.text(prefix + "client-certificates").equals("required"),
                 () -> certificates.revision() + (authorities == null ? 0 : authorities.revision()),
-                identity(configuration, prefix));
+                identity(configuration, prefix),
+                chain -> authorities == null ? null : authorities.revocation(chain),
+                () -> javaTls || (authorities != null && authorities.hasEdDsaOrP521Key()));
     }
 
     /** What clients are named by their certificates; null if they name themselves. */
@@ -181,6 +184,15 @@ final class ListenerCertificates {
                 log.look("listener " + listener, each.files(), each.expires(), "clients refuse it");
             }
         });
+        for (ListenerSettings listener : listeners) {
+            if (listener.tls() != null && listener.tls().authorities() instanceof ClientAuthorities authorities) {
+                log.look(
+                        "a client CA of listener " + listener.name(),
+                        "listeners." + listener.name() + ".client-ca-file",
+                        authorities.nextExpiry(),
+                        "its clients are rejected");
+            }
+        }
     }
 
     /** Adds to the metrics when certificates and revocation lists expire. */
@@ -195,6 +207,17 @@ final class ListenerCertificates {
                         listener.name(), () -> Objects.requireNonNullElse(authorities.listsExpire(), Instant.MAX));
             }
         }
+    }
+
+    /** Returns a number that grows whenever a client certificate may have been revoked. */
+    static int revision(List<ListenerSettings> listeners) {
+        int revision = 0;
+        for (ListenerSettings listener : listeners) {
+            if (listener.tls() != null && listener.tls().authorities() instanceof ClientAuthorities authorities) {
+                revision += authorities.revision();
+            }
+        }
+        return revision;
     }
 
     /** Reads the files again, and uses those that have changed. Blocks on the disk. */

@@ -43,6 +43,10 @@ record HandshakeFailure(String why, String remedy) {
             return new HandshakeFailure(
                     "its certificate has been revoked", "the revocation lists are in listeners.*.crl-file");
         }
+        if (told.contains("pinned certificate has expired")) {
+            return new HandshakeFailure(
+                    "its CA or pinned certificate has expired", "renew that certificate in listeners.*.client-ca-file");
+        }
         if (told.contains("revocation list of")) {
             return new HandshakeFailure(
                     "its certificate cannot be checked, since " + messageWith("revocation list of", cause),
@@ -58,7 +62,8 @@ record HandshakeFailure(String why, String remedy) {
                 || told.contains("null cert chain")) {
             return new HandshakeFailure(
                     "it shows no certificate, and this listener asks for one",
-                    "give the client a certificate that an authority in listeners.*.client-ca-file has signed");
+                    "give the client a certificate that an authority in listeners.*.client-ca-file has signed;"
+                            + " if its key is Ed25519 or P-521, set listeners.*.tls-library to java");
         }
         if (told.contains("is not a ca certificate")) {
             return new HandshakeFailure(

@@ -657,6 +657,16 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
     }
 
     @Override
+    public @Nullable String certificateRevocation() {
+        TlsSettings tls = settings.tls();
+        if (tls == null || tls.authorities() == null) {
+            return null;
+        }
+        X509Certificate[] chain = TlsHandlers.chain(channel);
+        return chain == null ? null : tls.revocation().check(chain);
+    }
+
+    @Override
     public String listener() {
         return settings.name();
     }

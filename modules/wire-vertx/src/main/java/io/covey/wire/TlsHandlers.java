@@ -14,7 +14,9 @@ import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.SimpleKeyManagerFactory;
 import java.security.KeyStore;
 import java.security.SecureRandom;
+import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManager;
@@ -67,6 +69,7 @@ final class TlsHandlers {
 
     private SslProvider provider() {
         return OpenSsl.isAvailable()
+                        && !settings.javaTls().getAsBoolean()
                         && JAVA_KEY_TYPES.stream()
                                 .allMatch(each -> settings.certificate().getServerAliases(each, null) == null)
                 ? SslProvider.OPENSSL
@@ -138,11 +141,19 @@ final class TlsHandlers {
 
     /** The certificate that the client of a connection has shown, or null. */
     static @Nullable X509Certificate certificate(Channel channel) {
+        X509Certificate[] chain = chain(channel);
+        return chain == null ? null : chain[0];
+    }
+
+    /** Returns the client's certificate chain, starting with its own certificate, or null. */
+    static X509Certificate @Nullable [] chain(Channel channel) {
         SslHandler handler = channel.pipeline().get(SslHandler.class);
+        if (handler == null) {
+            return null;
+        }
         try {
-            return handler == null
-                    ? null
-                    : (X509Certificate) handler.engine().getSession().getPeerCertificates()[0];
+            Certificate[] chain = handler.engine().getSession().getPeerCertificates();
+            return Arrays.copyOf(chain, chain.length, X509Certificate[].class);
         } catch (SSLPeerUnverifiedException none) {
             return null;
         }

@@ -130,7 +130,9 @@ class MqttListenersTest {
                     asking.add(Thread.currentThread());
                     return 1;
                 },
-                null);
+                null,
+                chain -> null,
+                () -> false);
         Vertx vertx = Vertx.vertx();
         VertxEventLoops loops = WireFixture.await(VertxEventLoops.deploy(vertx, 1, 0, System::currentTimeMillis));
 
