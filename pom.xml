@@ -27,6 +27,7 @@
     <module>modules/local</module>
     <module>modules/grid</module>
     <module>modules/cluster-hazelcast</module>
+    <module>modules/outbound</module>
     <module>modules/access</module>
     <module>modules/auth</module>
     <module>modules/observability</module>
@@ -319,6 +320,11 @@
       <dependency>
         <groupId>io.covey</groupId>
         <artifactId>covey-cluster-hazelcast</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.covey</groupId>
+        <artifactId>covey-outbound</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

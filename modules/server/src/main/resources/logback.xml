@@ -21,6 +21,8 @@
   <logger name="io.netty" level="WARN" />
   <!-- The driver of MariaDB writes down each packet, with passwords of clients. -->
   <logger name="org.mariadb" level="WARN" />
+  <!-- Covey reports database failures itself; HikariCP adds a stack trace for each broken connection. -->
+  <logger name="com.zaxxer.hikari" level="OFF" />
   <root level="${COVEY_LOG_LEVEL:-INFO}">
     <appender-ref ref="STDERR" />
   </root>

@@ -31,4 +31,9 @@ public interface AccessControl {
     default void refresh() {
         // Most of what says yes or no without a file never changes.
     }
+
+    /** Closes connections to an authorization service. */
+    default void close() {
+        // Without a service there is nothing to close.
+    }
 }

@@ -6,6 +6,7 @@ import io.covey.config.TextFile;
 import io.covey.config.UnusableFileException;
 import io.covey.config.WatchedFile;
 import io.covey.connection.Permissions;
+import io.covey.outbound.HttpSettings;
 import io.covey.protocol.QoS;
 import io.covey.protocol.TopicFilters;
 import java.nio.file.Path;
@@ -112,7 +113,7 @@ public final class AccessRules implements AccessControl {
     private static Rules rulesOf(Configuration configuration) {
         List<Rule> configured = configured(configuration);
         if (!configuration.text("access.http.url").isEmpty()) {
-            configuration.address("access.http.url");
+            HttpSettings.read(configuration, "access.http.url");
         }
         String path = configuration.text("access.file");
         try {
@@ -190,6 +191,13 @@ public final class AccessRules implements AccessControl {
         WatchedFile<Rules> file = source.file();
         if (file != null) {
             file.refreshWhenQuiet();
+        }
+    }
+
+    @Override
+    public void close() {
+        if (service != null) {
+            service.close();
         }
     }
 }

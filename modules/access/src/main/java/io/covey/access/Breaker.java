@@ -1,6 +1,8 @@
 package io.covey.access;
 
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps clients from waiting for a service that does not answer. After some failures in a row, one client a second is let through to try again, and the others
@@ -12,8 +14,17 @@ public final class Breaker {
 
     static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    private static final Logger LOG = LoggerFactory.getLogger(Breaker.class);
+
+    private final String setting;
     private int failures;
     private long triedNanos;
+    private String lastFailure = "";
+
+    /** @param setting the configuration key of the service, for the log */
+    public Breaker(String setting) {
+        this.setting = setting;
+    }
 
     /** Whether the last attempts have all failed. */
     public synchronized boolean isOpen() {
@@ -32,11 +43,29 @@ public final class Breaker {
         return true;
     }
 
-    /** Notes whether the service has answered, with whatever. */
-    public synchronized void answered(boolean answered, long nowNanos) {
-        failures = answered ? 0 : Math.min(failures + 1, FAILURES_MAX);
-        if (!answered) {
-            triedNanos = nowNanos;
+    /** Records a response, which closes the breaker. */
+    public synchronized void succeeded() {
+        if (isOpen()) {
+            LOG.info("circuit breaker closed, the service responds again; setting={}", setting);
         }
+        failures = 0;
+    }
+
+    /** Records a failure. The reason is logged, so it must not contain credentials. */
+    public synchronized void failed(String reason, long nowNanos) {
+        if (failures == FAILURES_MAX - 1) {
+            LOG.warn(
+                    "circuit breaker opened, refusing clients and retrying once a second; setting={} reason={}",
+                    setting,
+                    reason);
+        }
+        failures = Math.min(failures + 1, FAILURES_MAX);
+        triedNanos = nowNanos;
+        lastFailure = reason;
+    }
+
+    /** Describes why clients are refused while the breaker is open. */
+    public synchronized String reason() {
+        return "circuit breaker open; last error: " + lastFailure;
     }
 }

@@ -1,102 +1,104 @@
 package io.covey.access;
 
+import io.covey.outbound.HttpEndpoint;
+import io.covey.outbound.HttpSettings;
+import io.covey.protocol.ReasonCode;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jose4j.json.JsonUtil;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** A service of the operator that answers questions about clients: POST with a JSON object. Any thread may use it. */
-public final class JsonService {
-    private static final int ANSWER_CHARACTERS_MAX = 1 << 20;
+/** An authentication or authorization service that takes a JSON object by POST, behind a circuit breaker. Thread-safe. */
+public final class JsonService implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(JsonService.class);
 
-    private final URI address;
-    private final String authorization;
-    private final Duration timeout;
-    private final String[] headers;
-    private final HttpClient http;
-    private final Breaker breaker = new Breaker();
+    private final String section;
+    private final HttpEndpoint endpoint;
+    private final Map<String, String> headers = new HashMap<>();
+    private final Breaker breaker;
 
     /**
-     * Understands an answer.
+     * Interprets a response.
      *
-     * @param <T> what the answer means
+     * @param <T> what the response means
      */
     @FunctionalInterface
     public interface Reader<T> {
-        /** @throws IOException if the answer makes no sense, or says that the service has failed */
+        /** @throws IOException if the response is invalid, or reports a failure of the service */
         T read(int status, String body) throws IOException;
     }
 
     /**
-     * @param authorization the value of the header Authorization; empty for none
-     * @param timeout how long an answer may take
-     * @param headers names and values of further headers in turn
+     * @param section the prefix of the service's configuration keys, for messages
+     * @param connections the maximum number of concurrent requests
+     * @param headers additional request headers
      */
-    public JsonService(URI address, String authorization, Duration timeout, String... headers) {
-        this.address = address;
-        this.authorization = authorization;
-        this.timeout = timeout;
-        this.headers = headers.clone();
-        this.http = HttpClient.newBuilder().connectTimeout(timeout).build();
+    public JsonService(String section, HttpSettings settings, int connections, Map<String, String> headers) {
+        this.section = section;
+        this.endpoint = HttpEndpoint.open(settings, connections);
+        this.breaker = new Breaker(section + ".url");
+        this.headers.put("Content-Type", "application/json");
+        this.headers.put("Accept", "application/json");
+        this.headers.putAll(headers);
     }
 
     /**
-     * Asks the service. Returns at once.
+     * Sends a request without blocking.
      *
-     * @param failed what it means that there is no answer, for this reason
-     * @param answer takes one of the two exactly once, on any thread
+     * @param failed creates the result for a failure from its reason code and description
+     * @param answer takes the result of {@code reader} or {@code failed} exactly once, on any thread
      */
-    @SuppressWarnings("FutureReturnValueIgnored") // its last stage takes failures, too
+    @SuppressWarnings("FutureReturnValueIgnored") // the last stage logs failures
     public <T> void ask(
-            Map<String, Object> question, Reader<T> reader, Function<String, T> failed, Consumer<T> answer) {
+            Map<String, Object> question,
+            Reader<T> reader,
+            BiFunction<ReasonCode, String, T> failed,
+            Consumer<T> answer) {
         if (!breaker.mayAsk(System.nanoTime())) {
-            answer.accept(failed.apply("it did not answer the last " + Breaker.FAILURES_MAX + " times"));
+            answer.accept(failed.apply(ReasonCode.SERVER_UNAVAILABLE, breaker.reason()));
             return;
         }
-        HttpRequest.Builder request = HttpRequest.newBuilder(address)
-                .timeout(timeout)
-                .header("Content-Type", "application/json")
-                .header("Accept", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(JsonUtil.toJson(question)));
-        if (headers.length > 0) {
-            request.headers(headers);
-        }
-        if (!authorization.isEmpty()) {
-            request.header("Authorization", authorization);
-        }
-        http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
-                .thenApply(response -> {
-                    T read = read(reader, response);
-                    breaker.answered(true, System.nanoTime());
-                    return read;
-                })
-                .exceptionally(failure -> {
-                    breaker.answered(false, System.nanoTime());
-                    return failed.apply(reason(failure));
-                })
-                .thenAccept(answer);
+        endpoint.post(headers, JsonUtil.toJson(question))
+                .handle((response, failure) ->
+                        failure == null ? read(response, reader, failed) : failed(failure, failed))
+                .thenAccept(answer)
+                .exceptionally(bug -> {
+                    LOG.error("internal error while handling a response; setting={}.url", section, bug);
+                    return null;
+                });
     }
 
-    private static <T> T read(Reader<T> reader, HttpResponse<String> response) {
+    private <T> T read(HttpEndpoint.Response response, Reader<T> reader, BiFunction<ReasonCode, String, T> failed) {
         try {
-            if (response.body().length() > ANSWER_CHARACTERS_MAX) {
-                throw new IOException("its answer has " + response.body().length() + " characters");
+            if (response.status() / 100 == 3) {
+                throw new IOException("it redirects with the status " + response.status() + "; set " + section
+                        + ".url to the final URL");
             }
-            return reader.read(response.statusCode(), response.body());
-        } catch (IOException nonsense) {
-            throw new CompletionException(nonsense);
+            T result = reader.read(response.status(), response.body());
+            breaker.succeeded();
+            return result;
+        } catch (IOException invalid) {
+            return failed(invalid, failed);
+        } catch (RuntimeException | StackOverflowError unparsable) { // the JSON library recurses into nested values
+            return failed(new IOException("its response cannot be processed: " + unparsable.getClass()), failed);
         }
     }
 
-    private static String reason(Throwable failure) {
-        Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-        return cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
+    private <T> T failed(Throwable failure, BiFunction<ReasonCode, String, T> failed) {
+        String reason = String.valueOf(failure.getMessage());
+        if (failure instanceof HttpEndpoint.BusyException) {
+            return failed.apply(ReasonCode.SERVER_BUSY, reason + "; raise " + section + ".connections");
+        }
+        breaker.failed(reason, System.nanoTime());
+        return failed.apply(ReasonCode.SERVER_UNAVAILABLE, reason);
+    }
+
+    @Override
+    public void close() {
+        endpoint.close();
     }
 }

@@ -1,8 +1,8 @@
 package io.covey.access;
 
 import io.covey.config.Configuration;
+import io.covey.outbound.HttpSettings;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -34,9 +34,10 @@ final class RuleService {
 
     RuleService(Configuration configuration) {
         service = new JsonService(
-                configuration.address("access.http.url"),
-                configuration.text("access.http.authorization"),
-                Duration.ofMillis(configuration.number("access.http.timeout")));
+                "access.http",
+                HttpSettings.read(configuration, "access.http.url"),
+                configuration.integer("access.http.connections"),
+                Map.of());
         known = new RecentAnswers<>(configuration.number("access.http.cache"));
     }
 
@@ -51,12 +52,16 @@ final class RuleService {
         if (kept != null) {
             answer.accept(kept);
         } else {
-            service.ask(question(client), (status, body) -> read(client, status, body), this::failed, found -> {
-                if (found != UNKNOWN) {
-                    keep(client, found);
-                }
-                answer.accept(found == UNKNOWN ? null : found);
-            });
+            service.ask(
+                    question(client),
+                    (status, body) -> read(client, status, body),
+                    (code, why) -> failed(why),
+                    found -> {
+                        if (found != UNKNOWN) {
+                            keep(client, found);
+                        }
+                        answer.accept(found == UNKNOWN ? null : found);
+                    });
         }
     }
 
@@ -98,6 +103,10 @@ final class RuleService {
         }
         failing = true;
         return UNKNOWN;
+    }
+
+    void close() {
+        service.close();
     }
 
     private void keep(ClientIdentity client, Found found) {

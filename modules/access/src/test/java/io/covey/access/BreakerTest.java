@@ -7,17 +7,18 @@ import org.junit.jupiter.api.Test;
 class BreakerTest {
     @Test
     void afterAPauseOneClientTriesAgain() {
-        Breaker breaker = new Breaker();
+        Breaker breaker = new Breaker("auth.http.url");
         for (int i = 0; i < Breaker.FAILURES_MAX; i++) {
             assertThat(breaker.mayAsk(i)).isTrue();
-            breaker.answered(false, i);
+            breaker.failed("timed out", i);
         }
         long later = Breaker.PAUSE_NANOS + 100;
 
         assertThat(breaker.mayAsk(100)).isFalse();
+        assertThat(breaker.reason()).endsWith("last error: timed out");
         assertThat(breaker.mayAsk(later)).isTrue();
         assertThat(breaker.mayAsk(later + 1)).isFalse();
-        breaker.answered(true, later + 2);
+        breaker.succeeded();
         assertThat(breaker.mayAsk(later + 3)).isTrue();
     }
 }

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 final class HttpLogIn implements LogInMethod {
     private static final int OK = 200;
     private static final int NO_CONTENT = 204;
+    private static final int REQUEST_TIMEOUT = 408;
+    private static final int TOO_MANY_REQUESTS = 429;
     private static final int FAILED = 500;
 
     /** What VerneMQ's services may change of a client, and which would make it somebody else. */
@@ -99,7 +101,7 @@ final class HttpLogIn implements LogInMethod {
             }
             return Verdict.accepted(client.userName());
         }
-        if (status >= FAILED) {
+        if (status >= FAILED || status == REQUEST_TIMEOUT || status == TOO_MANY_REQUESTS) {
             throw new IOException("it answered with the status " + status);
         }
         if (status != OK) {
@@ -141,8 +143,12 @@ final class HttpLogIn implements LogInMethod {
         }
     }
 
-    private static Verdict unreachable(String why) {
-        return new Verdict.Refused(
-                ReasonCode.SERVER_UNAVAILABLE, "the service of auth.http.url could not be asked: " + why);
+    private static Verdict unreachable(ReasonCode code, String why) {
+        return new Verdict.Refused(code, "the service of auth.http.url could not be asked: " + why);
+    }
+
+    @Override
+    public void close() {
+        service.close();
     }
 }

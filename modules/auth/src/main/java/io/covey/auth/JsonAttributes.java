@@ -3,12 +3,16 @@ package io.covey.auth;
 import io.covey.access.ClientIdentity;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jose4j.json.JsonUtil;
 
 /** Converts the claims of a token, or the response of an HTTP service, into client attributes for authorization. */
 final class JsonAttributes {
     /** Stands for a value that cannot be part of a topic: allow rules ignore it, and deny rules fail closed. */
     static final String UNUSABLE = "";
+
+    /** The spellings of {@code is_superuser} that EMQX accepts, as boolean, number or string. */
+    private static final Set<String> TRUE = Set.of("true", "1");
 
     private JsonAttributes() {}
 
@@ -29,7 +33,7 @@ final class JsonAttributes {
         Map<String, String> attributes =
                 ofFields(fields.get("client_attrs") instanceof Map<?, ?> named ? named : Map.of());
         Object acl = fields.get(ClientIdentity.ACL);
-        if (Boolean.TRUE.equals(fields.get("is_superuser"))) {
+        if (TRUE.contains(String.valueOf(fields.get("is_superuser")))) {
             attributes.put(ClientIdentity.ACL, SqlRules.ALL);
         } else if (acl != null) {
             attributes.put(ClientIdentity.ACL, JsonUtil.toJson(Map.of(ClientIdentity.ACL, acl)));

@@ -120,7 +120,8 @@ public final class LogIn implements Authenticator, AutoCloseable {
         if (reply.verdict() instanceof Verdict.Accepted accepted) {
             access.permit(identity(client, accepted), permissions -> {
                 if (permissions == null) {
-                    answer.accept(AuthenticationStep.of(ReasonCode.SERVER_UNAVAILABLE));
+                    answer.accept(AuthenticationStep.refused(
+                            ReasonCode.SERVER_UNAVAILABLE, "the service of access.http.url did not return its rules"));
                 } else {
                     answer.accept(AuthenticationStep.success(reply.data(), permissions, accepted.validMillis())
                             .identifiedBy(accepted.credential(), sessionUser(accepted)));
@@ -178,6 +179,7 @@ public final class LogIn implements Authenticator, AutoCloseable {
     public void close() {
         refresher.shutdownNow();
         methods.forEach(LogInMethod::close);
+        access.close();
         threads.close();
     }
 }

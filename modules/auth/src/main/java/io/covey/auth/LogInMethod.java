@@ -22,7 +22,7 @@ interface LogInMethod {
         return null;
     }
 
-    /** Reads files again that have changed. Called every second on a thread that may wait for the disk. */
+    /** Reads files again that have changed. Called every second on a thread that may wait for the disk, but never for the network. */
     default void refresh() {}
 
     /** Returns a number that grows whenever credentials of this method may have been revoked. */

@@ -5,15 +5,15 @@ import io.covey.access.JsonService;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.UnusableFileException;
+import io.covey.outbound.HttpSettings;
+import io.covey.outbound.JdbcSettings;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,7 +26,6 @@ public final class LogInSettings {
     private static final String CHAIN = "auth.chain";
     private static final String BIND_SESSIONS = "auth.bind-sessions";
     private static final String DATABASE = "auth.sql.url";
-    private static final Pattern DATABASES = Pattern.compile("jdbc:(postgresql|mariadb|mysql):.+");
 
     private final Configuration configuration;
     private final List<Method> chain;
@@ -73,16 +72,16 @@ public final class LogInSettings {
         }
         tokenSettings();
         if (has("auth.http.url")) {
-            configuration.address("auth.http.url");
+            HttpSettings.read(configuration, "auth.http.url");
         }
         if (has(DATABASE)) {
-            database();
+            JdbcSettings.read(configuration, "auth.sql");
             SqlQuery.of(configuration, "auth.sql.query");
             rulesQuery();
         }
     }
 
-    /** Reads the settings and checks what needs no file. */
+    /** Reads the settings and checks them, except the files of users and keys. */
     public static LogInSettings of(Configuration configuration) {
         return of(configuration, Map.of());
     }
@@ -168,7 +167,7 @@ public final class LogInSettings {
                     "auth.jwt.jwks-url: not allowed beside auth.jwt.key-file; set one of them");
         }
         if (has("auth.jwt.jwks-url")) {
-            configuration.address("auth.jwt.jwks-url");
+            HttpSettings.read(configuration, "auth.jwt.jwks-url");
         }
         return new TokenLogIn.Settings(
                 configuration.text("auth.jwt.from").equals("user-name"),
@@ -200,29 +199,12 @@ public final class LogInSettings {
         HttpLogIn.Dialect dialect = HttpLogIn.Dialect.valueOf(
                 configuration.text("auth.http.request").toUpperCase(Locale.ROOT));
         boolean isWebhook = dialect == HttpLogIn.Dialect.VERNEMQ;
-        String[] headers = isWebhook ? new String[] {"vernemq-hook", "auth_on_register"} : new String[0];
         JsonService service = new JsonService(
-                configuration.address("auth.http.url"),
-                configuration.text("auth.http.authorization"),
-                Duration.ofMillis(configuration.number("auth.http.timeout")),
-                headers);
+                "auth.http",
+                HttpSettings.read(configuration, "auth.http.url"),
+                configuration.integer("auth.http.connections"),
+                isWebhook ? Map.of("vernemq-hook", "auth_on_register") : Map.of());
         return new HttpLogIn(service, dialect, configuration.integer("auth.http.cache"));
-    }
-
-    private Database database() {
-        String url = configuration.text(DATABASE);
-        if (!DATABASES.matcher(url).matches() || !Database.hasDriver(url)) {
-            throw configuration.notAllowed(
-                    DATABASE,
-                    url,
-                    "jdbc:postgresql://HOST:PORT/DATABASE, jdbc:mariadb://HOST:PORT/DATABASE or"
-                            + " jdbc:mysql://HOST:PORT/DATABASE, and a driver for it among the libraries");
-        }
-        return new Database(
-                url,
-                configuration.text("auth.sql.user"),
-                configuration.secret("auth.sql.password"),
-                configuration.integer("auth.sql.timeout"));
     }
 
     private @Nullable SqlQuery rulesQuery() {
@@ -271,8 +253,14 @@ public final class LogInSettings {
         if (!passwords.isEmpty()) {
             methods.add(new GivenPasswords(passwords));
         }
-        for (Method method : chain) {
-            methods.add(open(method, threads, verified, method == chain.get(chain.size() - 1)));
+        try {
+            for (Method method : chain) {
+                methods.add(open(method, threads, verified, method == chain.get(chain.size() - 1)));
+            }
+        } catch (ConfigurationException invalid) { // an embedding program outlives the failed start
+            methods.forEach(LogInMethod::close);
+            access.close();
+            throw invalid;
         }
         return new LogIn(methods, allowAnonymous, configuration.isOn(BIND_SESSIONS), access, threads);
     }
@@ -293,7 +281,7 @@ public final class LogInSettings {
                         () -> PasswordLogIn.open(path("auth.password-file"), threads, verified, isLast));
             case SQL ->
                 new SqlLogIn(
-                        database(),
+                        new Database(JdbcSettings.read(configuration, "auth.sql")),
                         verified,
                         new SqlLogIn.Settings(
                                 SqlQuery.of(configuration, "auth.sql.query"),
@@ -308,7 +296,7 @@ public final class LogInSettings {
 
     private TokenKeySource keys() {
         return has("auth.jwt.jwks-url")
-                ? new PublishedKeys(configuration.address("auth.jwt.jwks-url"))
+                ? new PublishedKeys(HttpSettings.read(configuration, "auth.jwt.jwks-url"))
                 : opened("auth.jwt.key-file", () -> TokenKeySource.file(path("auth.jwt.key-file")));
     }
 

@@ -1,12 +1,12 @@
 package io.covey.auth;
 
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.time.Duration;
+import io.covey.outbound.HttpEndpoint;
+import io.covey.outbound.HttpSettings;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.jose4j.lang.JoseException;
 import org.jspecify.annotations.Nullable;
@@ -14,40 +14,41 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The JSON Web Key Set that an identity provider publishes. Asks for the set when the first token comes or the files of users are looked at, every few minutes, and
- * when a token has a key that is not in it. While the provider does not answer, the keys that it gave last stay in force.
+ * The JSON Web Key Set of an identity provider. It is fetched at startup, every few minutes, and when a token has an
+ * unknown key. At most one request is in flight, and no method waits for it. While the provider fails, the keys that it
+ * returned last stay active.
  */
 final class PublishedKeys implements TokenKeySource {
     private static final Logger LOG = LoggerFactory.getLogger(PublishedKeys.class);
-    private static final Duration ANSWER_TIME = Duration.ofSeconds(5);
     private static final int OK = 200;
-
-    /** How often the set is asked for without a reason. */
     private static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-    /** How often the set is asked for at most, however many tokens have unknown keys. */
+    /** The minimum time between requests, however many tokens have unknown keys. */
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private final URI address;
+    private final HttpEndpoint endpoint;
     private final long pauseNanos;
-    private final HttpClient http =
-            HttpClient.newBuilder().connectTimeout(ANSWER_TIME).build();
+
+    /** Building a large set of keys would stall the event loop that other endpoints share. */
+    private final ExecutorService parser = Executors.newSingleThreadExecutor(LogInThreads.named("covey-jwks"));
+
     private volatile TokenKeys keys = new TokenKeys(List.of());
     private volatile String published = "";
 
-    /** When the provider has answered last, or has not. */
-    private long askedNanos;
+    /** Why the latest request failed, or the empty string. */
+    private volatile String failure = "";
 
-    private boolean asked;
-    private boolean failing;
+    private volatile long fetchedNanos;
+    private CompletableFuture<?> fetch;
 
-    PublishedKeys(URI address) {
-        this(address, PAUSE_NANOS);
+    PublishedKeys(HttpSettings settings) {
+        this(settings, PAUSE_NANOS);
     }
 
-    PublishedKeys(URI address, long pauseNanos) {
-        this.address = address;
+    PublishedKeys(HttpSettings settings, long pauseNanos) {
+        this.endpoint = HttpEndpoint.open(settings, 1);
         this.pauseNanos = pauseNanos;
+        this.fetch = fetch();
     }
 
     @Override
@@ -57,51 +58,73 @@ final class PublishedKeys implements TokenKeySource {
 
     @Override
     public synchronized void refresh() {
-        if (isOver(failing ? pauseNanos : PERIOD_NANOS)) {
-            ask();
-        }
+        fetchAfter(failure.isEmpty() ? PERIOD_NANOS : pauseNanos);
     }
 
     @Override
-    public synchronized boolean renew(TokenKeys known) {
-        if (keys.equals(known) && isOver(pauseNanos)) {
-            ask();
+    public synchronized CompletableFuture<?> renew(TokenKeys known) {
+        if (!keys.equals(known)) {
+            return CompletableFuture.completedFuture(keys);
         }
-        return !keys.equals(known);
+        fetchAfter(pauseNanos);
+        return fetch;
     }
 
-    private boolean isOver(long nanos) {
-        return !asked || System.nanoTime() - askedNanos >= nanos;
+    private void fetchAfter(long nanos) {
+        if (fetch.isDone() && System.nanoTime() - fetchedNanos >= nanos) {
+            fetch = fetch();
+        }
+    }
+
+    private CompletableFuture<?> fetch() {
+        return endpoint.get(Map.of("Accept", "application/jwk-set+json, application/json, */*"))
+                .handleAsync(
+                        (response, failed) -> {
+                            record(failed == null ? load(response) : String.valueOf(failed.getMessage()));
+                            return keys;
+                        },
+                        parser);
+    }
+
+    /** Activates the keys of a response. Returns why that failed, or the empty string. */
+    private String load(HttpEndpoint.Response response) {
+        if (response.status() != OK) {
+            return "the response has the status " + response.status();
+        }
+        if (published.isEmpty() || !response.body().equals(published)) {
+            try {
+                keys = TokenKeys.ofPublishedSet(response.body());
+            } catch (JoseException invalid) {
+                return String.valueOf(invalid.getMessage());
+            }
+            published = response.body();
+            LOG.info("loaded the JWKS; server={} {}", endpoint.origin(), keys);
+        }
+        return "";
+    }
+
+    private void record(String reason) {
+        if (!reason.isEmpty() && failure.isEmpty()) {
+            LOG.warn(
+                    "cannot load auth.jwt.jwks-url, keeping the previous keys and retrying; server={} {} reason={}",
+                    endpoint.origin(),
+                    keys,
+                    reason);
+        } else if (reason.isEmpty() && !failure.isEmpty()) {
+            LOG.info("auth.jwt.jwks-url is available again; server={}", endpoint.origin());
+        }
+        failure = reason;
+        fetchedNanos = System.nanoTime();
     }
 
     @Override
     public @Nullable String missing() {
-        return published.isEmpty() ? "the keys at auth.jwt.jwks-url (" + address + ") are not there yet" : null;
+        return published.isEmpty() ? "the keys of auth.jwt.jwks-url are not loaded yet: " + failure : null;
     }
 
-    private void ask() {
-        try {
-            HttpResponse<String> answer = http.send(
-                    HttpRequest.newBuilder(address).timeout(ANSWER_TIME).build(), HttpResponse.BodyHandlers.ofString());
-            if (answer.statusCode() != OK) {
-                throw new IOException("the answer has the status " + answer.statusCode());
-            }
-            if (!answer.body().equals(published)) {
-                keys = TokenKeys.ofSet(answer.body());
-                published = answer.body();
-                LOG.info("keys for tokens from {} are in force; {}", address, keys);
-            }
-            failing = false;
-        } catch (IOException | JoseException e) {
-            if (!failing) {
-                LOG.warn("cannot get keys for tokens from {}: {}; the {} known before stay in force", address, e, keys);
-            }
-            failing = true;
-        } catch (InterruptedException stopping) {
-            Thread.currentThread().interrupt();
-        }
-        asked = true;
-        // Taken after the answer, so that those who have waited for it do not ask again one after the other.
-        askedNanos = System.nanoTime();
+    @Override
+    public void close() {
+        parser.shutdownNow();
+        endpoint.close();
     }
 }

@@ -3,7 +3,6 @@ package io.covey.auth;
 import io.covey.access.ClientIdentity;
 import io.covey.connection.AuthenticationStep;
 import io.covey.protocol.ReasonCode;
-import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -85,7 +84,11 @@ final class SqlLogIn implements LogInMethod {
                 probe(rulesQuery);
             }
         } catch (SQLException failed) {
-            LOG.warn("the database of auth.sql.url cannot be asked, and its users cannot log in: {}", reason(failed));
+            if (!Thread.currentThread().isInterrupted()) { // else the node is stopping
+                LOG.warn(
+                        "the database of auth.sql.url cannot be asked, and its users cannot log in: {}",
+                        reason(failed));
+            }
         }
         return Verdict.unknown();
     }
@@ -110,8 +113,8 @@ final class SqlLogIn implements LogInMethod {
             answer.accept(known);
             return;
         }
-        boolean isTrial = database.isAway();
-        if (!database.mayBeAsked(now)) {
+        boolean isTrial = database.breaker().isOpen();
+        if (!database.breaker().mayAsk(now)) {
             answer.accept(away());
             return;
         }
@@ -124,7 +127,7 @@ final class SqlLogIn implements LogInMethod {
     }
 
     private Verdict inTurn(LogInRequest client, boolean isTrial) {
-        if (!isTrial && database.isAway()) {
+        if (!isTrial && database.breaker().isOpen()) {
             return away();
         }
         List<@Nullable String> values = query.values(client);
@@ -148,8 +151,8 @@ final class SqlLogIn implements LogInMethod {
         }
     }
 
-    private static Verdict away() {
-        return unavailable("it did not answer the last times");
+    private Verdict away() {
+        return unavailable(database.breaker().reason());
     }
 
     private static Verdict unavailable(String why) {
@@ -157,16 +160,8 @@ final class SqlLogIn implements LogInMethod {
                 ReasonCode.SERVER_UNAVAILABLE, "the database of auth.sql.url could not be asked: " + why);
     }
 
-    /**
-     * A driver's message in one line, with that of the network behind it. Where MariaDB quotes a query with a mistake, the driver may have put into it what
-     * the client has sent, also its password; that is left out.
-     */
     private static String reason(SQLException failed) {
-        String message = String.valueOf(failed.getMessage());
-        if (failed.getCause() instanceof IOException cause && !message.contains(String.valueOf(cause.getMessage()))) {
-            message += " " + cause.getMessage();
-        }
-        return message.strip().replaceAll("\\s*\\R\\s*", "; ").replaceFirst(" near '.*", "");
+        return String.valueOf(failed.getMessage());
     }
 
     private Verdict verdict(LogInRequest client, List<SqlRow> users) throws SQLException {
@@ -302,11 +297,6 @@ final class SqlLogIn implements LogInMethod {
             throw new SQLException("auth.sql.rules-query finds too many rules, " + rows.size() + " or more");
         }
         return SqlRules.ofRows(rows);
-    }
-
-    @Override
-    public void refresh() {
-        database.refresh();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.covey.auth;
 import io.covey.config.UnusableFileException;
 import io.covey.config.WatchedFile;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Where the keys for tokens come from. Any thread may use it. */
@@ -10,16 +11,19 @@ interface TokenKeySource {
     /** The present keys. */
     TokenKeys keys();
 
-    /** Gets the keys again where they may have changed. Called every second on a thread that may wait. */
+    /** Reloads the keys if they may have changed. Called every second; it may wait for the disk, but not the network. */
     void refresh();
 
     /**
-     * Gets the keys again because a token is signed with another one. May take seconds.
+     * Reloads the keys because a token is signed with another one.
      *
      * @param known the keys that were tried
-     * @return whether there are others now
+     * @return completes when {@link #keys} is as current as it can get
      */
-    boolean renew(TokenKeys known);
+    CompletableFuture<?> renew(TokenKeys known);
+
+    /** Stops background work. */
+    default void close() {}
 
     /** Why there are no keys yet, or null where there are some. */
     default @Nullable String missing() {
@@ -42,9 +46,9 @@ interface TokenKeySource {
             }
 
             @Override
-            public boolean renew(TokenKeys known) {
+            public CompletableFuture<?> renew(TokenKeys known) {
                 file.refresh();
-                return !file.content().equals(known);
+                return CompletableFuture.completedFuture(file.content());
             }
         };
     }

@@ -23,15 +23,20 @@ import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.jose4j.jwk.JsonWebKey;
 import org.jose4j.jwk.JsonWebKeySet;
 import org.jose4j.jwk.OctetSequenceJsonWebKey;
+import org.jose4j.jwk.PublicJsonWebKey;
 import org.jose4j.jws.JsonWebSignature;
 import org.jose4j.keys.HmacKey;
 import org.jose4j.lang.JoseException;
 import org.jose4j.lang.UnresolvableKeyException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The keys with which tokens may be signed. Immutable. */
 final class TokenKeys {
     static final int BYTES_MAX = 1 << 20;
+
+    private static final Logger LOG = LoggerFactory.getLogger(TokenKeys.class);
 
     /** A shorter secret can be found by trying all texts of that length. */
     private static final int SECRET_BYTES_MIN = 8;
@@ -91,6 +96,28 @@ final class TokenKeys {
             throw new JoseException("there is no key in it that Covey knows");
         }
         return new TokenKeys(keys);
+    }
+
+    /**
+     * Returns the public keys of a set from a URL. Any reader of that URL could sign tokens with a symmetric or private
+     * key in it, so those are left out. Errors do not quote the response.
+     */
+    static TokenKeys ofPublishedSet(String json) throws JoseException {
+        List<JsonWebKey> all;
+        try {
+            all = ofSet(json).keys;
+        } catch (JoseException | RuntimeException | StackOverflowError invalid) { // jose4j casts and recurses unchecked
+            throw new JoseException("the response is not a JSON Web Key Set with a supported key", invalid);
+        }
+        List<JsonWebKey> usable = all.stream()
+                .filter(key -> key instanceof PublicJsonWebKey pair && pair.getPrivateKey() == null)
+                .toList();
+        if (usable.size() < all.size()) {
+            LOG.warn(
+                    "ignoring symmetric and private keys from auth.jwt.jwks-url; ignored={}; put HMAC secrets into auth.jwt.key-file",
+                    all.size() - usable.size());
+        }
+        return new TokenKeys(usable);
     }
 
     private static TokenKeys ofPem(String text) throws IOException, JoseException {

@@ -51,6 +51,8 @@ final class TokenLogIn implements LogInMethod {
     /** Names for an enhanced authentication whose data are a token; clients of Azure's brokers use the first. */
     private static final Set<String> METHODS = Set.of("OAUTH2-JWT", "JWT");
 
+    private static final Verdict OTHER_KEY = Verdict.refused("its token is not signed with a key that auth.jwt names");
+
     private final TokenKeySource source;
     private final Settings settings;
     private final LogInThreads threads;
@@ -77,7 +79,7 @@ final class TokenLogIn implements LogInMethod {
                 ? user == null ? "" : user
                 : new String(client.password(), StandardCharsets.ISO_8859_1);
         if (FORM.matcher(token).matches()) {
-            threads.find(() -> verdict(token, client), answer);
+            verify(token, client, answer);
         } else {
             answer.accept(Verdict.unknown());
         }
@@ -86,33 +88,42 @@ final class TokenLogIn implements LogInMethod {
     @Override
     public @Nullable Dialogue dialogue(String method, LogInRequest client) {
         return METHODS.contains(method)
-                ? (data, answer) -> threads.find(
-                        () -> verdict(new String(data, StandardCharsets.ISO_8859_1), client),
+                ? (data, answer) -> verify(
+                        new String(data, StandardCharsets.ISO_8859_1),
+                        client,
                         verdict -> answer.accept(Dialogue.Reply.end(verdict)))
                 : null;
     }
 
-    /** Checks a token. Takes up to a millisecond, or seconds where the keys have to be asked for. */
-    Verdict verdict(String token, LogInRequest client) {
-        try {
-            return accepted(claims(token), client);
-        } catch (InvalidJwtException | MalformedClaimException invalid) {
-            String missing = source.missing();
-            return missing == null
-                    ? Verdict.refused(why(invalid))
-                    : new Verdict.Refused(ReasonCode.SERVER_UNAVAILABLE, missing);
-        }
+    /** Verifies a token. While its key is fetched it holds no thread, because password checks share these threads. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback also runs after a failure
+    private void verify(String token, LogInRequest client, Consumer<Verdict> answer) {
+        TokenKeys tried = source.keys();
+        threads.find(() -> verdict(token, tried, client), verdict -> {
+            if (!verdict.equals(OTHER_KEY)) {
+                answer.accept(verdict);
+                return;
+            }
+            source.renew(tried).whenComplete((result, failure) -> {
+                String missing = source.missing();
+                if (missing != null) {
+                    answer.accept(new Verdict.Refused(ReasonCode.SERVER_UNAVAILABLE, missing));
+                } else if (source.keys().equals(tried)) {
+                    answer.accept(OTHER_KEY);
+                } else {
+                    threads.find(() -> verdict(token, source.keys(), client), answer);
+                }
+            });
+        });
     }
 
-    private JwtClaims claims(String token) throws InvalidJwtException {
-        TokenKeys keys = source.keys();
+    private Verdict verdict(String token, TokenKeys keys, LogInRequest client) {
         try {
-            return consumer(keys).processToClaims(token);
+            return accepted(consumer(keys).processToClaims(token), client);
         } catch (InvalidJwtException invalid) {
-            if (isOfOtherKey(invalid) && source.renew(keys)) {
-                return consumer(source.keys()).processToClaims(token);
-            }
-            throw invalid;
+            return isOfOtherKey(invalid) ? OTHER_KEY : Verdict.refused(why(invalid));
+        } catch (MalformedClaimException invalid) {
+            return Verdict.refused(why(invalid));
         }
     }
 
@@ -166,9 +177,6 @@ final class TokenLogIn implements LogInMethod {
             if (token.hasErrorCode(ErrorCodes.NOT_YET_VALID)) {
                 return "its token is not valid yet; look at the clocks of this node and of whoever signs tokens";
             }
-            if (isOfOtherKey(token)) {
-                return "its token is not signed with a key that auth.jwt names";
-            }
         }
         return "its token cannot be read: " + invalid.getMessage();
     }
@@ -176,5 +184,10 @@ final class TokenLogIn implements LogInMethod {
     @Override
     public void refresh() {
         source.refresh();
+    }
+
+    @Override
+    public void close() {
+        source.close();
     }
 }

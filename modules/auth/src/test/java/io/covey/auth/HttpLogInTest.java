@@ -124,6 +124,8 @@ class HttpLogInTest {
         "200, '{\"ok\":true}', SERVER_UNAVAILABLE",
         "200, '[\"allow\"]', SERVER_UNAVAILABLE",
         "200, '{\"result\":null}', SERVER_UNAVAILABLE",
+        "307, '', SERVER_UNAVAILABLE",
+        "429, '', SERVER_UNAVAILABLE",
         "503, '', SERVER_UNAVAILABLE"
     })
     void answers(int answered, String text, ReasonCode expected) throws Exception {
@@ -131,6 +133,24 @@ class HttpLogInTest {
         body = text;
         try (TestLogIn logIn = logIn(0)) {
             assertThat(logIn.ask("anna", "x")).isEqualTo(expected);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "1, true", "\"true\", true", "false, false", "0, false", "null, false", "[true], false"})
+    void aSuperuserIsSpelledAsInEmqx(String value, boolean superuser) throws Exception {
+        body = "{\"result\":\"allow\",\"is_superuser\":" + value + "}";
+        try (TestLogIn logIn = logIn(0)) {
+            assertThat(logIn.ask("anna", "x")).isEqualTo(ReasonCode.SUCCESS);
+            assertThat(logIn.identity.attributes().get("acl")).isEqualTo(superuser ? SqlRules.ALL : null);
+        }
+    }
+
+    @Test
+    void deeplyNestedJsonIsAFailureOfTheService() throws Exception {
+        body = "{\"result\":\"allow\",\"acl\":" + "[".repeat(200_000) + "]".repeat(200_000) + "}";
+        try (TestLogIn logIn = logIn(0)) {
+            assertThat(logIn.ask("anna", "x")).isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
         }
     }
 
@@ -143,7 +163,8 @@ class HttpLogInTest {
                 assertThat(step.reason()).isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
                 assertThat(step.why()).startsWith("the service of auth.http.url could not be asked");
             }
-            assertThat(logIn.step("c", "anna", "x").why()).contains("did not answer the last");
+            assertThat(logIn.step("c", "anna", "x").why())
+                    .contains("circuit breaker open; last error: failed connecting");
         }
     }
 

@@ -89,6 +89,7 @@ class LogInSettingsTest {
                 "auth.chain=ldap | it takes a list of certificate, signature, jwt, password-file, sql, http",
                 "auth.sql.url=postgres://db/mqtt | 'postgres://db/mqtt' (from --set) is not allowed; it takes jdbc:postgresql://HOST:PORT/DATABASE,",
                 "auth.sql.url=jdbc:postgresql://db:port/mqtt?password=x | 'jdbc:postgresql://db:port/mqtt?password=****' (from --set) is not allowed",
+                "auth.sql.url=jdbc:mariadb://ann:pw@db/mqtt | 'jdbc:mariadb://ann:****@db/mqtt' (from --set) is not allowed",
                 "auth.sql.url=jdbc:oracle:thin:@db | it takes jdbc:postgresql://HOST:PORT/DATABASE, jdbc:mariadb://HOST:PORT/DATABASE or",
                 "auth.http.url=example.org/auth | auth.http.url: 'example.org/auth' (from --set) is not allowed",
                 "auth.jwt.jwks-url=ftp://x | it takes an address that begins with http:// or https://",

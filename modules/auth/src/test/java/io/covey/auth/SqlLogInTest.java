@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationLoader;
+import io.covey.outbound.JdbcSettings;
 import io.covey.protocol.ReasonCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +69,8 @@ class SqlLogInTest {
     private SqlLogIn logIn(boolean isLast, int cacheSeconds, String... assignments) {
         Configuration configuration = ConfigurationLoader.load(null, Map.of(), List.of(assignments));
         SqlLogIn logIn = new SqlLogIn(
-                new Database(url + ";IFEXISTS=TRUE", "", configuration.secret("auth.sql.password"), 2_000),
+                new Database(new JdbcSettings(
+                        url + ";IFEXISTS=TRUE", "", configuration.secret("auth.sql.password"), 2, 9_000)),
                 verified,
                 new SqlLogIn.Settings(
                         SqlQuery.of(configuration, "auth.sql.query"),
@@ -251,7 +253,7 @@ class SqlLogInTest {
         for (int i = 0; i < FAILURES; i++) {
             assertThat(refusal(ask(logIn, "ben", "public"))).isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
         }
-        assertThat(why(ask(logIn, "ben", "public"))).contains("did not answer the last times");
+        assertThat(why(ask(logIn, "ben", "public"))).contains("circuit breaker open");
     }
 
     @Test

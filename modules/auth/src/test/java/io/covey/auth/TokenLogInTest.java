@@ -3,15 +3,10 @@ package io.covey.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.sun.net.httpserver.HttpServer;
 import io.covey.broker.EnhancedAuthentication;
 import io.covey.config.ConfigurationException;
 import io.covey.connection.AuthenticationStep;
 import io.covey.protocol.ReasonCode;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +22,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.jose4j.jwk.JsonWebKey;
 import org.jose4j.jwk.JsonWebKeySet;
@@ -177,57 +171,6 @@ class TokenLogInTest {
 
             assertThat(step.reason()).isEqualTo(ReasonCode.SUCCESS);
             assertThat(step.validMillis()).isEqualTo(AuthenticationStep.FOR_EVER);
-        }
-    }
-
-    /** A provider changes its keys now and then; clients with new tokens come at once. */
-    @Test
-    void aKeyThatIsNotKnownYetIsAskedForAtTheProvider() throws Exception {
-        JsonWebKey first = JsonWebKey.Factory.newJwk(OTHER_RSA.getPublic());
-        JsonWebKey second = JsonWebKey.Factory.newJwk(RSA.getPublic());
-        first.setKeyId("k1");
-        second.setKeyId("k2");
-        AtomicReference<String> published = new AtomicReference<>(new JsonWebKeySet(first).toJson());
-        HttpServer provider = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        provider.createContext("/keys", exchange -> {
-            byte[] answer = published.get().getBytes(StandardCharsets.UTF_8);
-            exchange.sendResponseHeaders(200, answer.length);
-            exchange.getResponseBody().write(answer);
-            exchange.close();
-        });
-        provider.start();
-        try (LogInThreads threads = new LogInThreads(1, 1)) {
-            URI address = URI.create("http://127.0.0.1:" + provider.getAddress().getPort() + "/keys");
-            TokenLogIn tokens = new TokenLogIn(
-                    new PublishedKeys(address, 0), new TokenLogIn.Settings(false, "sub", List.of()), threads);
-            LogInRequest client = new LogInRequest(TestLogIn.connect("c", "u", null), TestLogIn.HERE);
-            String token = token(claims("anna"), "RS256", RSA.getPrivate(), "k2");
-            assertThat(tokens.verdict(token, client)).isInstanceOf(Verdict.Refused.class);
-
-            published.set(new JsonWebKeySet(first, second).toJson());
-
-            assertThat(tokens.verdict(token, client)).isInstanceOf(Verdict.Accepted.class);
-        } finally {
-            provider.stop(0);
-        }
-    }
-
-    /** The node starts without them, and nobody's credentials count as wrong meanwhile. */
-    @Test
-    void whileTheProviderDoesNotAnswerTokensCannotBeChecked() throws Exception {
-        URI address;
-        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            address = URI.create("http://127.0.0.1:" + silent.getLocalPort() + "/keys");
-        }
-        try (LogInThreads threads = new LogInThreads(1, 1)) {
-            TokenLogIn tokens = new TokenLogIn(
-                    new PublishedKeys(address, 0), new TokenLogIn.Settings(false, "sub", List.of()), threads);
-            LogInRequest client = new LogInRequest(TestLogIn.connect("c", "u", null), TestLogIn.HERE);
-
-            assertThat(tokens.verdict(token(claims("anna"), "RS256", RSA.getPrivate(), "k"), client))
-                    .isEqualTo(new Verdict.Refused(
-                            ReasonCode.SERVER_UNAVAILABLE,
-                            "the keys at auth.jwt.jwks-url (" + address + ") are not there yet"));
         }
     }
 

@@ -58,6 +58,15 @@ final class AccessKeys {
                             "",
                             "address from which the JSON Web Key Set of an identity provider comes; asked again every 5 minutes")
                     .knownAs("authentication (jwt): endpoint", "", ""),
+            Setting.number(
+                    "auth.jwt.timeout",
+                    5_000L,
+                    10,
+                    9_000,
+                    "milliseconds",
+                    "deadline for fetching auth.jwt.jwks-url, including redirects and the body"),
+            caFile("auth.jwt"),
+            proxy("auth.jwt"),
             Setting.list(
                     "auth.jwt.audience",
                     "",
@@ -159,6 +168,9 @@ final class AccessKeys {
                             "milliseconds",
                             "how long the answer may take; clients are refused when none comes")
                     .knownAs("authentication (http): request_timeout", "", ""),
+            connections("auth.http").knownAs("authentication (http): pool_size", "", ""),
+            caFile("auth.http"),
+            proxy("auth.http"),
             Setting.number(
                     "auth.http.cache",
                     10L,
@@ -191,6 +203,9 @@ final class AccessKeys {
                     9_000,
                     "milliseconds",
                     "how long the answer may take; clients cannot connect when none comes"),
+            connections("access.http"),
+            caFile("access.http"),
+            proxy("access.http"),
             Setting.number(
                             "access.http.cache",
                             60L,
@@ -207,4 +222,28 @@ final class AccessKeys {
                     .knownAs("authorization.deny_action", "", ""));
 
     private AccessKeys() {}
+
+    private static Setting connections(String section) {
+        return Setting.number(
+                section + ".connections",
+                256L,
+                1,
+                10_000,
+                "",
+                "maximum concurrent requests of a node to that service; further clients wait for up to the timeout");
+    }
+
+    private static Setting caFile(String section) {
+        return Setting.path(
+                section + ".ca-file",
+                "",
+                "CA certificates as PEM that verify that https:// server; reloaded when it changes; empty: the Java runtime's");
+    }
+
+    private static Setting proxy(String section) {
+        return Setting.text(
+                section + ".proxy",
+                "",
+                "HTTP proxy for that server, as http://[USER:PASSWORD@]HOST:PORT; empty: the JVM's proxy settings, by default none");
+    }
 }

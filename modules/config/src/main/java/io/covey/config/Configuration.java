@@ -1,7 +1,5 @@
 package io.covey.config;
 
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -12,6 +10,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -36,9 +35,8 @@ public final class Configuration {
      */
     public record Listener(String name, String type, String host, int port, List<String> paths) {}
 
-    /** The password in a URL of the form {@code http://user:password@host} or {@code jdbc:postgresql://host/database?password=password}. */
-    private static final Pattern URL_PASSWORD =
-            Pattern.compile("(?<=://[^/?#@:\\s]{0,1000}:)[^/?#@\\s]*(?=@)|(?<=[?&][A-Za-z]{0,30}[Pp]assword=)[^&\\s]*");
+    /** Detects a value that is a URL under a key that does not take one, or not only one. */
+    private static final Pattern URL = Pattern.compile("\\b(?:jdbc:|[A-Za-z]\\w{0,20}://)\\S+");
 
     private final SortedMap<String, Value> values;
     private final List<String> warnings;
@@ -103,22 +101,6 @@ public final class Configuration {
                 .toList();
     }
 
-    /** The address of a service over HTTP. */
-    public URI address(String key) {
-        String text = text(key);
-        try {
-            URI address = new URI(text);
-            String scheme = String.valueOf(address.getScheme());
-            if ((scheme.equals("http") || scheme.equals("https")) && address.getHost() != null) {
-                return address;
-            }
-        } catch (URISyntaxException malformed) {
-            // told below, like an address of another kind
-        }
-        throw new ConfigurationException(key + ": '" + text + "' (from " + source(key)
-                + ") is not allowed; it takes an address that begins with http:// or https://");
-    }
-
     /** The enabled listeners, sorted by name. */
     public List<Listener> listeners() {
         List<Listener> listeners = new ArrayList<>();
@@ -168,7 +150,7 @@ public final class Configuration {
      * @param takes what the key takes
      */
     public ConfigurationException notAllowed(String key, String value, String takes) {
-        return new ConfigurationException(key + ": '" + withoutPassword(value) + "' (from " + source(key)
+        return new ConfigurationException(key + ": '" + withoutCredentials(key, value) + "' (from " + source(key)
                 + ") is not allowed; it takes " + takes);
     }
 
@@ -197,7 +179,7 @@ public final class Configuration {
             Setting setting = Settings.find(key);
             entries.add(new Entry(
                     key,
-                    shown(setting, value),
+                    shown(setting, key, value),
                     value.source(),
                     setting == null || setting.defaultValue() == null ? "" : setting.defaultValue(),
                     isChangeable(key),
@@ -220,15 +202,19 @@ public final class Configuration {
     }
 
     static String line(@Nullable Setting setting, String key, Value value) {
-        return key + " = " + shown(setting, value) + "  # " + value.source();
+        return key + " = " + shown(setting, key, value) + "  # " + value.source();
     }
 
-    private static String shown(@Nullable Setting setting, Value value) {
+    private static String shown(@Nullable Setting setting, String key, Value value) {
         boolean masked = setting != null && setting.isSecret() && !value.text().isEmpty();
-        return masked ? "****" : withoutPassword(value.text());
+        return masked ? "****" : withoutCredentials(key, value.text());
     }
 
-    private static String withoutPassword(String text) {
-        return URL_PASSWORD.matcher(text).replaceAll("****");
+    /** Masks the credentials of URLs in a key's value. */
+    static String withoutCredentials(String key, String text) {
+        if (key.endsWith("url") || key.endsWith(".proxy")) {
+            return new UrlSecrets(text).masked();
+        }
+        return URL.matcher(text).replaceAll(url -> Matcher.quoteReplacement(new UrlSecrets(url.group()).masked()));
     }
 }

@@ -103,9 +103,10 @@ public final class ConfigurationLoader {
         Setting setting = Settings.find(entry.key());
         if (isSection(entry.key())) {
             if (entry.text() != null) { // an empty section is allowed: all its keys may be commented out
-                throw new ConfigurationException(entry.key() + ": '" + entry.text() + "' (from " + source
-                        + ") is not allowed; it takes keys, each in a line of its own as 'key: value' with a blank after"
-                        + " the colon");
+                throw new ConfigurationException(
+                        entry.key() + ": " + shown(entry.key(), entry.text()) + " (from " + source
+                                + ") is not allowed; it takes keys, each in a line of its own as 'key: value' with a blank after"
+                                + " the colon");
             }
         } else if (setting != null && entry.isList() && !setting.isList()) {
             throw new ConfigurationException(
@@ -192,13 +193,16 @@ public final class ConfigurationLoader {
     /** A value in quotation marks, or words that stand for a secret. */
     private static String shown(@Nullable String key, String value) {
         Setting setting = key == null ? null : Settings.find(key);
-        return setting != null && setting.isSecret() ? "a secret value" : "'" + value + "'";
+        return setting != null && setting.isSecret()
+                ? "a secret value"
+                : "'" + Configuration.withoutCredentials(String.valueOf(key), value) + "'";
     }
 
     private void readAssignment(String assignment) {
         int equals = assignment.indexOf('=');
         if (equals <= 0) {
-            throw new ConfigurationException("--set: '" + assignment + "' is not allowed; it takes key=value");
+            throw new ConfigurationException(
+                    "--set: " + shown(null, assignment) + " is not allowed; it takes key=value");
         }
         String key = TextFile.strip(assignment.substring(0, equals));
         put(key, assignment.substring(equals + 1), "--set");
@@ -213,7 +217,7 @@ public final class ConfigurationLoader {
         Setting setting = Settings.find(key);
         if (setting == null) {
             String near = nearestKey(key);
-            throw new ConfigurationException("unknown key '" + key + "' (from " + source + "); "
+            throw new ConfigurationException("unknown key " + shown(null, key) + " (from " + source + "); "
                     + (near.isEmpty()
                             ? "docs/configuration.md has every key"
                             : "the nearest known key is '" + near + "'"));

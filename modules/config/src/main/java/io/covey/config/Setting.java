@@ -182,7 +182,8 @@ record Setting(
     String check(String concreteKey, String value, String source) {
         String normal = normal(unquoted(TextFile.strip(value)));
         if (normal == null) {
-            String shown = isSecret() ? "a secret value" : "'" + value + "'";
+            String shown =
+                    isSecret() ? "a secret value" : "'" + Configuration.withoutCredentials(concreteKey, value) + "'";
             throw new ConfigurationException(
                     concreteKey + ": " + shown + " (from " + source + ") is not allowed; it takes " + allowedValues());
         }

@@ -34,7 +34,7 @@ class DatabaseLogInTest {
             "GRANT SELECT ON mqtt_user, mqtt_acl TO covey",
             "INSERT INTO mqtt_acl (username, permission, action, topic) VALUES ('anna', 'allow', 'publish', 'plant/${clientid}')",
             "INSERT INTO mqtt_user (username, password_hash, salt)"
-                    + " VALUES ('anna', encode(sha256('publicslat_foo123'), 'hex'), 'slat_foo123')");
+                    + " VALUES ('anna', encode(sha256('publicslat_foo123'), 'hex'), 'slat_foo123'), ('slow', '', '')");
 
     /** VerneMQ's table. */
     private static final List<String> MARIADB = List.of(
@@ -44,7 +44,8 @@ class DatabaseLogInTest {
                     + " username VARCHAR(128) NOT NULL, password VARCHAR(128), publish_acl TEXT, subscribe_acl TEXT,"
                     + " CONSTRAINT vmq_auth_acl_primary_key PRIMARY KEY (mountpoint, client_id, username)) CHARSET latin1",
             "GRANT SELECT ON mqtt.* TO covey@localhost",
-            "INSERT INTO mqtt.vmq_auth_acl VALUES ('', '*', 'anna', SHA2('public', 256), '[{\"pattern\":\"plant/%c\"}]', '[]')");
+            "INSERT INTO mqtt.vmq_auth_acl VALUES ('', '*', 'anna', SHA2('public', 256), '[{\"pattern\":\"plant/%c\"}]', '[]')",
+            "INSERT INTO mqtt.vmq_auth_acl VALUES ('', '*', 'slow', '', '[]', '[]')");
 
     @TempDir
     Path directory;
@@ -105,6 +106,19 @@ class DatabaseLogInTest {
         assertThat(database.log()).contains("execute <unnamed>").doesNotContain("execute S_");
     }
 
+    /** The user "slow" makes the query sleep for minutes. The test waits until the server no longer runs it. */
+    private void aSlowQueryIsCancelled(DatabaseServer.Product product) throws Exception {
+        assertThat(logIn("slow", "public")).isEqualTo(UNAVAILABLE);
+        Waiting.untilDone(
+                "the query is cancelled",
+                () -> database.run(
+                        product == DatabaseServer.Product.POSTGRESQL
+                                ? "DO 'BEGIN ASSERT NOT EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = ''PgSleep''); END'"
+                                : "SET sql_mode = 'TRADITIONAL'; CREATE TEMPORARY TABLE mqtt.sleeping (n INT CHECK (n = 0))"
+                                        + " SELECT count(*) AS n FROM information_schema.processlist WHERE state = 'User sleep'"));
+        annaIsBack("after a slow query");
+    }
+
     private void annaIsBack(String when) throws InterruptedException {
         Waiting.untilDone(when, () -> assertThat(logIn("anna", "public")).isEqualTo(ACCEPTED));
     }
@@ -114,14 +128,20 @@ class DatabaseLogInTest {
     void usersLogInWheneverTheDatabaseAnswers(DatabaseServer.Product product) throws Exception {
         database = new DatabaseServer(product, directory);
         List<String> assignments = new ArrayList<>(database.assignments("covey", "of the node"));
-        assignments.addAll(List.of(
-                "auth.sql.cache=0",
-                "auth.sql.timeout=1000",
-                "log.level=trace",
-                product == DatabaseServer.Product.POSTGRESQL
-                        ? "auth.sql.rules-query=SELECT * FROM mqtt_acl WHERE username = %u"
-                        : "auth.sql.query=SELECT * FROM vmq_auth_acl WHERE mountpoint = '' AND client_id IN (%c, '*')"
-                                + " AND username = %u ORDER BY client_id = '*'"));
+        assignments.addAll(
+                List.of(
+                        "auth.sql.cache=0",
+                        "auth.sql.timeout=1000",
+                        "log.level=trace",
+                        "auth.sql.rules-query="
+                                + (product == DatabaseServer.Product.POSTGRESQL
+                                        ? "SELECT * FROM mqtt_acl WHERE username = %u"
+                                        : ""),
+                        product == DatabaseServer.Product.POSTGRESQL
+                                ? "auth.sql.query=SELECT * FROM mqtt_user WHERE username = %u"
+                                        + " AND pg_sleep(CASE username WHEN 'slow' THEN 600 ELSE 0 END) IS NOT NULL"
+                                : "auth.sql.query=SELECT * FROM vmq_auth_acl WHERE mountpoint = '' AND client_id IN (%c, '*')"
+                                        + " AND username = %u AND SLEEP(IF(username = 'slow', 600, 0)) = 0 ORDER BY client_id = '*'"));
         int[] ports = LoopbackPorts.free(2);
         node = NodeProcess.start("users", ports[0], ports[1], directory.resolve("data"), assignments);
         node.awaitReady();
@@ -144,6 +164,8 @@ class DatabaseLogInTest {
         if (product == DatabaseServer.Product.POSTGRESQL) {
             queriesHaveNoNames();
         }
+
+        aSlowQueryIsCancelled(product);
 
         database.freeze();
         assertThat(logIn("anna", "public")).as("while it stands still").isEqualTo(UNAVAILABLE);

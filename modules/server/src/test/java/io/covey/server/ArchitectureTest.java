@@ -140,6 +140,7 @@ class ArchitectureTest {
                     "io.covey.local",
                     "io.covey.grid",
                     "io.covey.cluster",
+                    "io.covey.outbound",
                     "io.covey.access",
                     "io.covey.auth",
                     "io.covey.bridge",

@@ -1,0 +1,153 @@
+package io.covey.outbound;
+
+import io.covey.config.UrlSecrets;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.util.Map;
+import java.util.Properties;
+import java.util.logging.Logger;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/** Opens the pool's connections with the current password. HikariCP never sees the URL or a credential. */
+final class DriverSource implements DataSource {
+    private final JdbcSettings settings;
+    private final UrlSecrets secrets;
+    private volatile @Nullable String failure;
+    private volatile boolean connecting;
+
+    DriverSource(JdbcSettings settings) {
+        this.settings = settings;
+        this.secrets = new UrlSecrets(settings.url());
+    }
+
+    /** Returns why the latest finished connection attempt failed, or null if it succeeded. */
+    @Nullable
+    String failure() {
+        return failure;
+    }
+
+    boolean isConnecting() {
+        return connecting;
+    }
+
+    @Override
+    public Connection getConnection() throws SQLException {
+        connecting = true;
+        try {
+            Connection connection = DriverManager.getConnection(settings.url(), properties());
+            failure = null;
+            return connection;
+        } catch (SQLException | RuntimeException failed) { // drivers throw unchecked exceptions for some bad URLs
+            SQLException safe = sanitized(failed);
+            failure = safe.getMessage();
+            throw safe;
+        } finally {
+            connecting = false;
+        }
+    }
+
+    /** Returns a copy of a driver's exception with a one-line message, without credentials and without its causes. */
+    SQLException sanitized(Throwable failed) {
+        String message = failed.getMessage() == null ? failed.getClass().getSimpleName() : failed.getMessage();
+        if (failed.getCause() instanceof IOException cause && !message.contains(String.valueOf(cause.getMessage()))) {
+            message += " " + cause.getMessage();
+        }
+        // After "near", MariaDB quotes the statement, in which the driver may have inserted a client's password.
+        String line =
+                secrets.maskIn(message).strip().replaceAll("\\s*\\R\\s*", "; ").replaceFirst(" near '.*", "");
+        return failed instanceof SQLException sql
+                ? new SQLException(line, sql.getSQLState(), sql.getErrorCode())
+                : new SQLException(line);
+    }
+
+    private Properties properties() {
+        settings.password().refresh();
+        byte[] password = settings.password().bytes();
+        Properties properties = new Properties();
+        if (!settings.user().isEmpty()) {
+            properties.setProperty("user", settings.user());
+        }
+        if (password != null) {
+            properties.setProperty("password", new String(password, StandardCharsets.UTF_8));
+        }
+        driverOptions().forEach(properties::setProperty);
+        return properties;
+    }
+
+    /** Returns defaults for the driver. Options in the URL take precedence. */
+    private Map<String, String> driverOptions() {
+        if (settings.url().startsWith("jdbc:mariadb:")) {
+            return Map.of(
+                    "connectTimeout", Integer.toString(settings.timeoutMillis()),
+                    "socketTimeout", Integer.toString(settings.abortSeconds() * 1_000),
+                    "useServerPrepStmts", "true");
+        }
+        if (settings.url().startsWith("jdbc:postgresql:")) {
+            String seconds = Integer.toString(settings.timeoutSeconds());
+            return Map.of(
+                    "connectTimeout",
+                    seconds,
+                    "loginTimeout",
+                    seconds,
+                    "cancelSignalTimeout",
+                    seconds,
+                    "socketTimeout",
+                    Integer.toString(settings.abortSeconds()),
+                    "stringtype",
+                    "unspecified", // the server infers the type of each parameter
+                    "prepareThreshold",
+                    "0", // poolers such as PgBouncer mix up named statements
+                    "logServerErrorDetail",
+                    "false", // the detail may quote what clients sent
+                    "ApplicationName",
+                    "covey");
+        }
+        return Map.of();
+    }
+
+    @Override
+    public Connection getConnection(String user, String password) throws SQLException {
+        throw new SQLFeatureNotSupportedException("credentials come from the configuration");
+    }
+
+    @Override
+    public int getLoginTimeout() {
+        return settings.timeoutSeconds();
+    }
+
+    @Override
+    public void setLoginTimeout(int seconds) {
+        // The driver options already carry the configured timeout.
+    }
+
+    @Override
+    public @Nullable PrintWriter getLogWriter() {
+        return null;
+    }
+
+    @Override
+    public void setLogWriter(PrintWriter writer) throws SQLException {
+        throw new SQLFeatureNotSupportedException();
+    }
+
+    @Override
+    public Logger getParentLogger() throws SQLFeatureNotSupportedException {
+        throw new SQLFeatureNotSupportedException();
+    }
+
+    @Override
+    public <T> T unwrap(Class<T> type) throws SQLException {
+        throw new SQLException("not a wrapper");
+    }
+
+    @Override
+    public boolean isWrapperFor(Class<?> type) {
+        return false;
+    }
+}

@@ -1,0 +1,185 @@
+package io.covey.outbound;
+
+import io.covey.config.UrlSecrets;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpClosedException;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.RequestOptions;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One request under one deadline, which covers name resolution, connect, TLS, redirects and the last byte of the body.
+ * If the server closes the connection before it responds, as it may with any idle connection, the request is retried
+ * once. Confined to the outbound event loop.
+ */
+final class HttpExchange {
+    static final int BODY_BYTES_MAX = 1 << 20;
+    static final int REDIRECTS_MAX = 5;
+
+    private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
+    private static final int REASON_LENGTH_MAX = 300;
+
+    final CompletableFuture<HttpEndpoint.Response> result = new CompletableFuture<>();
+
+    private final HttpSettings settings;
+    private final HttpMethod method;
+    private final Map<String, String> headers;
+    private final String body;
+
+    private Runnable onEnd = () -> {};
+    private HttpUrl url;
+    private int redirects;
+    private boolean retried;
+    private boolean ended;
+
+    /** The request that holds a connection now. */
+    private @Nullable HttpClientRequest active;
+
+    private String phase = "";
+
+    HttpExchange(HttpSettings settings, HttpMethod method, Map<String, String> headers, String body) {
+        this.settings = settings;
+        this.method = method;
+        this.headers = headers;
+        this.body = body;
+        this.url = settings.url;
+    }
+
+    /** @param finished runs once, before the result completes */
+    void start(Vertx vertx, HttpClient client, Runnable finished) {
+        long deadline = vertx.setTimer(
+                settings.timeoutMillis, timer -> fail("timed out after " + settings.timeoutMillis + " ms " + phase));
+        onEnd = () -> {
+            vertx.cancelTimer(deadline);
+            finished.run();
+        };
+        connect(client);
+    }
+
+    private void connect(HttpClient client) {
+        active = null;
+        phase = "connecting to " + url;
+        try {
+            client.request(options()).onComplete(request -> send(client, request), this::fail);
+        } catch (RuntimeException invalid) {
+            fail(invalid);
+        }
+    }
+
+    private RequestOptions options() {
+        RequestOptions options = new RequestOptions()
+                .setMethod(method)
+                .setSsl(url.tls())
+                .setHost(url.uriHost())
+                .setPort(url.port())
+                .setURI(url.target())
+                .setProxyOptions(settings.proxyFor(url))
+                .setConnectTimeout(settings.timeoutMillis) // removes the request from the pool's own queue
+                .putHeader("User-Agent", "covey");
+        headers.forEach(options::putHeader);
+        if (!settings.authorization.isEmpty() && url.origin().equals(settings.url.origin())) {
+            options.putHeader("Authorization", settings.authorization);
+        }
+        return options;
+    }
+
+    private void send(HttpClient client, HttpClientRequest request) {
+        request.exceptionHandler(reportedByTheResponse -> {});
+        if (ended) {
+            request.connection().close();
+            return;
+        }
+        active = request;
+        phase = "waiting for the response";
+        (body.isEmpty() ? request.send() : request.send(body))
+                .onComplete(response -> receive(client, response), failure -> retryOrFail(client, failure));
+    }
+
+    private void retryOrFail(HttpClient client, Throwable failure) {
+        boolean connectionLost = failure instanceof HttpClosedException || failure instanceof IOException;
+        if (connectionLost && !retried && !ended) {
+            retried = true;
+            connect(client);
+        } else {
+            fail(failure);
+        }
+    }
+
+    private void receive(HttpClient client, HttpClientResponse response) {
+        phase = "reading the response body";
+        Buffer received = Buffer.buffer();
+        response.exceptionHandler(this::fail);
+        response.handler(chunk -> {
+            if (received.length() + chunk.length() > BODY_BYTES_MAX) {
+                fail("the response is larger than " + BODY_BYTES_MAX + " bytes");
+            } else {
+                received.appendBuffer(chunk);
+            }
+        });
+        response.endHandler(ignored -> {
+            active = null;
+            String location = response.getHeader("Location");
+            if (method.equals(HttpMethod.GET) && location != null && REDIRECTS.contains(response.statusCode())) {
+                redirect(client, url.resolve(location));
+            } else if (end()) {
+                result.complete(
+                        new HttpEndpoint.Response(response.statusCode(), received.toString(StandardCharsets.UTF_8)));
+            }
+        });
+    }
+
+    private void redirect(HttpClient client, @Nullable HttpUrl target) {
+        if (target == null) {
+            fail("redirected to an invalid URL");
+        } else if (url.tls() && !target.tls()) {
+            fail("rejected a redirect from https to " + target);
+        } else if (++redirects > REDIRECTS_MAX) {
+            fail("more than " + REDIRECTS_MAX + " redirects");
+        } else if (!ended) {
+            url = target;
+            connect(client);
+        }
+    }
+
+    private void fail(Throwable failure) {
+        Throwable root = failure;
+        while (root.getCause() != null && root.getCause().getMessage() != null) {
+            root = root.getCause();
+        }
+        String message = root.getMessage() == null ? root.getClass().getSimpleName() : root.getMessage();
+        // Parser errors quote what the server sent, which may be an echo of the request.
+        String safe =
+                new UrlSecrets(settings.url.uri().toString()).maskIn(message).replaceAll("\\p{Cntrl}+", " ");
+        String hint = failure instanceof SSLException ? "; check the server's certificate and the ca-file setting" : "";
+        fail("failed " + phase + ": " + safe.substring(0, Math.min(safe.length(), REASON_LENGTH_MAX)) + hint);
+    }
+
+    private void fail(String reason) {
+        if (end()) {
+            if (active != null) {
+                active.connection().close(); // the only way to cancel a request in HTTP/1.1
+            }
+            result.completeExceptionally(new IOException(reason));
+        }
+    }
+
+    /** Returns false if the exchange had already ended. */
+    private boolean end() {
+        if (ended) {
+            return false;
+        }
+        ended = true;
+        onEnd.run();
+        return true;
+    }
+}

@@ -1,0 +1,80 @@
+package io.covey.outbound;
+
+import io.covey.config.Configuration;
+import io.covey.config.ConfigurationException;
+import io.covey.config.Secret;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import java.util.regex.Pattern;
+
+/**
+ * The configuration of one database. Reading it starts no thread and contacts no server.
+ *
+ * @param url in the form that the driver accepts
+ * @param user empty if the URL has it
+ * @param connections the size of the pool
+ * @param timeoutMillis the deadline of one call, including the wait for a connection
+ */
+public record JdbcSettings(String url, String user, Secret password, int connections, int timeoutMillis) {
+    private static final String MYSQL = "jdbc:mysql:";
+
+    /** Neither driver supports {@code user:password@host}, and both would quote parts of it as a bad host or port. */
+    private static final Pattern SUPPORTED = Pattern.compile("jdbc:(postgresql|mariadb):[^@?]+(\\?.*)?");
+
+    /**
+     * Reads the keys {@code url}, {@code user}, {@code password}, {@code connections} and {@code timeout} of a section.
+     *
+     * @throws ConfigurationException if no driver accepts the URL
+     */
+    public static JdbcSettings read(Configuration configuration, String section) {
+        String given = configuration.text(section + ".url");
+        // MariaDB's driver also serves MySQL, but only under its own scheme.
+        String url = given.startsWith(MYSQL) ? "jdbc:mariadb:" + given.substring(MYSQL.length()) : given;
+        if (!SUPPORTED.matcher(url).matches() || !hasDriver(url)) {
+            throw configuration.notAllowed(
+                    section + ".url",
+                    given,
+                    "jdbc:postgresql://HOST:PORT/DATABASE, jdbc:mariadb://HOST:PORT/DATABASE or"
+                            + " jdbc:mysql://HOST:PORT/DATABASE, and a driver for it among the libraries; credentials go into "
+                            + section + ".user and " + section + ".password");
+        }
+        return new JdbcSettings(
+                url,
+                configuration.text(section + ".user"),
+                configuration.secret(section + ".password"),
+                configuration.integer(section + ".connections"),
+                configuration.integer(section + ".timeout"));
+    }
+
+    private static synchronized boolean hasDriver(String url) {
+        Logger driverLog = Logger.getLogger("org.postgresql"); // it logs a malformed URL with its password
+        Level level = driverLog.getLevel();
+        driverLog.setLevel(Level.OFF);
+        try {
+            DriverManager.getDriver(url);
+            return true;
+        } catch (SQLException none) {
+            return false;
+        } finally {
+            driverLog.setLevel(level);
+        }
+    }
+
+    /** Returns the timeout rounded up to JDBC's unit. */
+    int timeoutSeconds() {
+        return (timeoutMillis + 999) / 1_000;
+    }
+
+    /** Returns when a connection is given up: a second after the driver has asked the server to cancel the query. */
+    int abortSeconds() {
+        return timeoutSeconds() + 1;
+    }
+
+    /** Omits the URL, which may contain a password. */
+    @Override
+    public String toString() {
+        return "JdbcSettings[user=" + user + "]";
+    }
+}

@@ -1,0 +1,44 @@
+package io.covey.outbound;
+
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.file.FileSystemOptions;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The Vert.x instance that all HTTP endpoints of the process share. It is separate from the event loops of MQTT clients
+ * and of the management port, and exists only while an endpoint is open.
+ */
+final class OutboundLoop {
+    private static @Nullable Vertx shared;
+    private static int users;
+
+    private OutboundLoop() {}
+
+    static synchronized Vertx acquire() {
+        Vertx vertx = shared;
+        if (vertx == null) {
+            vertx = Vertx.vertx(options());
+            shared = vertx;
+        }
+        users++;
+        return vertx;
+    }
+
+    static synchronized void release() {
+        Vertx vertx = shared;
+        if (--users == 0 && vertx != null) {
+            shared = null;
+            vertx.close();
+        }
+    }
+
+    static VertxOptions options() {
+        return new VertxOptions()
+                .setEventLoopPoolSize(1)
+                .setWorkerPoolSize(1)
+                .setUseDaemonThread(true)
+                .setFileSystemOptions(
+                        new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false));
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.covey.outbound;
+
+import org.jspecify.annotations.NullMarked;

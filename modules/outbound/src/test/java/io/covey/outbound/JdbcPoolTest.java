@@ -1,0 +1,120 @@
+package io.covey.outbound;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.covey.config.ConfigurationLoader;
+import io.covey.config.Secret;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Against H2. DatabaseLogInTest of integration-tests covers PostgreSQL and MariaDB. */
+@Timeout(60)
+class JdbcPoolTest {
+    private static final Secret NO_PASSWORD =
+            ConfigurationLoader.load(null, Map.of(), List.of()).secret("auth.sql.password");
+
+    private final String url = "jdbc:h2:mem:" + UUID.randomUUID();
+
+    private static JdbcPool pool(String url, int timeoutMillis) {
+        return new JdbcPool(new JdbcSettings(url, "", NO_PASSWORD, 1, timeoutMillis));
+    }
+
+    private static String value(PreparedStatement statement) throws SQLException {
+        try (ResultSet result = statement.executeQuery()) {
+            result.next();
+            return result.getString(1);
+        }
+    }
+
+    /** Retries until the pool works, since a short timeout can also expire on a busy machine. */
+    private static void awaitUsable(JdbcPool pool) throws SQLException {
+        while (!Thread.currentThread().isInterrupted()) {
+            try {
+                assertThat(pool.call("SELECT 1", JdbcPoolTest::value)).isEqualTo("1");
+                return;
+            } catch (JdbcPool.UnavailableException notYet) {
+                // The test's timeout ends the loop.
+            }
+        }
+    }
+
+    @Test
+    void aSlowQueryTimesOutAndIsCancelled() throws Exception {
+        CompletableFuture<String> state = new CompletableFuture<>();
+        try (JdbcPool pool = pool(url, 500)) {
+            awaitUsable(pool);
+
+            assertThatThrownBy(() -> pool.call("SELECT sum(rand()) FROM system_range(1, 1000000000000)", statement -> {
+                        try {
+                            return value(statement);
+                        } catch (SQLException failed) {
+                            state.complete(failed.getSQLState());
+                            throw failed;
+                        }
+                    }))
+                    .isInstanceOf(JdbcPool.UnavailableException.class)
+                    .hasMessage("timed out after 500 ms waiting for the result");
+
+            assertThat(state.get()).as("query_canceled").isEqualTo("57014");
+            awaitUsable(pool);
+        }
+    }
+
+    @Test
+    void aDriverThatIgnoresTimeoutsHoldsItsConnectionButNoCaller() throws Exception {
+        Semaphore stuck = new Semaphore(0);
+        try (JdbcPool pool = pool(url, 500)) {
+            awaitUsable(pool);
+
+            assertThatThrownBy(() -> pool.call("SELECT 1", statement -> {
+                        stuck.acquireUninterruptibly();
+                        return "late";
+                    }))
+                    .hasMessageEndingWith("waiting for the result");
+            assertThatThrownBy(() -> pool.call("SELECT 1", JdbcPoolTest::value))
+                    .hasMessageEndingWith("waiting for a connection");
+
+            stuck.release();
+            awaitUsable(pool);
+        }
+    }
+
+    @Test
+    void aRejectedStatementKeepsItsConnectionAndADeadOneIsReplaced() throws Exception {
+        try (Connection admin = DriverManager.getConnection(url);
+                Statement statement = admin.createStatement();
+                JdbcPool pool = pool(url, 30_000)) {
+            String session = pool.call("SELECT session_id()", JdbcPoolTest::value);
+
+            assertThatThrownBy(() -> pool.call("SELECT * FROM missing", JdbcPoolTest::value))
+                    .isExactlyInstanceOf(SQLException.class);
+            assertThat(pool.call("SELECT session_id()", JdbcPoolTest::value)).isEqualTo(session);
+
+            statement.execute("CALL abort_session(" + session + ")");
+            assertThat(pool.call("SELECT session_id()", JdbcPoolTest::value)).isNotEqualTo(session);
+        }
+    }
+
+    /** The timeout is longer than the test may take. */
+    @Test
+    void aFailedConnectIsReportedBeforeTheDeadlineAndWithoutSecrets() {
+        try (JdbcPool pool = pool("jdbc:none://db/mqtt?password=hidden", 600_000)) {
+            assertThatThrownBy(() -> pool.call("SELECT 1", JdbcPoolTest::value))
+                    .isInstanceOf(JdbcPool.UnavailableException.class)
+                    .hasMessage("No suitable driver found for jdbc:none://db/mqtt?password=****")
+                    .hasNoCause();
+        }
+    }
+}
