@@ -29,9 +29,10 @@ record TopicPattern(String filter, boolean placeholders, boolean exact, boolean 
     /**
      * Returns what this pattern of a deny rule covers for a client whose values the rule tree does not match. A value
      * with slashes or a leading dollar sign is inserted literally. A value that cannot be part of a topic denies
-     * everything from its level on.
+     * everything from its level on. A missing attribute stands for any value, since a client could otherwise shed the
+     * rule by withholding its certificate.
      *
-     * @return null if the rule tree matches the values itself, or if the client lacks one of them
+     * @return null if the rule tree matches the values itself, or if the client lacks a user name that the pattern needs
      */
     @Nullable
     TopicPattern denialFor(ClientIdentity client) {
@@ -41,10 +42,15 @@ record TopicPattern(String filter, boolean placeholders, boolean exact, boolean 
             LevelTemplate template = LevelTemplate.of(level);
             List<String> parts = template == null ? List.of(level) : template.parts();
             StringBuilder text = new StringBuilder(parts.get(0));
+            boolean anyValue = false;
             for (int i = 1; i < parts.size(); i += 2) {
                 String value = ClientValues.raw(client, parts.get(i));
                 if (value == null) {
-                    return null;
+                    if (parts.get(i).equals(ClientValues.USER_NAME)) {
+                        return null; // as in Mosquitto and EMQX
+                    }
+                    anyValue = true;
+                    continue;
                 }
                 if (!isLiteral(value)) {
                     levels.add("#");
@@ -53,7 +59,12 @@ record TopicPattern(String filter, boolean placeholders, boolean exact, boolean 
                 unmatched |= !ClientValues.isOneLevel(value) || value.startsWith("$");
                 text.append(value).append(parts.get(i + 1));
             }
-            levels.add(text.toString());
+            if (anyValue && text.indexOf("/") >= 0) { // the attribute may stand in any of several levels
+                levels.add("#");
+                return literal(levels);
+            }
+            unmatched |= anyValue;
+            levels.add(anyValue ? "+" : text.toString());
         }
         return unmatched ? literal(levels) : null;
     }

@@ -162,6 +162,38 @@ class RulesModelTest {
         }
     }
 
+    /** A client may withhold an optional certificate, and with it an attribute. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aMissingAttributeNeverWidensRights(int seed) {
+        random = new Random(seed);
+        draw(false);
+        rules.add(RuleText.parse("allow #, $s/#", Place.line("rules", 99)));
+        Rules tree = new Rules(rules);
+        ClientIdentity client = client();
+        ClientRules without =
+                tree.of(new ClientIdentity(client.clientId(), client.userName(), client.address(), Map.of()));
+
+        for (String topic : TOPICS) {
+            int operation = 1 << random.nextInt(10);
+            Rule with = decides(client, topic, operation);
+            assertThat(!without.allow(topic, operation) || with != null && with.allow())
+                    .as(() -> client + " to " + topic + ", operation " + operation + ", rules " + rules)
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void aMissingAttributeDeniesOnlyWhatSomeValueWould() {
+        rules.add(RuleText.parse("deny dev/%{cn}/config", Place.line("rules", 1)));
+        rules.add(RuleText.parse("allow #", Place.line("rules", 2)));
+
+        ClientRules own = new Rules(rules).of(new ClientIdentity("c", "ann", "10.0.0.1", Map.of()));
+
+        assertThat(own.allow("dev/press/config", Operation.RECEIVE)).isFalse();
+        assertThat(own.allow("dev/press/state", Operation.RECEIVE)).isTrue();
+    }
+
     /** Uses the client id for both placeholders. A wildcard in it works in deny rules only. */
     private boolean allowsBySubstitution(ClientIdentity client, String topic, int operation) {
         String name = client.clientId();
