@@ -67,6 +67,10 @@ export const sentences = {
   'auth.sql.query finds no row for it': 'auth.sql.query 没有查到匹配的行',
   'its password is not the one that auth.sql.query finds': '密码与 auth.sql.query 查到的不符',
   'the service of auth.http.url refuses it': 'auth.http.url 的服务拒绝了它',
+  'auth.sql.query says no to its password': 'auth.sql.query 判定密码错误',
+  'the service of access.http.url did not return its rules': 'access.http.url 的服务没有返回它的规则',
+  'its Authentication Data are no SCRAM message': '认证数据不是 SCRAM 消息',
+  'too many clients wait for their log-in': '等待认证的客户端过多',
   'it wants SCRAM with channel binding, which Covey does not offer': '客户端要求带通道绑定的 SCRAM，Covey 不支持',
   'its signature does not fit its client id and access key; the password is Base64(HMAC-SHA1(secret key, client id or group id))': '签名与客户端 ID 和 AccessKey 不符；密码应为 Base64(HMAC-SHA1(SecretKey, 客户端 ID 或组 ID))',
 
@@ -93,5 +97,12 @@ export const patterns = [
   [/^it ended with the reason (.+)$/, '连接已结束，原因为 $1'],
   [/^its CONNECT was refused with the reason (.+)$/, '连接被拒绝，原因为 $1'],
   [/^the database of auth\.sql\.url could not be asked: (.+)$/, '无法查询 auth.sql.url 的数据库：$1'],
+  [/^auth\.sql\.query failed on a value of this client: (.+)$/, 'auth.sql.query 因该客户端的某个值而失败：$1'],
+  [/^the keys of auth\.jwt\.jwks-url are not loaded yet: (.+)$/, '尚未加载 auth.jwt.jwks-url 的密钥：$1'],
+  [/^the claim (\S+) of its token is missing, and (\S+) wants (.+)$/, '令牌缺少声明 $1，而 $2 要求 $3'],
+  [/^the claim (\S+) of its token is ('.*'), and (\S+) wants (.+)$/, '令牌的声明 $1 为 $2，而 $3 要求 $4'],
+  [/^the claim (\S+) of its token is empty, a list or an object; set .+$/, '令牌的声明 $1 为空、列表或对象；请将 auth.jwt.user-claim 设为包含用户名的声明'],
+  [/^the service of auth\.http\.url could not be asked: (.+)$/, '无法请求 auth.http.url 的服务：$1'],
+  [/^the service of auth\.http\.url refuses it: (.+)$/, 'auth.http.url 的服务拒绝了它：$1'],
   [/^the service of auth\.http\.url refuses it, by the status (\d+)$/, 'auth.http.url 的服务拒绝了它，状态码 $1'],
 ];
