@@ -165,6 +165,9 @@ public final class AccessRules implements AccessControl {
             if (own.isEmpty() && EmqxRules.isLine(line)) {
                 return EmqxRules.read(lines, file);
             }
+            if (!RuleText.isLine(line)) { // not quoted: this may be a file of secrets, named by mistake
+                throw new ConfigurationException(begin.at(i + 1) + ": not an access rule; it takes " + RuleText.FORM);
+            }
             own.add(RuleText.parse(line, begin.at(i + 1)));
         }
         return own;

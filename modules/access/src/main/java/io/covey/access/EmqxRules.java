@@ -38,8 +38,11 @@ final class EmqxRules {
     private static List<Rule> rules(Term term, Place place) {
         if (!(term.value() instanceof Tuple rule)
                 || rule.parts().size() < 2
-                || rule.parts().size() > 4) {
-            throw mistake(term, place, "tuples such as {allow, {username, \"ann\"}, subscribe, [\"news/#\"]}.");
+                || rule.parts().size() > 4
+                || !List.of("allow", "deny").contains(rule.parts().get(0))) {
+            throw new ConfigurationException(
+                    place
+                            + ": not an access rule; it takes tuples such as {allow, {username, \"ann\"}, subscribe, [\"news/#\"]}.");
         }
         List<Object> parts = rule.parts();
         boolean allTopics = parts.size() < 4 || parts.get(3).equals("all");
@@ -117,22 +120,26 @@ final class EmqxRules {
                             levels,
                             values.stream().map(level -> " qos " + level).toList());
                     limitsQos = true;
-                } else if (pair.size() == 2 && pair.get(0).equals("retain") && name.equals("publish")) {
+                } else if (pair.size() == 2 && pair.get(0).equals("retain") && !name.equals("subscribe")) {
                     retain = pair.get(1).equals("all") ? "" : " retain " + pair.get(1);
                 } else {
                     throw mistake(term, place, "qos, and retain for publish, as limits of an action");
                 }
             }
-            String rest = retain;
-            return both(actions(name, term, place), limitsQos ? levels : List.of("")).stream()
-                    .map(each -> each + rest)
-                    .toList();
+            return limited(actions(name, term, place), limitsQos ? levels : List.of(""), retain);
         }
         String known = ACTIONS.get(String.valueOf(action));
         if (known == null) {
             throw mistake(term, place, "publish, subscribe or all for the action");
         }
         return List.of(known);
+    }
+
+    /** Adds limits to an action. For the action {@code all}, the retain flag limits only publishing. */
+    private static List<String> limited(List<String> action, List<String> levels, String retain) {
+        return retain.isEmpty() || !action.contains("")
+                ? both(both(action, levels), List.of(retain))
+                : joined(limited(List.of(" publish"), levels, retain), both(List.of(" subscribe"), levels));
     }
 
     private static String topics(Object topics, Term term, Place place) {

@@ -74,9 +74,9 @@ final class ErlangTerms {
         return false;
     }
 
-    /** The present token, for messages. */
+    /** Describes the present token without its text: this may be a file of secrets, named by mistake. */
     private String shown() {
-        return "'" + (sign.isEmpty() ? value : sign) + "'";
+        return sign.isEmpty() ? "a name or string" : "'" + sign + "'";
     }
 
     private void expect(String wanted) {

@@ -84,9 +84,10 @@ final class MosquittoRules {
             }
             case "topic" -> add(line, place, given, false);
             case "pattern" -> add(line, place, given, true);
-            default ->
-                throw mistake(
-                        place, line, "it takes lines that begin with user, topic, pattern or #, as Mosquitto does");
+            default -> // not quoted: this may be a file of secrets, named by mistake
+                throw new ConfigurationException(
+                        place
+                                + ": not an access rule; it takes lines that begin with user, topic, pattern or #, as Mosquitto does");
         }
     }
 

@@ -98,6 +98,9 @@ final class OwnRules {
         if (!List.of("allow", "deny").contains(permission)) {
             throw mistake("allow or deny as permission");
         }
+        if (rule.get("topic") == null && List.of().equals(rule.get("topics"))) {
+            return; // matches nothing, as in EMQX
+        }
         String address = option("address", rule.get("ipaddr"));
         String topics = topics(rule.get("topic") == null ? list(rule.get("topics")) : List.of(rule.get("topic")));
         for (String qos : qosOptions(rule.get("qos"))) {

@@ -27,6 +27,8 @@ final class RuleText {
     private static final Pattern TOKEN =
             Pattern.compile("\\s*(?:\"(?<quoted>[^\"]*)\"(?=[\\s,]|$)|(?<word>,|[^\\s,\"][^\\s,]*))");
 
+    private static final Pattern BEGINNING = Pattern.compile("(?i)(allow|deny)(\\s|$)");
+
     private static final Pattern LEVELS = Pattern.compile("(?<min>[0-2])(?:-(?<max>[0-2]))?");
 
     private final Place place;
@@ -71,8 +73,7 @@ final class RuleText {
 
     /** Whether a line that is neither empty nor a comment begins like a rule. */
     static boolean isLine(String line) {
-        String lower = line.toLowerCase(Locale.ROOT);
-        return lower.startsWith("allow") || lower.startsWith("deny");
+        return BEGINNING.matcher(line).lookingAt();
     }
 
     private Rule rule() {

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Where rules come from, and what happens when they change. */
 class AccessRulesTest {
@@ -149,7 +150,7 @@ class AccessRulesTest {
         assertThatThrownBy(() -> open("access.file=" + file))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageStartingWith("access.file: '" + file + "' (from --set) cannot be used: " + file
-                        + " line 2: 'user ann' is not allowed; it takes allow or deny");
+                        + " line 2: not an access rule; it takes allow or deny");
         assertThatThrownBy(() -> open("access.file=" + directory.resolve("none")))
                 .hasMessageEndingWith("cannot be used: cannot read the file of access rules "
                         + directory.resolve("none") + ": no such file");
@@ -241,5 +242,26 @@ class AccessRulesTest {
         Permissions one = permissions(rules, new ClientIdentity("c", "u77777", "10.0.0.1", Map.of()));
         assertThat(publishes(one, "devices/77777/up")).isTrue();
         assertThat(publishes(one, "devices/7/up")).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "hidden",
+                "ann:$7$hidden",
+                "allowance=hidden",
+                "\"hidden",
+                "allow all\nhidden",
+                "user = ann\npassword = hidden",
+                "{\"hidden\": \"hidden\"}",
+                "{key \"hidden\"}",
+                "{password, \"hidden\"}.",
+                "% comment\nhidden hidden"
+            })
+    void aLineThatIsNoRuleIsNotQuoted(String content) {
+        assertThatThrownBy(() -> AccessRules.rulesOf(content.lines().toList(), "secrets"))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageStartingWith("secrets line " + content.lines().count())
+                .hasMessageNotContaining("hidden");
     }
 }

@@ -143,6 +143,16 @@ class EmqxRulesTest {
     }
 
     @Test
+    void retainLimitsOnlyThePublishingOfTheActionAll() {
+        ClientRules ann = rules("ann", "10.0.0.1", "{allow, all, {all, [{qos, 1}, {retain, false}]}, [\"a\"]}.");
+
+        assertThat(publish(ann, "a", QoS.AT_LEAST_ONCE, false)).isTrue();
+        assertThat(publish(ann, "a", QoS.AT_LEAST_ONCE, true)).isFalse();
+        assertThat(publish(ann, "a", QoS.AT_MOST_ONCE, false)).isFalse();
+        assertThat(subscribe(ann, "a")).isTrue();
+    }
+
+    @Test
     void theCommonNameIsAPlaceholder() {
         ClientRules device = new Rules(
                         EmqxRules.read(List.of("{allow, all, subscribe, [\"d/${cert_common_name}\"]}."), "acl.conf"))

@@ -149,9 +149,7 @@ class MosquittoRulesTest {
                 "topic read a/#/b",
                 "topic read a/b # with a comment",
                 "topic read a#",
-                "group admins",
-                "pattern read %m/%u/#",
-                "Topic read a"
+                "pattern read %m/%u/#"
             })
     void aMistakeIsToldWithItsLine(String line) {
         assertThatThrownBy(() -> AccessRules.rulesOf(List.of("# rules", "user ann", line), "/etc/acl"))

@@ -120,7 +120,8 @@ class OwnRulesTest {
         Permissions own = permissions(
                 """
                 [{"permission": "allow", "action": "pub", "topic": "a", "qos": "0,1", "retain": 0},
-                 {"permission": "allow", "action": "sub", "topic": "b"}]
+                 {"permission": "allow", "action": "sub", "topic": "b"},
+                 {"permission": "deny", "action": "all", "topics": []}]
                 """);
 
         assertThat(own.mayPublish("a", QoS.AT_LEAST_ONCE, false)).isTrue();
