@@ -46,19 +46,21 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <vertx.version>5.1.1</vertx.version>
-    <hazelcast.version>5.6.0</hazelcast.version>
+    <vertx.version>5.2.3</vertx.version>
+    <netty.version>4.2.21.Final</netty.version>
+    <jackson.version>2.23.0</jackson.version>
+    <hazelcast.version>5.7.0</hazelcast.version>
     <micrometer.version>1.15.4</micrometer.version>
     <prometheus-metrics.version>1.3.10</prometheus-metrics.version>
-    <slf4j.version>2.0.17</slf4j.version>
-    <logback.version>1.5.18</logback.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <logback.version>1.6.8</logback.version>
     <jspecify.version>1.0.0</jspecify.version>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.12.10</nullaway.version>
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.4.1</archunit.version>
-    <bouncycastle.version>1.84</bouncycastle.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <scram.version>3.2</scram.version>
     <jose4j.version>0.9.6</jose4j.version>
@@ -85,6 +87,21 @@
 
   <dependencyManagement>
     <dependencies>
+      <!-- The first import wins: Netty and Jackson get security fixes sooner than Vert.x adopts them. -->
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
       <dependency>
         <groupId>io.vertx</groupId>
         <artifactId>vertx-dependencies</artifactId>

@@ -28,11 +28,11 @@ class OtherHazelcastTest {
     }
 
     private static void assertRefused(PlainMembers members, HazelcastInstance first) {
-        System.setProperty(VERSION, "5.7.1");
+        System.setProperty(VERSION, "5.8.1");
         try {
             assertThatThrownBy(() -> members.startInVain(null))
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessageContainingAll("the cluster refuses this node", "5.7.1", "5.6", "stop all nodes");
+                    .hasMessageContainingAll("the cluster refuses this node", "5.8.1", "5.7", "stop all nodes");
         } finally {
             System.clearProperty(VERSION);
         }

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /** What a member knows and does beyond Hazelcast's public interface. From any thread, except where a method says otherwise. */
 public final class GridMember {
     /** The release whose inner workings were checked; see this package's list. */
-    public static final String TESTED = "5.6.0";
+    public static final String TESTED = "5.7.0";
 
     /** {@link #lastReadMillis} returns this where there is no connection. */
     public static final long NOT_CONNECTED = -1;

@@ -16,8 +16,8 @@ class GridMemberTest {
 
     @Test
     void anotherReleaseIsRefusedInWords() {
-        assertThatThrownBy(() -> GridMember.requireTested("5.7.0"))
-                .hasMessageContaining("Hazelcast 5.7.0")
+        assertThatThrownBy(() -> GridMember.requireTested("5.8.0"))
+                .hasMessageContaining("Hazelcast 5.8.0")
                 .hasMessageContaining("io.covey.grid lists what to check");
     }
 }

@@ -4,7 +4,7 @@ import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.ReasonCode;
 import java.util.HexFormat;
 
-/** Packets that MQTT forbids, one of each kind that vertx-mqtt was found to take, and how they are to be refused. */
+/** Packets that MQTT forbids, most of which vertx-mqtt accepts, and how they are to be refused. */
 enum IllegalPacket {
     ILL_FORMED_UTF8(ReasonCode.MALFORMED_PACKET, "30050002c08000"),
     NUL_IN_A_TOPIC(ReasonCode.MALFORMED_PACKET, "30050002610000"),

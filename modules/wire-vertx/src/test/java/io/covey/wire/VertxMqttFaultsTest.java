@@ -9,23 +9,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.covey.protocol.ConnAck;
 import io.covey.protocol.PingReq;
 import io.covey.protocol.PingResp;
-import io.covey.protocol.Properties;
-import io.covey.protocol.Property;
 import io.covey.protocol.ProtocolVersion;
-import io.covey.protocol.Publish;
-import io.covey.protocol.QoS;
-import io.netty.handler.codec.mqtt.MqttProperties;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.mqtt.MqttEndpoint;
 import io.vertx.mqtt.MqttServer;
 import io.vertx.mqtt.MqttServerOptions;
-import io.vertx.mqtt.messages.MqttAuthenticationExchangeMessage;
-import io.vertx.mqtt.messages.codes.MqttAuthenticateReasonCode;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -81,30 +71,10 @@ class VertxMqttFaultsTest {
         }
     }
 
-    @Test
-    @DisplayName("TcpTest.longPropertiesThatEndInTwoBytesDoNotLeakIntoThePayload")
-    void longPropertiesLeakIntoThePayload() throws Exception {
-        CompletableFuture<byte[]> payload = new CompletableFuture<>();
-        Properties properties = Properties.builder()
-                .addUserProperty("k", "v".repeat(200))
-                .add(Property.PAYLOAD_FORMAT_INDICATOR, 1)
-                .build();
-        byte[] sent = "payload".getBytes(StandardCharsets.UTF_8);
-        try (TestClient client = connect(endpoint -> endpoint.publishHandler(
-                        message -> payload.complete(message.payload().getBytes()))
-                .accept(false))) {
-            client.send(connectPacket(ProtocolVersion.V5));
-            assertThat(client.receive()).isInstanceOf(ConnAck.class);
-
-            client.send(new Publish(false, QoS.AT_MOST_ONCE, false, "a", 0, properties, sent));
-
-            assertThat(payload.get(FakeBroker.PATIENCE_SECONDS, TimeUnit.SECONDS))
-                    .hasSizeGreaterThan(sent.length);
-        }
-    }
-
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"ILL_FORMED_UTF8", "NUL_IN_A_TOPIC"}) // Netty's decoder rejects these
     @DisplayName("TcpTest.illegalPacketsAreRefusedWithTheirReason")
     void illegalPacketsAreAccepted(IllegalPacket illegal) throws Exception {
         try (TestClient client = connect(illegal.version(), endpoint -> endpoint.accept(false))) {
@@ -131,26 +101,6 @@ class VertxMqttFaultsTest {
             client.send(connectPacket(ProtocolVersion.V5));
 
             assertThatThrownBy(client::receive).isInstanceOf(IOException.class);
-        }
-    }
-
-    @Test
-    @DisplayName("TcpTest.authGoesBothWaysBeforeConnack")
-    void authBeforeConnackIsImpossible() throws Exception {
-        CompletableFuture<Throwable> failure = new CompletableFuture<>();
-        try (TestClient client = connect(endpoint -> {
-            try {
-                endpoint.authenticationExchange(MqttAuthenticationExchangeMessage.create(
-                        MqttAuthenticateReasonCode.CONTINUE_AUTHENTICATION, MqttProperties.NO_PROPERTIES));
-                failure.complete(null);
-            } catch (RuntimeException refused) {
-                failure.complete(refused);
-            }
-        })) {
-            client.send(connectPacket(ProtocolVersion.V5));
-
-            assertThat(failure.get(FakeBroker.PATIENCE_SECONDS, TimeUnit.SECONDS))
-                    .hasMessageContaining("not accepted");
         }
     }
 }
