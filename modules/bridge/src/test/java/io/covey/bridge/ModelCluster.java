@@ -84,7 +84,7 @@ final class ModelCluster {
                 (connect, peer, response) -> response.accept(AuthenticationStep.success(Permissions.ALL)),
                 new SilentEvents(),
                 lifecycle);
-        node.start(new MembershipView(incarnation, List.of(incarnation), List.copyOf(departed), UpkeepCommand.RELEASE));
+        node.start(new MembershipView(incarnation, List.of(incarnation), List.copyOf(departed)));
         node.ownedPartitions(IntStream.range(0, PARTITIONS).toArray());
         for (int i = 0; !node.state().serving(); i++) {
             assertThat(i).as("the node serves").isLessThan(1_000);

@@ -23,8 +23,6 @@ final class ClientSearch {
     private static final int SLICE_MIN = 4;
 
     private static final String NOT_SERVING = "this node does not serve at the moment";
-    private static final String UPGRADING =
-            "a node of the cluster is of an earlier release; ask again when all are upgraded";
 
     private final Shard shard;
 
@@ -34,11 +32,10 @@ final class ClientSearch {
 
     /** Lists at most {@code max} sessions whose client ids come after this one, sorted by client id. */
     void list(SessionFilter filter, String after, int max, ClientsAnswer answer) {
-        String obstacle = obstacle();
-        if (obstacle == null) {
+        if (shard.takesClients()) {
             begin(filter, after, max, answer);
         } else {
-            answer.unavailable(obstacle);
+            answer.unavailable(NOT_SERVING);
         }
     }
 
@@ -87,7 +84,7 @@ final class ClientSearch {
         Order order = new Order(answer);
         int partition = shard.lanes.partitionOfClient(clientId);
         Lane lane = shard.lanes.lane(partition);
-        if (obstacle() != null || lane.isFull()) {
+        if (!shard.takesClients() || lane.isFull()) {
             order.tell(null);
             return;
         }
@@ -97,12 +94,5 @@ final class ClientSearch {
         } else {
             lane.submit(command, true, order::tell);
         }
-    }
-
-    private @Nullable String obstacle() {
-        if (!shard.takesClients()) {
-            return NOT_SERVING;
-        }
-        return shard.lanes.state.members().upkeepRelease() < UpkeepCommand.POLLS ? UPGRADING : null;
     }
 }

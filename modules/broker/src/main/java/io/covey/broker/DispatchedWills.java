@@ -24,7 +24,7 @@ final class DispatchedWills {
     /** If the outbox took longer to remove a will, another shard has probably been given it. */
     private static final int SLOW_MILLIS = 100;
 
-    /** No Topic Filter matches it, so a marker reaches no client, also on a node of an earlier release. */
+    /** No Topic Filter matches it, so a marker reaches no client. */
     private static final Message MARKER =
             new Message("$share/will", new byte[0], QoS.AT_LEAST_ONCE, false, Properties.EMPTY, 0, Message.NEVER);
 

@@ -1,6 +1,5 @@
 package io.covey.broker;
 
-import io.covey.bucket.UpkeepCommand;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -80,8 +79,7 @@ final class Kicks {
                 return false;
             }
         }
-        boolean known = shard.lanes.state.members().upkeepRelease() >= UpkeepCommand.TIME_OF_TAKEOVER;
-        long millis = known ? shard.fanOut.notBeforeArrivedMillis(shard.nowMillis()) : 0;
+        long millis = shard.fanOut.notBeforeArrivedMillis(shard.nowMillis());
         shard.link.send(kick.replyTo(), new ShardMessage.Kicked(kick.clientId(), kick.epoch(), millis));
         return true;
     }

@@ -21,7 +21,7 @@ import java.util.stream.LongStream;
  */
 public final class NodeMessageCodec {
     /** The form that this release writes and reads. */
-    static final int FORMAT = 1;
+    static final int FORMAT = 2;
 
     private NodeMessageCodec() {}
 
@@ -44,8 +44,7 @@ public final class NodeMessageCodec {
         FIGURES,
         LEASE_RETURNED,
         QUESTION,
-        REPLY,
-        KICKED_AT;
+        REPLY;
 
         private static final Kind[] VALUES = values();
 
@@ -85,13 +84,10 @@ public final class NodeMessageCodec {
             kick.replyTo().write(kind(Kind.KICK, out));
             out.string(kick.clientId()).varLong(kick.epoch());
         } else if (message instanceof ShardMessage.Kicked kicked) {
-            boolean timed = kicked.clusterMillis() > 0;
-            kind(timed ? Kind.KICKED_AT : Kind.KICKED, out)
+            kind(Kind.KICKED, out)
                     .string(kicked.clientId())
-                    .varLong(kicked.epoch());
-            if (timed) {
-                out.varLong(kicked.clusterMillis());
-            }
+                    .varLong(kicked.epoch())
+                    .varLong(kicked.clusterMillis());
         } else if (message instanceof ShardMessage.ConnectionQuery query) {
             query.replyTo().write(kind(Kind.CONNECTION_QUERY, out));
             out.varLong(query.number()).string(query.clientId()).varLong(query.epoch());
@@ -224,8 +220,7 @@ public final class NodeMessageCodec {
                         ShardAddress.read(in), in.varLong(), Lists.read(in, NodeMessageCodec::readItem));
             case PUBLISHES_RECEIVED -> new ShardMessage.PublishesReceived(ShardAddress.read(in), in.varLong());
             case KICK -> new ShardMessage.Kick(ShardAddress.read(in), in.string(), in.varLong());
-            case KICKED -> new ShardMessage.Kicked(in.string(), in.varLong(), 0);
-            case KICKED_AT -> new ShardMessage.Kicked(in.string(), in.varLong(), in.varLong());
+            case KICKED -> new ShardMessage.Kicked(in.string(), in.varLong(), in.varLong());
             case CONNECTION_QUERY ->
                 new ShardMessage.ConnectionQuery(ShardAddress.read(in), in.varLong(), in.string(), in.varLong());
             case CONNECTION_ANSWER ->

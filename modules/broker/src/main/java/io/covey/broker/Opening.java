@@ -1,9 +1,7 @@
 package io.covey.broker;
 
 import io.covey.bucket.Command;
-import io.covey.bucket.QueueLimits;
 import io.covey.bucket.Result;
-import io.covey.bucket.UpkeepCommand;
 import io.covey.connection.AuthenticationStep;
 import io.covey.connection.Connection;
 import io.covey.connection.Credential;
@@ -144,13 +142,8 @@ final class Opening {
                 request.receiveMaximum(),
                 request.will(),
                 Command.OpenSession.NO_TICKET,
-                queueLimits(),
+                output.queueLimits(),
                 sessionUser));
-    }
-
-    private QueueLimits queueLimits() {
-        boolean known = shard.lanes.state.members().upkeepRelease() >= UpkeepCommand.QUEUE_LIMITS;
-        return known ? output.queueLimits() : QueueLimits.OF_BUCKET;
     }
 
     private void ask(Command.OpenSession command) {

@@ -9,7 +9,7 @@ import java.util.Map;
  * What the nodes of the cluster have answered to one question.
  *
  * @param answers by the incarnation of the node
- * @param silent the incarnations of members that have not answered in time, or are of an earlier release and know no questions
+ * @param silent the incarnations of members that have not answered in time
  */
 public record PollResult(Map<Long, byte[]> answers, List<Long> silent) {
     public PollResult {

@@ -1,6 +1,5 @@
 package io.covey.broker;
 
-import io.covey.bucket.UpkeepCommand;
 import io.covey.control.EventLoop;
 import io.covey.routing.ShardAddress;
 import java.util.ArrayList;
@@ -71,12 +70,9 @@ final class Polls {
         long number = ++lastNumber;
         pending.put(number, asked);
         asked.limit = shard.loop.schedule(1_000L * millisMax, () -> settle(number));
-        boolean othersKnow = shard.lanes.state.members().upkeepRelease() >= UpkeepCommand.POLLS;
         for (long node : nodes) {
-            if (othersKnow || node == shard.lanes.self.node()) {
-                shard.link.send(
-                        new ShardAddress(node, SHARD), new ShardMessage.Question(shard.lanes.self, number, question));
-            }
+            shard.link.send(
+                    new ShardAddress(node, SHARD), new ShardMessage.Question(shard.lanes.self, number, question));
         }
     }
 

@@ -86,9 +86,8 @@ final class RetainedReads {
     }
 
     private void ask(Line line) {
-        boolean together = lanes.state.members().upkeepRelease() >= UpkeepCommand.RETAINED;
         List<Read> reads = new ArrayList<>();
-        while (!line.waiting.isEmpty() && reads.size() < (together ? UpkeepCommand.FindRetained.MAX : 1)) {
+        while (!line.waiting.isEmpty() && reads.size() < UpkeepCommand.FindRetained.MAX) {
             Read next = line.waiting.remove();
             if (next.reader.begins()) {
                 reads.add(next);
@@ -96,18 +95,12 @@ final class RetainedReads {
         }
         if (reads.isEmpty()) {
             line.moves = false;
-        } else if (together) {
+        } else {
             lanes.ask(
                     line.partition,
                     new UpkeepCommand.FindRetained(
                             reads.stream().map(Read::question).toList()),
                     result -> answered(line, reads, ((Result.RetainedPages) result).pages()));
-        } else {
-            lanes.lane(line.partition)
-                    .submit(
-                            reads.get(0).question,
-                            true,
-                            result -> answered(line, reads, List.of((Result.RetainedPage) result)));
         }
     }
 

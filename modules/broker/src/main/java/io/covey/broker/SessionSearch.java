@@ -11,9 +11,6 @@ final class SessionSearch {
     /** After this time the question is answered with what buckets have told so far. */
     static final int MILLIS_MAX = 3_000;
 
-    private static final String UPGRADING =
-            "a node of the cluster is of an earlier release; sessions can be listed and ended when all are upgraded";
-
     private final Shard shard;
 
     SessionSearch(Shard shard) {
@@ -41,10 +38,6 @@ final class SessionSearch {
         void ask() {
             if (!shard.takesClients()) {
                 answer.unavailable("this node does not serve at the moment");
-                return;
-            }
-            if (shard.lanes.state.members().upkeepRelease() < UpkeepCommand.UPKEEP) {
-                answer.unavailable(UPGRADING);
                 return;
             }
             shard.loop.schedule(1_000L * MILLIS_MAX, this::tell);

@@ -57,7 +57,7 @@ public sealed interface ShardMessage extends NodeMessage {
     /**
      * There is no connection of this client id with this epoch or a lower one here any more.
      *
-     * @param clusterMillis not before anything that the connection was sent; 0 where members of an earlier release would not understand it
+     * @param clusterMillis not before anything that the connection was sent
      */
     record Kicked(String clientId, long epoch, long clusterMillis) implements ShardMessage {}
 

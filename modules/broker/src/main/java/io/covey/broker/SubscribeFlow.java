@@ -2,7 +2,6 @@ package io.covey.broker;
 
 import io.covey.bucket.Command;
 import io.covey.bucket.Result;
-import io.covey.bucket.UpkeepCommand;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
@@ -353,8 +352,6 @@ final class SubscribeFlow {
     }
 
     private List<Command.Enqueue.Item> takeQueued() {
-        // A newer value may wait in the queue, where nobody here has seen it.
-        boolean unlessOutdated = shard.lanes.state.members().upkeepRelease() >= UpkeepCommand.OUTDATED_ITEMS;
         List<Command.Enqueue.Item> items = new ArrayList<>();
         long bytes = 0;
         for (int i = found.size(); i > 0; i--) {
@@ -362,8 +359,9 @@ final class SubscribeFlow {
             if (next.qos() == QoS.AT_MOST_ONCE || !fitsQueue(items.size(), bytes + next.message.sizeBytes())) {
                 found.add(next);
             } else if (connection.subscriptions().wantsRetained(next.message, next.subscription, arrivalsBefore)) {
+                // unlessOutdated: a newer value may wait in the queue, where this shard has not seen it.
                 items.add(new Command.Enqueue.Item(
-                        next.message, next.qos(), true, next.subscriptionIds(), unlessOutdated)); // [MQTT-3.3.1-8]
+                        next.message, next.qos(), true, next.subscriptionIds(), true)); // [MQTT-3.3.1-8]
                 enqueuedMessages++;
                 enqueuedBytes += next.message.sizeBytes();
                 bytes += next.message.sizeBytes();

@@ -32,8 +32,6 @@ final class TopicSearch {
     void receivers(String topic, int max, ReceiversAnswer answer) {
         if (!shard.takesClients()) {
             answer.unavailable(NOT_SERVING);
-        } else if (shard.lanes.state.members().upkeepRelease() < UpkeepCommand.POLLS) {
-            answer.unavailable("a node of the cluster is of an earlier release; ask again when all are upgraded");
         } else {
             new Receivers(new UpkeepCommand.FindReceivers(topic, max), answer).ask();
         }

@@ -118,22 +118,6 @@ class RetainedTest {
         assertThat(dashboards).allMatch(each -> each.payloads().size() == 300);
     }
 
-    @Test
-    void membersOfAnEarlierReleaseAreAskedForOneSubscriptionAtATime() {
-        retain("a/7", "1", QoS.AT_LEAST_ONCE);
-        retain("a/8", "2", QoS.AT_LEAST_ONCE);
-        cluster.upkeepRelease = UpkeepCommand.RETAINED - 1;
-        cluster.start(2, 1);
-        pass(50);
-
-        TestClient client = node.client().connect("c", true, 0);
-        client.subscribe("a/+", QoS.AT_LEAST_ONCE);
-        pass(100);
-
-        assertThat(client.payloads()).containsExactlyInAnyOrder("1", "2");
-        assertThat(cluster.buckets.commands(UpkeepCommand.FindRetained.class)).isEmpty();
-    }
-
     private List<String> stored() {
         return cluster.buckets.commands(Command.Retain.class).stream()
                 .map(retain -> retain.message().topic())

@@ -6,7 +6,6 @@ import io.covey.bucket.Drop;
 import io.covey.bucket.Result;
 import io.covey.bucket.RouteDelta;
 import io.covey.bucket.Shortage;
-import io.covey.bucket.UpkeepCommand;
 import io.covey.connection.AuthenticationStep;
 import io.covey.connection.ConnectionEvent;
 import io.covey.control.BucketCommands;
@@ -320,11 +319,8 @@ final class TestCluster {
         nodes.values().forEach(each -> each.node.members(view));
     }
 
-    /** The newest commands that every member knows, from the next change of the members on. */
-    int upkeepRelease = UpkeepCommand.RELEASE;
-
     private MembershipView view() {
-        return new MembershipView(++views, List.copyOf(nodes.keySet()), List.copyOf(departed), upkeepRelease);
+        return new MembershipView(++views, List.copyOf(nodes.keySet()), List.copyOf(departed));
     }
 
     private void send(ShardAddress target, NodeMessage message) {

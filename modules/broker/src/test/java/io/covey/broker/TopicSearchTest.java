@@ -155,6 +155,5 @@ class TopicSearchTest {
         assertThat(results).hasSize(1);
         assertThat(results.get(0).silent()).containsExactly(1L);
         assertThat(results.get(0).answers().get(2L)).containsExactly(8);
-        assertThat(UpkeepCommand.POLLS).isLessThanOrEqualTo(UpkeepCommand.RELEASE);
     }
 }

@@ -222,14 +222,13 @@ public final class Bucket {
     /**
      * Returns what {@link #write} writes, without copying large payloads. The result stays valid when the bucket changes.
      *
-     * @param backReferences whether the reader supports back-references to repeated payloads
      * @throws IllegalStateException when an earlier batch failed half-way
      */
-    public SplicedBytes snapshot(boolean backReferences) {
-        return snapshot(new PayloadReferences(backReferences ? REPEATED_BYTES_MAX : Long.MAX_VALUE));
+    public SplicedBytes snapshot() {
+        return snapshot(new PayloadReferences(REPEATED_BYTES_MAX));
     }
 
-    /** Like {@link #snapshot(boolean)}, but the given references decide which payloads are written. */
+    /** Like {@link #snapshot()}, but the given references decide which payloads are written. */
     public SplicedBytes snapshot(PayloadReferences references) {
         long estimate = Math.min(state.ledger().bytes() - largePayloadBytes(), Integer.MAX_VALUE / 2);
         SplicedBytes bytes = new SplicedBytes((int) Math.max(WRITTEN_BYTES_MIN, estimate), references);

@@ -39,8 +39,7 @@ public sealed interface Command {
      * @param expirySeconds Session Expiry Interval. With 0 the session ends with its connection, with 0xFFFFFFFF it never expires
      * @param receiveMaximum how many QoS 1 and 2 messages the client accepts before it acknowledges one, 1 to 65535
      * @param ticket {@link #NO_TICKET} at the first attempt, {@link Result.Occupied#ticket} at the next, or {@link #AT_ONCE}
-     * @param queue limits of the session's queue. Members of earlier releases know only {@link QueueLimits#OF_BUCKET} ({@link
-     *     UpkeepCommand#QUEUE_LIMITS})
+     * @param queue limits of the session's queue
      * @param user the authenticated user to whom the session is bound, or {@link #ANONYMOUS}. Null turns binding off: the
      *     session opens for any client and loses its binding
      */
@@ -200,8 +199,7 @@ public sealed interface Command {
         /**
          * A message as this session is to get it.
          *
-         * @param unlessOutdated whether the bucket skips this message when the queue already has a newer retained message of the topic. Members of
-         *     earlier releases do not know this flag ({@link UpkeepCommand#OUTDATED_ITEMS})
+         * @param unlessOutdated whether the bucket skips this message when the queue already has a newer retained message of the topic
          */
         public record Item(Message message, QoS qos, boolean retain, int[] subscriptionIds, boolean unlessOutdated) {
             public Item {

@@ -15,7 +15,7 @@ public enum NodeRoom {
 
     private static final NodeRoom[] ALL_ROOMS = values();
 
-    /** Whether buckets drop messages of absent clients for new ones. Members of earlier releases do not know these two constants. */
+    /** Whether buckets drop messages of absent clients for new ones. */
     boolean isExchanged() {
         return this == TIGHT || this == EXCHANGE;
     }

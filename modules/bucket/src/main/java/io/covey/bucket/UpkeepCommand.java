@@ -5,31 +5,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * A command that members of earlier releases do not know, so nodes send one only when every member has announced a release that knows it. By most of them operators,
- * and nodes that keep to their limits, change sessions without their clients.
+ * A command by which an operator, or a node that enforces its limits, reads or changes sessions without their clients.
  */
 public sealed interface UpkeepCommand extends Command.OfUpkeep {
-    /** Each member announces this number, which grows when commands are added here. The first release announces none. */
-    int RELEASE = 6;
-
-    /** Members that announce at least this number know all commands of this interface. */
-    int UPKEEP = 1;
-
-    /** Members that announce at least this number know {@link Command.Enqueue.Item#unlessOutdated}. */
-    int OUTDATED_ITEMS = 2;
-
-    /** Members that announce at least this number know {@link Command.OpenSession#queue}. */
-    int QUEUE_LIMITS = 3;
-
-    /** Members that announce at least this number answer questions that operators ask all nodes, and know {@link FindReceivers}. */
-    int POLLS = 4;
-
-    /** Members that announce at least this number know {@link FindRetained}. */
-    int RETAINED = 5;
-
-    /** Members that announce at least this number read the time at which another node has closed a connection for them. */
-    int TIME_OF_TAKEOVER = 6;
-
     /**
      * Drops messages that wait for clients without a connection, until this many bytes are free or no such message is left ({@link AbsentQueues}).
      * Drops a bounded number; the next such command goes on. The answer is {@link Result.RoomMade}.
@@ -147,7 +125,7 @@ public sealed interface UpkeepCommand extends Command.OfUpkeep {
         }
     }
 
-    /** Whether the command changes nothing. Logs need not have such commands, and logs with them could not be read by earlier releases. */
+    /** Whether the command changes nothing. Such commands are not written to the log. */
     default boolean isQuestion() {
         return false;
     }

@@ -43,7 +43,7 @@ class LargePayloadsTest {
     @Test
     void aSnapshotUsesTheNewFormatOnlyIfItSavesMuch() {
         enqueue(2);
-        assertThat(bucket.owner.snapshot(true).toByteArray())
+        assertThat(bucket.owner.snapshot().toByteArray())
                 .isEqualTo(bucket.owner.written().toByteArray());
 
         bucket.run(new Command.Retain(firmware, null));
@@ -54,15 +54,12 @@ class LargePayloadsTest {
                     epoch,
                     List.of(new Command.Enqueue.Item(firmware, QoS.AT_LEAST_ONCE, true, new int[0]))));
         }
-        byte[] compact = bucket.owner.snapshot(true).toByteArray();
+        byte[] compact = bucket.owner.snapshot().toByteArray();
 
         assertThat(compact[0]).isEqualTo((byte) 5);
         assertThat(compact.length).isLessThan(6 * BYTES);
         assertThat(Bucket.restore(new ByteReader(compact), bucket.limits).digest())
                 .isEqualTo(bucket.owner.digest());
-        assertThat(bucket.owner.snapshot(false).toByteArray())
-                .as("for earlier releases")
-                .isEqualTo(bucket.owner.written().toByteArray());
     }
 
     @Test

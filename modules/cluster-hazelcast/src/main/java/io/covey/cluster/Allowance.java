@@ -19,7 +19,7 @@ record Allowance(int members, boolean salvage) {
         attributes.setAttribute(MEMBERS, Integer.toString(members)).setAttribute(SALVAGE, Boolean.toString(salvage));
     }
 
-    /** What any of these members allows. Members of earlier releases say nothing. */
+    /** What any of these members allows. */
     static Allowance of(Collection<Member> members) {
         int fewest = members.stream()
                 .map(member -> member.getAttribute(MEMBERS))

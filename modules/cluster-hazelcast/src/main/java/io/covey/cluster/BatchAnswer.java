@@ -34,19 +34,12 @@ sealed interface BatchAnswer {
     int MISSING = 2;
     int UNCONFIRMED = 3;
     int OVERSIZED = 4;
-    int CAPACITY = 256;
 
     static BatchAnswer of(BatchOutcome outcome) {
         if (outcome instanceof BatchOutcome.Applied applied) {
             return new Applied(applied.result());
         }
         return new Refused(((BatchOutcome.Refused) outcome).refusal());
-    }
-
-    default byte[] toBytes() {
-        ByteWriter out = new ByteWriter(CAPACITY);
-        write(out);
-        return out.toByteArray();
     }
 
     default void write(ByteWriter out) {
@@ -59,15 +52,6 @@ sealed interface BatchAnswer {
         } else {
             out.u8(this instanceof Missing ? MISSING : UNCONFIRMED);
         }
-    }
-
-    /** Whether these bytes say that the batch was applied. */
-    static boolean isApplied(byte[] bytes) {
-        return bytes[0] == APPLIED;
-    }
-
-    static BatchAnswer read(byte[] bytes) {
-        return read(new ByteReader(bytes));
     }
 
     static BatchAnswer read(ByteReader in) {

@@ -42,10 +42,6 @@ final class BucketSerializer implements StreamSerializer<BucketHolder> {
         return new BucketHolder(in.readBoolean() ? transfer.decode(bytes(in)) : null);
     }
 
-    static void write(ObjectDataOutput out, Bucket bucket) throws IOException {
-        write(out, bucket.snapshot(/* backReferences= */ false));
-    }
-
     /** Writes the length and the bytes. */
     static void write(ObjectDataOutput out, SplicedBytes bytes) throws IOException {
         out.writeInt(bytes.length());

@@ -42,9 +42,6 @@ final class BucketTransfer {
 
     /** What a transfer needs from the cluster. */
     interface Members {
-        /** Returns whether every member reads back-references, and buckets without their payloads. */
-        boolean allReadBackReferences();
-
         /** Returns the name by which other members {@link #fetch} from this one. */
         String self();
 
@@ -61,9 +58,8 @@ final class BucketTransfer {
 
     /** Encodes a bucket. On the partition's thread, or while no batch may run. */
     SplicedBytes encode(Bucket bucket) {
-        boolean supported = members.allReadBackReferences();
-        SplicedBytes inline = bucket.snapshot(supported);
-        if (!supported || inline.splicedBytes() <= inlineBytesMax) {
+        SplicedBytes inline = bucket.snapshot();
+        if (inline.splicedBytes() <= inlineBytesMax) {
             return inline;
         }
         List<byte[]> payloads = new ArrayList<>();

@@ -3,15 +3,9 @@ package io.covey.cluster;
 import com.hazelcast.nio.serialization.DataSerializableFactory;
 import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 
-/**
- * Numbers the classes whose instances members send each other. Members of all releases know them by these numbers. Only members of earlier releases send
- * a {@link LegacyBatchOperation}.
- */
+/** Numbers the classes whose instances members send each other. A number keeps its meaning across releases. */
 final class ClusterSerialization implements DataSerializableFactory {
     static final int FACTORY_ID = 9_071;
-    static final int BATCH_OPERATION = 1;
-    static final int BATCH_PROCESSOR = 2;
-    static final int BATCH_BACKUP = 3;
     static final int FORMATION_PROCESSOR = 4;
     static final int MERGE_POLICY = 5;
     static final int FORMATION_BACKUP = 6;
@@ -28,9 +22,6 @@ final class ClusterSerialization implements DataSerializableFactory {
     @Override
     public IdentifiedDataSerializable create(int typeId) {
         return switch (typeId) {
-            case BATCH_OPERATION -> new LegacyBatchOperation();
-            case BATCH_PROCESSOR -> new LegacyBatchProcessor();
-            case BATCH_BACKUP -> new LegacyBatchBackup();
             case FORMATION_PROCESSOR -> new FormationProcessor();
             case MERGE_POLICY -> new HighestVersionMergePolicy();
             case FORMATION_BACKUP -> new FormationProcessor.Backup();

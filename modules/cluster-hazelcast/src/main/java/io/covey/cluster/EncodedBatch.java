@@ -10,7 +10,6 @@ import io.covey.protocol.Message;
 import io.covey.protocol.PayloadReader;
 import io.covey.protocol.PayloadReferences;
 import io.covey.protocol.SplicedBytes;
-import io.covey.storage.PayloadPool;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -33,10 +32,6 @@ final class EncodedBatch {
     private EncodedBatch(byte[] bytes) {
         this.bytes = bytes;
         this.length = bytes.length;
-    }
-
-    static EncodedBatch read(ObjectDataInput in) throws IOException {
-        return read(in, PayloadPool.payloadReader());
     }
 
     /** @param payloads shared by all batches of one message, since a batch may refer to a payload of an earlier one */
@@ -91,10 +86,6 @@ final class EncodedBatch {
         Batch known = batch();
         Batch logged = known.forLog();
         return logged.equals(known) ? this : new EncodedBatch(logged);
-    }
-
-    void write(ObjectDataOutput out) throws IOException {
-        write(out, null);
     }
 
     /** @param references shared by all batches of one message; null to write every payload in full */

@@ -174,7 +174,7 @@ final class EventBusNodeLink implements NodeLink {
         Peer(long node, String nodeId) {
             this.node = node;
             this.nodeId = nodeId;
-            this.pending = new PendingFrame(node, host::incarnation, host::allReadBackReferences);
+            this.pending = new PendingFrame(node, host::incarnation);
             this.producer = vertx.eventBus().sender(EventBusCluster.address(NAME, nodeId));
         }
 

@@ -165,7 +165,7 @@ final class HazelcastBuckets {
 
     /** Creates an empty transfer of large payloads. */
     LargeTransfer newTransfer() {
-        return new LargeTransfer(transfers, PartitionHost.of(member()).allReadBackReferences());
+        return new LargeTransfer(transfers);
     }
 
     /** Sends batches to one member, once. The future's value is what {@link #readAll} reads. */
@@ -175,7 +175,7 @@ final class HazelcastBuckets {
                 place.address(),
                 transfer == null
                         ? new MemberBatches(batches)
-                        : new MemberBatches(batches, transfer.usesBackReferences(), transfer.expectsLargeAnswer()));
+                        : new MemberBatches(batches, /* backReferences= */ true, transfer.expectsLargeAnswer()));
     }
 
     BatchAnswer[] readAll(Object answer) {

@@ -12,10 +12,11 @@ import com.hazelcast.config.MetadataPolicy;
 import com.hazelcast.config.MultiMapConfig;
 import com.hazelcast.config.SerializerConfig;
 import com.hazelcast.config.ServerSocketEndpointConfig;
-import io.covey.bucket.UpkeepCommand;
+import io.covey.control.FeatureLevel;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.Collection;
 import java.util.concurrent.ForkJoinPool;
 
 /** Makes Hazelcast's configuration. All that a cluster of buckets does not need is off: discovery by guessing, statistics, calls home. */
@@ -38,11 +39,8 @@ final class HazelcastConfiguration {
     /** Member attribute: how many threads serve the member's partitions. */
     private static final String PARTITION_THREADS = "covey.partition-threads";
 
-    /** Member attribute: the newest {@link UpkeepCommand}s that the member knows. Members of earlier releases lack the attribute. */
-    static final String UPKEEP = "covey.upkeep";
-
-    /** Member attribute: present if the member reads back-references to payloads, {@link BatchAnswer.Oversized} and {@link PayloadQuery}. */
-    static final String BACK_REFERENCES = "covey.back-references";
+    /** Member attribute: the member's {@link FeatureLevel}. */
+    private static final String FEATURE_LEVEL = "covey.feature-level";
 
     /** Member attribute that Vert.x reads its node id from. */
     static final String NODE_ID = "__vertx.nodeId";
@@ -156,6 +154,16 @@ final class HazelcastConfiguration {
         return count == null ? 1 : Integer.parseInt(count);
     }
 
+    /** Returns the highest {@link FeatureLevel} that this node and all these members support. */
+    static int featureLevel(Collection<Member> members) {
+        int lowest = FeatureLevel.CURRENT;
+        for (Member member : members) {
+            String level = member.getAttribute(FEATURE_LEVEL);
+            lowest = Math.min(lowest, level == null ? 0 : Integer.parseInt(level));
+        }
+        return lowest;
+    }
+
     private void property(String name, Object value) {
         config.setProperty("hazelcast." + name, String.valueOf(value));
     }
@@ -234,9 +242,8 @@ final class HazelcastConfiguration {
         host.storage().allowance().tell(config.getMemberAttributeConfig());
         config.getMemberAttributeConfig()
                 .setAttribute(NODE_ID, nodeId)
-                .setAttribute(BACK_REFERENCES, "1")
                 .setAttribute(PARTITION_THREADS, Integer.toString(ownPartitionThreads()))
-                .setAttribute(UPKEEP, Integer.toString(UpkeepCommand.RELEASE))
+                .setAttribute(FEATURE_LEVEL, Integer.toString(FeatureLevel.CURRENT))
                 .setAttribute(INCARNATION, Long.toString(incarnation))
                 .setAttribute(COMMON, CommonSettings.of(settings).encoded())
                 .setAttribute(

@@ -13,7 +13,6 @@ import com.hazelcast.partition.MigrationListener;
 import com.hazelcast.partition.MigrationState;
 import com.hazelcast.partition.Partition;
 import com.hazelcast.partition.ReplicaMigrationEvent;
-import io.covey.bucket.UpkeepCommand;
 import io.covey.control.MembershipView;
 import io.covey.grid.GridMember;
 import io.covey.local.Incarnations;
@@ -297,22 +296,12 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
         changed(present, ids, listVersion, listed);
     }
 
-    /** The newest release of {@link UpkeepCommand}s that every member knows. */
-    private int upkeepRelease() {
-        int lowest = UpkeepCommand.RELEASE;
-        for (Member member : hazelcast.getCluster().getMembers()) {
-            String release = member.getAttribute(HazelcastConfiguration.UPKEEP);
-            lowest = Math.min(lowest, release == null ? 0 : Integer.parseInt(release));
-        }
-        return lowest;
-    }
-
     private void changed(List<Long> present, Map<Long, String> ids, int listVersion, List<UUID> listed) {
-        int upkeepRelease = upkeepRelease();
-        host.load().setAllKnowUpkeep(upkeepRelease >= UpkeepCommand.UPKEEP);
+        int featureLevel =
+                HazelcastConfiguration.featureLevel(hazelcast.getCluster().getMembers());
         serving.entrySet().removeIf(each -> !present.contains(each.getKey()) && !absences.mayServe(each.getValue()));
         incarnations.mayServe(serving.keySet());
-        MembershipView next = incarnations.update(present, upkeepRelease);
+        MembershipView next = incarnations.update(present, featureLevel);
         if (view != null && !present.containsAll(view.nodes())) {
             departure = next.number();
         }

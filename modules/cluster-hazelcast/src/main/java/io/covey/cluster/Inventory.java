@@ -18,7 +18,7 @@ import java.util.TreeSet;
  * @param copies one for each partition
  * @param agreed the agreed size of the cluster that the disk knows, see {@link AgreedSize}; 0 for none
  * @param left whether the node was drained. Then others have all these copies or newer ones, so the inventory does not count
- * @param timeMillis the latest time in the copies; 0 where there is no copy, or the member is of an earlier release
+ * @param timeMillis the latest time in the copies; 0 where there is no copy
  */
 record Inventory(String formation, List<Long> nodes, List<Copy> copies, long agreed, boolean left, long timeMillis) {
     private static final int CAPACITY = 1024;
@@ -97,8 +97,6 @@ record Inventory(String formation, List<Long> nodes, List<Copy> copies, long agr
         String formation = in.string();
         List<Long> nodes = Lists.read(in, ByteReader::i64);
         List<Copy> copies = Lists.read(in, each -> new Copy(each.u8(), BucketVersion.read(each)));
-        long agreed = in.i64();
-        boolean left = in.remaining() > 0 && in.bool();
-        return new Inventory(formation, nodes, copies, agreed, left, in.remaining() > 0 ? in.i64() : 0);
+        return new Inventory(formation, nodes, copies, in.i64(), in.bool(), in.i64());
     }
 }

@@ -16,7 +16,6 @@ final class LargeTransfer {
     private static final int BYTES_PER_MICRO = 4;
 
     private final Budget budget;
-    private final boolean backReferences;
     private final PayloadCounts payloads = new PayloadCounts();
     private long answerBytes;
     private long reserved;
@@ -35,10 +34,8 @@ final class LargeTransfer {
         }
     }
 
-    /** @param backReferences whether a payload that several batches share is sent once */
-    LargeTransfer(Budget budget, boolean backReferences) {
+    LargeTransfer(Budget budget) {
         this.budget = budget;
-        this.backReferences = backReferences;
     }
 
     /**
@@ -51,7 +48,7 @@ final class LargeTransfer {
         carried.forEach(payloads::add);
         // The owner sends one large result, and further ones only if they add no payload.
         long answer = Math.max(answerBytes, expectedBytes);
-        long needed = answer + (backReferences ? payloads.distinctBytes() : payloads.totalBytes());
+        long needed = answer + payloads.distinctBytes();
         if (needed > reserved && (reserved > 0 && needed > BYTES_MAX || !budget.tryReserve(needed - reserved))) {
             carried.forEach(payloads::remove);
             return false;
@@ -59,10 +56,6 @@ final class LargeTransfer {
         reserved = needed;
         answerBytes = answer;
         return true;
-    }
-
-    boolean usesBackReferences() {
-        return backReferences;
     }
 
     boolean expectsLargeAnswer() {

@@ -5,7 +5,6 @@ import io.covey.protocol.PayloadReferences;
 import io.covey.protocol.SplicedBytes;
 import io.covey.storage.PayloadPool;
 import java.util.Arrays;
-import java.util.function.BooleanSupplier;
 
 /** The bytes of an owner's answers to {@link MemberBatches}, in the order of the batches. */
 final class MemberAnswers {
@@ -20,30 +19,25 @@ final class MemberAnswers {
      * Encodes the answers. Results whose large payloads do not fit are left out, and their senders repeat the batches.
      *
      * @param reserved whether the receiver has reserved memory, so that one result may have any size
-     * @param backReferences whether the receiver reads back-references and {@link BatchAnswer.Oversized}; called only if there are large payloads
      */
-    static byte[] toBytes(BatchAnswer[] answers, boolean reserved, BooleanSupplier backReferences) {
+    static byte[] toBytes(BatchAnswer[] answers, boolean reserved) {
         SplicedBytes plain = encode(answers, false);
         if (plain.splicedBytes() == 0) {
             return plain.toByteArray();
         }
-        boolean supported = backReferences.getAsBoolean();
-        return encode(fitting(answers, reserved || !supported, supported), supported)
-                .toByteArray();
+        return encode(fitting(answers, reserved), true).toByteArray();
     }
 
-    private static BatchAnswer[] fitting(BatchAnswer[] answers, boolean oneOfAnySize, boolean backReferences) {
+    private static BatchAnswer[] fitting(BatchAnswer[] answers, boolean oneOfAnySize) {
         BatchAnswer[] fitting = answers.clone();
         long bytes = 0;
         for (int i = 0; i < answers.length; i++) {
-            long with = encode(Arrays.copyOf(fitting, i + 1), backReferences).splicedBytes();
+            long with = encode(Arrays.copyOf(fitting, i + 1), true).splicedBytes();
             if (with == bytes || with <= PAYLOAD_BYTES_MAX || oneOfAnySize && bytes == 0) {
                 bytes = with;
-            } else if (backReferences) {
+            } else {
                 fitting[i] = new BatchAnswer.Oversized(
                         encode(new BatchAnswer[] {answers[i]}, true).splicedBytes());
-            } else {
-                fitting[i] = new BatchAnswer.Unconfirmed();
             }
         }
         return fitting;

@@ -53,7 +53,6 @@ final class PartitionHost {
     private final AtomicLongArray missingReportedAt;
     private final SteadyClock clock = new SteadyClock(this::agreedMillis, System::nanoTime);
     private volatile @Nullable GridMember member;
-    private final PayloadPeers peers = new PayloadPeers(() -> member);
     private final BucketTransfer transfer;
     private volatile long aheadMillis;
     private volatile long incarnation;
@@ -72,8 +71,10 @@ final class PartitionHost {
         this.storage = storage;
         this.backupsRequired = settings.buckets().backupsRequired();
         this.limits = settings.buckets().limits();
-        this.transfer =
-                new BucketTransfer(limits, Runtime.getRuntime().maxMemory() / HEAP_PER_INLINE_PAYLOAD_BYTE, peers);
+        this.transfer = new BucketTransfer(
+                limits,
+                Runtime.getRuntime().maxMemory() / HEAP_PER_INLINE_PAYLOAD_BYTE,
+                new PayloadPeers(() -> member));
         this.haltSwitch = haltSwitch;
         this.incarnation = incarnation;
         this.missingReportedAt = new AtomicLongArray(settings.buckets().partitionCount());
@@ -204,11 +205,6 @@ final class PartitionHost {
                 clock.millis(),
                 load.room(partition, batch),
                 load.watch());
-    }
-
-    /** Returns whether every member reads back-references to payloads. Iterates over the members, so only paths with large payloads call it. */
-    boolean allReadBackReferences() {
-        return peers.allReadBackReferences();
     }
 
     /** Returns the codec for whole buckets. */

@@ -22,14 +22,6 @@ final class PayloadPeers implements BucketTransfer.Members {
     }
 
     @Override
-    public boolean allReadBackReferences() {
-        GridMember known = member.get();
-        return known != null
-                && known.original().getCluster().getMembers().stream()
-                        .allMatch(each -> each.getAttribute(HazelcastConfiguration.BACK_REFERENCES) != null);
-    }
-
-    @Override
     public String self() {
         return joined().original().getCluster().getLocalMember().getAddress().toString();
     }

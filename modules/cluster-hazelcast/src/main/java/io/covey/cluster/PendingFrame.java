@@ -6,7 +6,6 @@ import io.covey.protocol.PayloadReferences;
 import io.covey.protocol.SplicedBytes;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +22,6 @@ final class PendingFrame {
 
     private final long node;
     private final LongSupplier incarnation;
-    private final BooleanSupplier backReferences;
     private SplicedBytes gathered = new SplicedBytes(CAPACITY);
 
     /** Null unless this frame uses back-references. */
@@ -38,12 +36,10 @@ final class PendingFrame {
     /**
      * @param node the incarnation that receives the frames
      * @param incarnation this node's incarnation
-     * @param backReferences whether the receiver reads back-references to payloads
      */
-    PendingFrame(long node, LongSupplier incarnation, BooleanSupplier backReferences) {
+    PendingFrame(long node, LongSupplier incarnation) {
         this.node = node;
         this.incarnation = incarnation;
-        this.backReferences = backReferences;
         begin();
     }
 
@@ -65,7 +61,7 @@ final class PendingFrame {
     }
 
     private boolean admit(List<byte[]> payloads) {
-        if (references == null && gathered.splicedBytes() == 0 && backReferences.getAsBoolean()) {
+        if (references == null && gathered.splicedBytes() == 0) {
             references = new PayloadReferences(0);
             SplicedBytes before = gathered;
             gathered = new SplicedBytes(CAPACITY, references);

@@ -96,10 +96,9 @@ final class Replication {
             return;
         }
         awaited.addAndGet(groups.size());
-        boolean backReferences = anyLarge && host.allReadBackReferences();
         groups.forEach((place, group) -> {
             var unused = places.member()
-                    .askOnce(place.address(), new MemberBackups(group.parts, backReferences))
+                    .askOnce(place.address(), new MemberBackups(group.parts, /* backReferences= */ anyLarge))
                     .whenCompleteAsync((held, failure) -> backedUp(group, held, failure), Runnable::run);
         });
         countDown();
@@ -128,10 +127,7 @@ final class Replication {
                 answers[i] = new BatchAnswer.Unconfirmed();
             }
         }
-        request.answer(
-                request.isAskedHere()
-                        ? answers
-                        : MemberAnswers.toBytes(answers, largeAnswer, host::allReadBackReferences));
+        request.answer(request.isAskedHere() ? answers : MemberAnswers.toBytes(answers, largeAnswer));
     }
 
     private void withdrawUnheld(Group group) {

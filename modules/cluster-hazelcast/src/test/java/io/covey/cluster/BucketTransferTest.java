@@ -27,13 +27,7 @@ class BucketTransferTest implements BucketTransfer.Members {
     private final BucketTransfer receiver = new BucketTransfer(BucketLimits.DEFAULT, BYTES, this);
     private final Bucket bucket = new Bucket(BucketLimits.DEFAULT);
     private UnaryOperator<byte[]> network = UnaryOperator.identity();
-    private boolean supported = true;
     private int fetchedBytes;
-
-    @Override
-    public boolean allReadBackReferences() {
-        return supported;
-    }
 
     @Override
     public String self() {
@@ -78,15 +72,6 @@ class BucketTransferTest implements BucketTransfer.Members {
     @Test
     void fewPayloadBytesStayInTheSnapshot() {
         retain(3);
-
-        assertThat(sender.encode(bucket).toByteArray())
-                .isEqualTo(bucket.written().toByteArray());
-    }
-
-    @Test
-    void anEarlierReleaseGetsAPlainSnapshot() {
-        retain(4, 5);
-        supported = false;
 
         assertThat(sender.encode(bucket).toByteArray())
                 .isEqualTo(bucket.written().toByteArray());

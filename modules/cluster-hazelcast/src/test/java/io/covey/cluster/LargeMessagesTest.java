@@ -44,14 +44,13 @@ class LargeMessagesTest {
     void aLargeAnswerNeedsAReservation() {
         BatchAnswer[] answers = {page(FIRST), new BatchAnswer.Missing()};
 
-        assertThat(MemberAnswers.read(MemberAnswers.toBytes(answers, false, () -> true)))
+        assertThat(MemberAnswers.read(MemberAnswers.toBytes(answers, false)))
                 .containsExactly(new BatchAnswer.Oversized(BYTES), new BatchAnswer.Missing());
     }
 
     @Test
     void aReservedAnswerHasAllResultsWithTheSamePayload() {
-        byte[] bytes =
-                MemberAnswers.toBytes(new BatchAnswer[] {page(FIRST), page(SECOND), page(FIRST)}, true, () -> true);
+        byte[] bytes = MemberAnswers.toBytes(new BatchAnswer[] {page(FIRST), page(SECOND), page(FIRST)}, true);
 
         assertThat(bytes.length).isLessThan(BYTES + 1_000);
         assertThat(MemberAnswers.read(bytes))
@@ -60,18 +59,10 @@ class LargeMessagesTest {
     }
 
     @Test
-    void anEarlierReleaseGetsOneLargeResultAndRepeatsTheOthers() {
-        byte[] bytes = MemberAnswers.toBytes(new BatchAnswer[] {page(FIRST), page(FIRST)}, false, () -> false);
-
-        assertThat(MemberAnswers.read(bytes))
-                .hasExactlyElementsOfTypes(BatchAnswer.Applied.class, BatchAnswer.Unconfirmed.class);
-    }
-
-    @Test
     void transfersShareTheNodesBudgetAndNeverHoldUpSmallBatches() {
         LargeTransfer.Budget budget = new LargeTransfer.Budget(BYTES);
-        LargeTransfer first = new LargeTransfer(budget, true);
-        LargeTransfer second = new LargeTransfer(budget, true);
+        LargeTransfer first = new LargeTransfer(budget);
+        LargeTransfer second = new LargeTransfer(budget);
 
         assertThat(first.tryAdd(List.of(FIRST.payload()), 0)).isTrue();
         assertThat(first.tryAdd(List.of(FIRST.payload()), 0)).isTrue();
@@ -88,16 +79,8 @@ class LargeMessagesTest {
     }
 
     @Test
-    void withoutBackReferencesEachLargeBatchTravelsAlone() {
-        LargeTransfer transfer = new LargeTransfer(new LargeTransfer.Budget(Long.MAX_VALUE), false);
-
-        assertThat(transfer.tryAdd(List.of(FIRST.payload()), 0)).isTrue();
-        assertThat(transfer.tryAdd(List.of(FIRST.payload()), 0)).isFalse();
-    }
-
-    @Test
     void largePayloadsOnTheEventBusAreBoundedAndDoNotDisplaceLeaseRenewals() {
-        PendingFrame pending = new PendingFrame(2, () -> 1, () -> true);
+        PendingFrame pending = new PendingFrame(2, () -> 1);
         NodeMessage grant = new ControlMessage.LeaseGrant(1, 1, 1);
         assertThat(pending.add(NodeLink.CONTROL, grant)).isTrue();
         assertThat(pending.add(0, hint(FIRST))).isTrue();

@@ -191,7 +191,7 @@ public final class NodeControl implements Control {
         if (phase == Phase.SERVING) {
             if (!stopping) {
                 ticker.tick(now, loop.clusterMillis());
-                room.tick(now, view);
+                room.tick(now);
             }
             compare(now);
         }

@@ -40,13 +40,9 @@ final class RoomKeeper {
         }
     }
 
-    /**
-     * Submits the commands that are due. To be called every few milliseconds, while the node serves.
-     *
-     * @param members nothing is submitted while one of them is of an earlier release, which does not know the commands
-     */
-    void tick(long nowMillis, MembershipView members) {
-        if (nowMillis - lookedMillis < LOOK_MILLIS || members.upkeepRelease() < UpkeepCommand.UPKEEP) {
+    /** Submits the commands that are due. To be called every few milliseconds, while the node serves. */
+    void tick(long nowMillis) {
+        if (nowMillis - lookedMillis < LOOK_MILLIS) {
             return;
         }
         lookedMillis = nowMillis;

@@ -12,9 +12,6 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class RoomKeeperTest {
-    private static final MembershipView ALL_NEW = new MembershipView(1, List.of(1L, 2L), List.of());
-    private static final MembershipView ONE_OLD = new MembershipView(1, List.of(1L, 2L), List.of(), 0);
-
     private record Submitted(int partition, Command command, Consumer<Result> confirmed) {}
 
     private final List<Submitted> submitted = new ArrayList<>();
@@ -56,10 +53,10 @@ class RoomKeeperTest {
             },
             600);
 
-    private void later(int millis, MembershipView members) {
+    private void later(int millis) {
         for (int passed = 0; passed < millis; passed += 10) {
             now += 10;
-            keeper.tick(now, members);
+            keeper.tick(now);
         }
     }
 
@@ -72,16 +69,16 @@ class RoomKeeperTest {
         keeper.owned(new int[] {0, 1});
         excess[1] = 7;
         excess[2] = 7;
-        later(500, ALL_NEW);
+        later(500);
         assertThat(submitted).extracting(Submitted::partition).containsExactly(1);
         assertThat(submitted.get(0).command).isEqualTo(new UpkeepCommand.MakeRoom(7));
 
         answer(3);
-        later(100, ALL_NEW);
+        later(100);
         assertThat(submitted).hasSize(1);
         excess[1] = 0;
         answer(1);
-        later(100, ALL_NEW);
+        later(100);
 
         assertThat(submitted).isEmpty();
     }
@@ -90,12 +87,12 @@ class RoomKeeperTest {
     void aBucketWithNothingToDropIsLeftAloneForATime() {
         keeper.owned(new int[] {0});
         excess[0] = 7;
-        later(100, ALL_NEW);
+        later(100);
         answer(0);
 
-        later(RoomKeeper.VAIN_MILLIS - 200, ALL_NEW);
+        later(RoomKeeper.VAIN_MILLIS - 200);
         assertThat(submitted).isEmpty();
-        later(300, ALL_NEW);
+        later(300);
 
         assertThat(submitted).hasSize(1);
     }
@@ -105,20 +102,8 @@ class RoomKeeperTest {
         keeper.owned(new int[] {0});
         beyond[0] = true;
 
-        later(100, ALL_NEW);
+        later(100);
 
         assertThat(submitted).extracting(Submitted::command).containsExactly(new UpkeepCommand.KeepToLimits(600));
-    }
-
-    @Test
-    void nothingIsSentThatAMemberOfAnEarlierReleaseDoesNotKnow() {
-        keeper.owned(new int[] {0});
-        excess[0] = 7;
-
-        later(1_000, ONE_OLD);
-        assertThat(submitted).isEmpty();
-        later(100, ALL_NEW);
-
-        assertThat(submitted).hasSize(1);
     }
 }

@@ -312,21 +312,6 @@ public final class GridMember {
                 .setResultDeserialized(false);
     }
 
-    /**
-     * Asks a partition's owner; the call fails where a backup did not answer, and where the partition is on the move for so many tries.
-     *
-     * @param pauseMillis the longest between two tries; the first ones follow each other sooner
-     */
-    public CompletableFuture<Object> askOwner(int partition, OwnerOperation question, int triesMax, int pauseMillis) {
-        return operations
-                .createInvocationBuilder(MapService.SERVICE_NAME, question, partition)
-                .setResultDeserialized(false)
-                .setFailOnIndeterminateOperationState(true)
-                .setTryCount(triesMax)
-                .setTryPauseMillis(pauseMillis)
-                .invoke();
-    }
-
     /** An answer as an object. */
     public Object toObject(Object answer) {
         return node.getNodeEngine().toObject(answer);

@@ -39,14 +39,6 @@ public final class PartitionEntries {
         return List.of(found);
     }
 
-    String name() {
-        return name;
-    }
-
-    Data data(int partition) {
-        return keyData.get(partition);
-    }
-
     /** The key of a partition's entry. */
     public int key(int partition) {
         return keys.get(partition);

@@ -9,7 +9,6 @@
  *     and may answer later from another one</td></tr>
  * <tr><td>{@link MemberQuery}</td><td>a member that shuts down still runs it; a partition's thread may wait for one, also while it deserializes a migrating
  *     entry, and an exception there fails the migration</td></tr>
- * <tr><td>{@link OwnerOperation}</td><td>the response is asked for after the backups were sent, and a backup that never answered makes the call fail</td></tr>
  * <tr><td>{@link GridMember#giveUpMissed}</td><td>who is to lead asks all members first, also those that it misses; the list of these is private</td></tr>
  * <tr><td>{@link GridMember#lastReadMillis}, {@link GridMember#suspect}</td><td>a connection tells when bytes came, and a suspected member is removed as one without
  *     heartbeats is</td></tr>

@@ -8,7 +8,6 @@ import io.covey.bucket.BucketFigures;
 import io.covey.bucket.Drop;
 import io.covey.bucket.NodeRoom;
 import io.covey.bucket.QueueWatch;
-import io.covey.bucket.UpkeepCommand;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -44,7 +43,6 @@ public final class BucketLoad {
     /** The bytes of all replicas without their large payloads. */
     private final AtomicLong bytes = new AtomicLong();
 
-    private volatile boolean allKnowUpkeep;
     private volatile @Nullable QueueWatch watch;
     private volatile Consumer<Drop> dropLog = drop -> {};
 
@@ -132,26 +130,20 @@ public final class BucketLoad {
         if (held >= bytesMax + bytesMax / 4) {
             return NodeRoom.NOTHING;
         }
-        boolean makesRoom = upkeep.makesRoom && allKnowUpkeep;
         if (held + added >= bytesMax) {
             // Evicting a payload frees no memory while another bucket holds it, so an exchange needs a hard limit too.
-            boolean exchanges = makesRoom && added < bytesMax && held + added < bytesMax + bytesMax / 4;
+            boolean exchanges = upkeep.makesRoom && added < bytesMax && held + added < bytesMax + bytesMax / 4;
             return exchanges ? NodeRoom.EXCHANGE : NodeRoom.SESSIONS;
         }
         Replica replica = replicas.get(partition);
         long inBucket = replica == null ? 0 : replica.bucketBytes();
-        return makesRoom && (isNearlyFull(held, bytesMax) || isNearlyFull(inBucket, upkeep.bucketBytesMax))
+        return upkeep.makesRoom && (isNearlyFull(held, bytesMax) || isNearlyFull(inBucket, upkeep.bucketBytesMax))
                 ? NodeRoom.TIGHT
                 : NodeRoom.ALL;
     }
 
     private static boolean isNearlyFull(long held, long max) {
         return held >= max / 100 * FULL_PERCENT;
-    }
-
-    /** Sets whether every member knows {@link UpkeepCommand}s, and the values of {@link NodeRoom} that came with them. From any thread. */
-    public void setAllKnowUpkeep(boolean now) {
-        allKnowUpkeep = now;
     }
 
     /** Has owned buckets tell this one what becomes of messages, from their next batches on; null: nobody. From any thread. */

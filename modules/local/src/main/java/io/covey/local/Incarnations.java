@@ -1,6 +1,6 @@
 package io.covey.local;
 
-import io.covey.bucket.UpkeepCommand;
+import io.covey.control.FeatureLevel;
 import io.covey.control.MembershipView;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -26,11 +26,11 @@ public final class Incarnations {
 
     /** Sets the members, all of this release, and returns the new view. */
     public MembershipView update(List<Long> now) {
-        return update(now, UpkeepCommand.RELEASE);
+        return update(now, FeatureLevel.CURRENT);
     }
 
     /** Sets the members and returns the new view. Its number stays the same where nothing has changed. */
-    public synchronized MembershipView update(List<Long> now, int upkeepRelease) {
+    public synchronized MembershipView update(List<Long> now, int featureLevel) {
         if (number == 0 || !present.equals(now)) {
             for (long before : present) {
                 if (!now.contains(before)) {
@@ -47,7 +47,7 @@ public final class Incarnations {
         }
         List<Long> ended =
                 departed.stream().filter(each -> !serving.contains(each)).toList();
-        return new MembershipView(number, present, ended, upkeepRelease);
+        return new MembershipView(number, present, ended, featureLevel);
     }
 
     /** Sets the incarnations that may serve their clients, also those that have left. The next view names all others that have left as departed. */

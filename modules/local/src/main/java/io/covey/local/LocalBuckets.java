@@ -108,7 +108,6 @@ public final class LocalBuckets implements AutoCloseable {
         if (earlier.length > 0) {
             incarnations.update(Arrays.stream(earlier).boxed().toList());
         }
-        load.setAllKnowUpkeep(true);
 
         thread.setDaemon(true);
         thread.start();

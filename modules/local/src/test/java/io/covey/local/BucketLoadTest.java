@@ -60,6 +60,7 @@ class BucketLoadTest {
 
     @Test
     void roomEndsForMessagesFirstAndThenForSessions() {
+        BucketLoad load = new BucketLoad(3, 40_000, (reason, count) -> {}); // without eviction
         queueOf("c");
         assertThat(load.room(0)).isEqualTo(NodeRoom.ALL);
         run(new Command.Append(message(15_000), "p", null));
@@ -117,13 +118,11 @@ class BucketLoadTest {
     }
 
     @Test
-    void nearTheLimitsMessagesOfAbsentSessionsGiveWayOnceAllMembersKnowHow() {
+    void nearTheLimitsMessagesOfAbsentSessionsGiveWay() {
         queueOf("c");
         run(new Command.Append(message(17_500), "p", null));
         load.applied(0, bucket);
-        assertThat(load.room(0)).isEqualTo(NodeRoom.ALL);
 
-        load.setAllKnowUpkeep(true);
         assertThat(load.room(0)).as("this bucket is nearly full").isEqualTo(NodeRoom.TIGHT);
         assertThat(load.room(1)).isEqualTo(NodeRoom.ALL);
         load.replicated(1, bucket);

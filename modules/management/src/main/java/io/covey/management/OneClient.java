@@ -131,8 +131,7 @@ final class OneClient {
 
     private void tellQueue(RoutingContext context, @Nullable Result result, int payloadBytes) {
         if (!(result instanceof Result.Queue queue)) {
-            Responses.refuse(
-                    context, UNAVAILABLE, "the client's partition does not answer, or a node is of an earlier release");
+            Responses.refuse(context, UNAVAILABLE, "the client's partition does not answer");
             return;
         }
         if (!queue.present()) {

@@ -17,7 +17,7 @@ import java.util.Map;
 public final class SystemStatus {
     private static final long MILLIS_PER_SECOND = 1_000;
 
-    /** The place of the connected bridges, one bit each, behind the figures. Nodes of earlier builds have nothing there. */
+    /** The place of the connected bridges, one bit each, behind the figures. */
     private static final int BRIDGES = Figure.values().length;
 
     private final BrokerMetrics metrics;

@@ -98,7 +98,7 @@ public final class BackupFile {
 
     /** The part of a backup with one bucket. */
     public static byte[] part(int partition, Bucket bucket) {
-        SplicedBytes snapshot = bucket.snapshot(/* backReferences= */ true);
+        SplicedBytes snapshot = bucket.snapshot();
         ByteWriter part = new ByteWriter(3 * Integer.BYTES + snapshot.length());
         part.i32(partition).i32(snapshot.length()).i32(LogFormat.crc(snapshot));
         snapshot.writeTo(part::raw);

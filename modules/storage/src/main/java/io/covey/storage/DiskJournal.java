@@ -191,7 +191,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
     private Snapshot snapshot(Bucket bucket) {
         // Read before the bucket: other partitions may add records meanwhile, which do no harm after this position.
         long position = log.end();
-        return new Snapshot(position, bucket.version(), bucket.snapshot(/* backReferences= */ true));
+        return new Snapshot(position, bucket.version(), bucket.snapshot());
     }
 
     @Override

@@ -1,0 +1,15 @@
+package io.covey.control;
+
+/**
+ * Versions what nodes send each other, so that a cluster can run two releases during a rolling upgrade.
+ *
+ * <p>A release that adds a command, a message or a field raises {@link #CURRENT}, names the new level with a constant
+ * here, and sends the addition only while {@link MembershipView#featureLevel} is at least that constant. Such a check
+ * can be deleted once no release below its level can join, which is the case after each minor upgrade of Hazelcast.
+ */
+public final class FeatureLevel {
+    /** The level that this node announces. */
+    public static final int CURRENT = 1;
+
+    private FeatureLevel() {}
+}
