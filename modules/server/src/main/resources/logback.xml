@@ -1,9 +1,10 @@
 <configuration>
+  <conversionRule conversionWord="sanitized" class="io.covey.server.LogSanitizer" />
   <!-- Standard output carries only the line that tells when the node is ready, and before it the configuration where it is asked for. -->
   <appender name="STDERR" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder>
-      <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{24} - %replace(%msg){'[\r\n]+', ' | '}%n</pattern>
+      <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{24} - %sanitized%n</pattern>
     </encoder>
   </appender>
   <!-- Stack traces of libraries about what is expected while members come and go: at DEBUG only. -->

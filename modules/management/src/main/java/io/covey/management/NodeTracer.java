@@ -7,6 +7,7 @@ import io.covey.bucket.SelfTestClient;
 import io.covey.bucket.Shortage;
 import io.covey.connection.ConnectionEvent;
 import io.covey.management.TraceStep.Kind;
+import io.covey.observability.Redaction;
 import io.covey.protocol.ControlPacket;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
@@ -88,7 +89,7 @@ final class NodeTracer implements Tracer {
                         TraceStep.NO_QOS,
                         word(reason),
                         "may not connect: {}",
-                        detail.isEmpty() ? TraceWords.of(reason) : detail);
+                        detail.isEmpty() ? TraceWords.of(reason) : Redaction.tokens(detail));
             case DISCONNECTED ->
                 step(Kind.DISCONNECTED, client, "", TraceStep.NO_QOS, word(reason), "{}", TraceWords.ofEnd(reason));
             case VIOLATION ->

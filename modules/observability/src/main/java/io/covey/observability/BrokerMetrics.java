@@ -56,6 +56,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     private final DropLog dropLog = new DropLog(LOG::warn);
     private final ClientLog clientLog = new ClientLog(LOG::info);
     private final ClientHistory history = new ClientHistory();
+    private volatile boolean userNamesHidden;
     private final LongAdder batchRepeats;
     private final LongAdder restarts;
     private final LongAdder sessionsExpired;
@@ -326,9 +327,20 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         }
     }
 
+    /** Sets whether all user names are redacted in the log and the client history, not only recognizable secrets. */
+    public void hideUserNames(boolean hidden) {
+        userNamesHidden = hidden;
+    }
+
+    void connected(ClientName client) {
+        history.connected(RedactedClient.of(client, userNamesHidden));
+    }
+
     void turnedAway(ClientName client, ConnectionEvent event, ReasonCode reason, String detail) {
-        clientLog.turnedAway(client, event, reason, detail);
-        history.turnedAway(client, event, reason, detail);
+        ClientName shown = RedactedClient.of(client, userNamesHidden);
+        String shownDetail = Redaction.tokens(detail);
+        clientLog.turnedAway(shown, event, reason, shownDetail);
+        history.turnedAway(shown, event, reason, shownDetail);
     }
 
     /** What this node remembers of the clients that have connected to it, or tried to. */
@@ -344,7 +356,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
      * @param rule the rule that decided, or the empty string if none allows it
      */
     public void reportNotPermitted(ClientIdentity client, String action, String topic, String rule) {
-        clientLog.notPermitted(client, action, topic, rule);
+        clientLog.notPermitted(client, userNamesHidden, action, topic, rule);
     }
 
     /** Lets the log ask which connection has a client id. */

@@ -48,7 +48,7 @@ final class ClientLog {
     }
 
     /** Logs what the access rules did not allow a client. */
-    void notPermitted(ClientIdentity client, String action, String topic, String rule) {
+    void notPermitted(ClientIdentity client, boolean userNameHidden, String action, String topic, String rule) {
         long now = System.nanoTime();
         String who = action + " of " + client.clientId();
         if (log.again(who, now)) {
@@ -56,7 +56,7 @@ final class ClientLog {
         }
         String user = client.userName() == null
                 ? ", without a user name that was checked"
-                : ", user " + shown(client.userName());
+                : ", user " + shown(Redaction.userName(client.userName(), userNameHidden));
         log.tell(
                 who,
                 "the access rules do not let them " + action,

@@ -164,7 +164,7 @@ final class ShardMetrics implements BrokerEvents {
 
     @Override
     public void connected(ClientName client) {
-        node.history().connected(client);
+        node.connected(client);
     }
 
     @Override
