@@ -109,7 +109,8 @@ public final class ManagementServer {
         router.route().handler(guard::check); // all routes that follow
         Audit audit = new Audit(questions);
         router.route().handler(audit::watch);
-        router.route().handler(BodyHandler.create(false).setBodyLimit(BODY_BYTES_MAX));
+        router.route()
+                .handler(BodyHandler.create(false).setMergeFormAttributes(false).setBodyLimit(BODY_BYTES_MAX));
         router.route().handler(new ParameterCheck(ContractRoutes.document().toJsonObject())::check);
         audit.mount(router);
         SessionRoutes.mount(router, sessions, health);

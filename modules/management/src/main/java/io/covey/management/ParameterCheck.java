@@ -2,45 +2,60 @@ package io.covey.management;
 
 import io.covey.config.Spelling;
 import io.vertx.core.MultiMap;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.json.pointer.JsonPointer;
 import io.vertx.ext.web.RoutingContext;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Validates the query parameters of every API request against the OpenAPI document, before its handler runs. A parameter
+ * Validates the query parameters and body fields of every API request against the OpenAPI document, before its handler runs. A parameter
  * that was ignored could make a change match more than was meant, or turn a dry run into a real one.
  */
 final class ParameterCheck {
     static final String DRY_RUN = "dryRun";
 
     private static final String IS_DRY_RUN = "covey.dryRun";
+    private static final int NOT_FOUND = 404;
     private static final int CHANGED_LETTERS_MAX = 3;
     private static final String PATH_PARAMETER = "\\{[^}]+}";
 
     private final List<Operation> operations = new ArrayList<>();
 
-    /** @param schemas of the query parameters, by name */
-    private record Operation(String method, Pattern path, int literalLength, Map<String, JsonObject> schemas) {}
+    /**
+     * @param schemas of the query parameters, by name
+     * @param fields the names of the body's fields, or null if the handler validates them
+     */
+    private record Operation(
+            String method,
+            Pattern path,
+            int literalLength,
+            Map<String, JsonObject> schemas,
+            @Nullable Set<String> fields) {}
 
     ParameterCheck(JsonObject document) {
         JsonObject paths = document.getJsonObject("paths");
         for (String path : paths.fieldNames()) {
             for (String method : paths.getJsonObject(path).fieldNames()) {
-                operations.add(operation(path, method, paths.getJsonObject(path).getJsonObject(method)));
+                operations.add(operation(document, path, method));
             }
         }
         // A path parameter may contain slashes, so /clients/{id}/queue has to be tried before /clients/{id}.
         operations.sort(Comparator.comparingInt(Operation::literalLength).reversed());
     }
 
-    private static Operation operation(String path, String method, JsonObject described) {
+    private static Operation operation(JsonObject document, String path, String method) {
+        JsonObject described =
+                document.getJsonObject("paths").getJsonObject(path).getJsonObject(method);
         Map<String, JsonObject> schemas = new LinkedHashMap<>();
         for (Object each : described.getJsonArray("parameters", new JsonArray())) {
             JsonObject parameter = (JsonObject) each;
@@ -51,7 +66,24 @@ final class ParameterCheck {
         // The router accepts a trailing slash.
         Pattern pattern = Pattern.compile("\\Q" + path.replaceAll(PATH_PARAMETER, "\\\\E.+\\\\Q") + "\\E/?");
         return new Operation(
-                method, pattern, path.replaceAll(PATH_PARAMETER, "").length(), schemas);
+                method, pattern, path.replaceAll(PATH_PARAMETER, "").length(), schemas, fields(document, described));
+    }
+
+    private static @Nullable Set<String> fields(JsonObject document, JsonObject described) {
+        if (!described.containsKey("requestBody")) {
+            return Set.of();
+        }
+        JsonObject schema = at(described, "/requestBody/content/application~1json/schema");
+        if (schema.containsKey("$ref")) {
+            schema = at(document, schema.getString("$ref").substring(1));
+        }
+        return schema.containsKey("properties")
+                ? schema.getJsonObject("properties").fieldNames()
+                : null;
+    }
+
+    private static JsonObject at(JsonObject json, String pointer) {
+        return (JsonObject) Objects.requireNonNull(JsonPointer.from(pointer).queryJson(json), pointer);
     }
 
     /** Returns whether the request was accepted as a dry run, so that it has changed nothing. */
@@ -63,12 +95,37 @@ final class ParameterCheck {
         String method = context.request().method().name();
         String path = context.normalizedPath();
         boolean changes = !BrowserRequest.isRead(context.request());
-        operations.stream()
+        Operation operation = operations.stream()
                 .filter(each -> each.method.equalsIgnoreCase(method)
                         && each.path.matcher(path).matches())
                 .findFirst()
-                .ifPresent(operation -> check(context, operation.schemas, changes));
+                .orElse(null);
+        if (operation != null) {
+            if (changes && operation.fields != null) {
+                checkBody(context.body().buffer(), operation.fields);
+            }
+            check(context, operation.schemas, changes);
+        } else if (path.startsWith("/api/")) { // a route that the document lacks must not run unchecked
+            throw new RefusedRequest(NOT_FOUND, "no such path");
+        }
         context.next();
+    }
+
+    /** Rejects what the handler would ignore, such as dryRun or a condition that belongs in the query. */
+    private static void checkBody(@Nullable Buffer body, Set<String> fields) {
+        String text = body == null ? "" : body.toString().strip();
+        if (text.isEmpty() || text.equals("{}")) {
+            return;
+        }
+        if (fields.isEmpty()) {
+            throw new RefusedRequest("this request takes no body; put its parameters into the URL");
+        }
+        for (String name : new JsonObject(text).fieldNames()) {
+            if (!fields.contains(name)) {
+                throw new RefusedRequest("no field '" + name + "' in the body; there are " + String.join(", ", fields)
+                        + "; parameters go into the URL");
+            }
+        }
     }
 
     private static void check(RoutingContext context, Map<String, JsonObject> schemas, boolean changes) {

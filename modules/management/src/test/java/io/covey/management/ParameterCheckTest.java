@@ -115,4 +115,36 @@ class ParameterCheckTest {
                 .isEqualTo(200);
         assertThat(handled).containsExactly("/api/v1/retained?contains=");
     }
+
+    @Test
+    void aDryRunOrAConditionInTheBodyIsRejected() throws Exception {
+        for (Operation operation : changes()) {
+            if (!operation.path.endsWith("/configuration")) { // its handler rejects unknown keys
+                String uri = operation.path + (operation.path.endsWith("/sessions") ? "?match=*" : "");
+                assertThat(port.send(operation.method, uri, "{\"dryRun\": true}")
+                                .statusCode())
+                        .as(uri)
+                        .isEqualTo(400);
+                assertThat(port.send(
+                                        operation.method,
+                                        uri,
+                                        "match=*&dryRun=true",
+                                        "Content-Type",
+                                        "application/x-www-form-urlencoded")
+                                .statusCode())
+                        .as(uri)
+                        .isEqualTo(400);
+            }
+        }
+        assertThat(handled).isEmpty();
+        assertThat(port.changes).isEmpty();
+    }
+
+    @Test
+    void aRouteThatTheDocumentLacksIsNotServed() throws Exception {
+        assertThat(port.send("POST", "/api/v1/undocumented?dryRun=true", "").statusCode())
+                .isEqualTo(404);
+        assertThat(port.send("PUT", "/api/v1/retained", "").statusCode()).isEqualTo(404);
+        assertThat(handled).isEmpty();
+    }
 }
