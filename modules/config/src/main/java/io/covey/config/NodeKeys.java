@@ -15,6 +15,11 @@ final class NodeKeys {
                             "least severe messages that are logged; read again at SIGHUP")
                     .knownAs("log.console.level", "", "log_type")
                     .inVerneMq("log.console.level"),
+            Setting.onOff(
+                    "log.hide-user-names",
+                    false,
+                    "redact all MQTT user names in the log, the management API and the dashboard, for clients that send"
+                            + " an opaque token as user name; a JWT is always redacted"),
             Setting.number("node.event-loops", 0L, 0, 64, "", "event loops that serve clients; 0: half the processors"),
             Setting.onOff(
                             "listeners.*.enabled",
@@ -160,7 +165,7 @@ final class NodeKeys {
             Setting.path(
                             "management.users-file",
                             "",
-                            "users who may see everything at the management interface from other machines, and the hashes of their"
+                            "users who may see everything at the management interface, message payloads included, and the hashes of their"
                                     + " passwords, written by scripts/covey passwd; read again when it changes")
                     .knownAs("dashboard.default_username", "control-center/users", ""),
             Setting.list(
@@ -173,6 +178,11 @@ final class NodeKeys {
                             "tokens of programs for the management interface, one a line as `read TOKEN` or `operate TOKEN`; sha256: and"
                                     + " the token's hash may stand for it; read again when it changes")
                     .knownAs("api_key.bootstrap_file", "", ""),
+            Setting.onOff(
+                    "management.trust-local",
+                    true,
+                    "whether requests from the node's own host need no credentials. Set it to false behind a reverse"
+                            + " proxy or sidecar; covey commands then use a token file in storage.directory"),
             Setting.onOff(
                             "management.metrics-open",
                             true,

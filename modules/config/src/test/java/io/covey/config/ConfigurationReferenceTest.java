@@ -47,7 +47,7 @@ class ConfigurationReferenceTest {
                 A secret, such as `cluster.secret`, may also be in a file of its own, which `COVEY_CLUSTER__SECRET_FILE` names. It should not be in `--set`,
                 since everybody on the machine can read the list of processes.
 
-                A running node takes changes of keys that are marked ↻: from its file after SIGHUP (`systemctl reload`), and by
+                A running node takes changes of keys that are marked ↻: from its file after `covey reload` or SIGHUP, and by
                 `scripts/covey configuration KEY=VALUE` at all nodes until they start again. Limits then hold for connections that begin after the change.
 
                 Values are the text that is written: `cluster.name: 1.10` is 1.10. `true`, `yes`, `on` and `1` are the same, and so are `false`, `no`, `off`

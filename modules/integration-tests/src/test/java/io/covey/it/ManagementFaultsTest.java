@@ -130,6 +130,8 @@ class ManagementFaultsTest {
                                 cluster.node(1).get("/api/v1/clients?clientId=" + clientIds.get(0)))
                         .encode()
                         .contains("\"away\""));
+                assertThat(cluster.node(1).patch("/api/v1/configuration", "{\"log.level\": \"info\"}"))
+                        .contains("\"nodes\" : [ \"node1\" ]");
                 writer.publish(topic, "after", 0);
                 receiver.receive(topic, "after");
                 reader.await("received");

@@ -94,7 +94,8 @@ final class NodeProcess {
             List<String> javaOptions)
             throws IOException {
         Path log = Files.createTempFile(work(), name + "-", ".log");
-        List<String> command = new ArrayList<>(program);
+        List<String> command = new ArrayList<>(withDefaultSighup());
+        command.addAll(program);
         command.addAll(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-ea:io.covey...",
@@ -129,6 +130,15 @@ final class NodeProcess {
                 .redirectOutput(log.toFile())
                 .start();
         return new NodeProcess(name, mqttPort, managementPort, log, process);
+    }
+
+    /** Returns a command prefix that restores SIGHUP if the tests run under nohup, which child processes inherit. */
+    private static List<String> withDefaultSighup() throws IOException {
+        Path status = Path.of("/proc/self/status");
+        // SIGHUP is the lowest bit of the mask.
+        boolean ignored = Files.exists(status)
+                && Files.readAllLines(status).stream().anyMatch(line -> line.matches("SigIgn:.*[13579bdf]"));
+        return ignored ? List.of("env", "--default-signal=HUP") : List.of();
     }
 
     private static Path work() throws IOException {
@@ -275,6 +285,11 @@ final class NodeProcess {
     /** The same with a body of JSON. */
     String post(String path, String json) {
         return ask(HttpRequest.newBuilder(uri(path)).POST(HttpRequest.BodyPublishers.ofString(json)));
+    }
+
+    /** Sends a PATCH request and returns the body of the response. */
+    String patch(String path, String json) {
+        return ask(HttpRequest.newBuilder(uri(path)).method("PATCH", HttpRequest.BodyPublishers.ofString(json)));
     }
 
     /** The same for one that removes something. */

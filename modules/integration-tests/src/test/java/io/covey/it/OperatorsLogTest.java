@@ -111,7 +111,8 @@ class OperatorsLogTest {
 
         node.hangUp();
 
-        awaitLog("SIGHUP: users and what a running node takes changes of are read again");
+        awaitLog("SIGHUP: reloading users and reloadable settings");
+        assertThat(node.log()).doesNotContain("SIGHUP does not reload");
         awaitLog("has changed and is in force; users=1");
         try (Wire ben = connect(as("lamp", "ben"));
                 Wire anna = connect(as("phone", "anna"))) {

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets requests to the management port through, or answers why not. Programs on the node's own host need no credentials. Others need those of
- * {@link Operators}. Pages from elsewhere are refused everywhere. Only the management loop uses this.
+ * Authenticates and authorizes requests to the management port. Requests from the node's own host need no credentials
+ * unless {@code management.trust-local} is false. Cross-site requests are always denied. Only the management loop uses this.
  */
 final class AccessGuard {
     /** How long the answer to a wrong token takes. */
@@ -28,6 +28,7 @@ final class AccessGuard {
     private static final int UNAVAILABLE = 503;
 
     private static final String USER = "covey.user";
+    private static final String LOCAL_TRUST_WARNING = "covey.local-trust-warning";
     private static final String READS_ONLY = "covey.reads-only";
 
     private final ManagementAccess access;
@@ -61,6 +62,11 @@ final class AccessGuard {
         return !Boolean.TRUE.equals(context.get(READS_ONLY));
     }
 
+    /** Returns whether the dashboard has to warn that {@code management.trust-local} is unset. */
+    static boolean needsLocalTrustWarning(RoutingContext context) {
+        return context.get(LOCAL_TRUST_WARNING, false);
+    }
+
     /** Logs how often refusals were repeated. To be called every few seconds. */
     void tick() {
         log.tick(System.nanoTime());
@@ -78,16 +84,26 @@ final class AccessGuard {
         HttpServerRequest request = context.request();
         context.response().putHeader("cache-control", "no-store").putHeader("x-content-type-options", "nosniff");
         String authorization = request.getHeader(HttpHeaders.AUTHORIZATION);
-        if (BrowserRequest.isOfForeignPage(request)) {
+        GivenCredentials given = authorization == null ? null : GivenCredentials.of(authorization);
+        boolean checksCredentials = authorization != null && access.operators().areNamed();
+        boolean local = LocalRequest.isFromThisHost(request);
+        context.put(LOCAL_TRUST_WARNING, access.needsLocalTrustWarning());
+        if (BrowserRequest.isOfForeignPage(request, access.hosts(), checksCredentials)) {
             refuse(
                     context,
                     FORBIDDEN,
                     Reason.FOREIGN_PAGE,
-                    "a web page from elsewhere may not use the management port");
-        } else if (authorization != null && access.operators().areNamed()) {
-            identify(context, GivenCredentials.of(authorization));
-        } else if (!LocalRequest.isFromThisHost(request)) {
+                    "a web page from elsewhere may not use the management port; for the dashboard behind a proxy,"
+                            + " forward the Host header or add the proxy's name to management.allowed-hosts");
+        } else if (local && isLocalToken(given)) {
+            context.put(USER, "the local token");
+            context.next();
+        } else if (checksCredentials) {
+            identify(context, given);
+        } else if (!local) {
             demandCredentials(context);
+        } else if (access.localTrust() == ManagementAccess.LocalTrust.UNTRUSTED) {
+            demandLocalCredentials(context);
         } else if (!LocalRequest.hasNameOfThisHost(request, access.hosts())) {
             refuse(
                     context,
@@ -97,6 +113,24 @@ final class AccessGuard {
         } else {
             context.next();
         }
+    }
+
+    private boolean isLocalToken(@Nullable GivenCredentials given) {
+        return given != null && given.user() == null && access.operators().isLocalToken(given.secret());
+    }
+
+    private void demandLocalCredentials(RoutingContext context) {
+        boolean named = access.operators().areNamed();
+        if (named) {
+            ask(context);
+        }
+        refuse(
+                context,
+                named ? UNAUTHORIZED : FORBIDDEN,
+                Reason.NO_CREDENTIALS,
+                "credentials are required, since management.trust-local is false; "
+                        + (named ? "send a user or a token" : "set management.users-file or management.tokens-file")
+                        + ", or run covey commands as the node's user and with its storage.directory");
     }
 
     private void demandCredentials(RoutingContext context) {
@@ -206,9 +240,14 @@ final class AccessGuard {
         }
     }
 
-    private static RefusedPage page(int status, Reason reason) {
+    private RefusedPage page(int status, Reason reason) {
         return switch (reason) {
-            case NO_CREDENTIALS -> status == UNAUTHORIZED ? RefusedPage.CREDENTIALS : RefusedPage.CLOSED;
+            case NO_CREDENTIALS ->
+                status == UNAUTHORIZED
+                        ? RefusedPage.CREDENTIALS
+                        : access.localTrust() == ManagementAccess.LocalTrust.UNTRUSTED
+                                ? RefusedPage.NO_USERS
+                                : RefusedPage.CLOSED;
             case WRONG_CREDENTIALS, ROLE -> RefusedPage.CREDENTIALS;
             case WAITS, BUSY -> RefusedPage.LATER;
             case FOREIGN_PAGE -> RefusedPage.FOREIGN;

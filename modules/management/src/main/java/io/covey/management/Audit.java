@@ -37,6 +37,12 @@ final class Audit implements Routes {
         context.put(WHAT, what.replaceAll("\\p{Cntrl}", "?"));
     }
 
+    /** Appends to the description of a request. */
+    static void addWhat(RoutingContext context, String more) {
+        String what = context.get(WHAT, "");
+        setWhat(context, what.isEmpty() ? more : what + "; " + more);
+    }
+
     @Override
     public void mount(Router router) {
         router.get("/api/v1/audit").handler(this::list);

@@ -7,6 +7,7 @@ import io.covey.broker.SessionsAnswer;
 import io.covey.bucket.Result;
 import io.covey.bucket.SessionSelection;
 import io.covey.bucket.UpkeepCommand;
+import io.covey.routing.ShardAddress;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
@@ -58,8 +59,9 @@ final class ClientActions {
      *
      * @param done for how many clients it was done
      * @param failed an object with {@code clientId} and {@code error} for each of the first clients for which it was not
+     * @param silent the nodes that did not confirm it
      */
-    record Outcome(int done, List<JsonObject> failed) {}
+    record Outcome(int done, List<JsonObject> failed, List<String> silent) {}
 
     /** Does the same to these clients. */
     void act(ClientAction action, List<String> clientIds, Consumer<Outcome> told) {
@@ -87,10 +89,45 @@ final class ClientActions {
 
     private void close(ClientAction action, List<String> clientIds, Consumer<Outcome> told) {
         questions.ask(DISCONNECT, new JsonObject().put(CLIENTS, new JsonArray(clientIds)), answers -> {
-            if (action.kind() == ClientAction.Kind.DISCONNECT) {
-                told.accept(new Outcome(clientIds.size(), List.of()));
+            Consumer<Outcome> withSilent =
+                    outcome -> told.accept(new Outcome(outcome.done(), outcome.failed(), answers.silent()));
+            if (action.kind() == ClientAction.Kind.END) {
+                new Work(clientIds, AT_ONCE, this::end, withSilent).next();
+            } else if (answers.silent().isEmpty() && !answers.all().isEmpty()) {
+                told.accept(new Outcome(clientIds.size(), List.of(), List.of()));
             } else {
-                new Work(clientIds, AT_ONCE, this::end, told).next();
+                Step confirm = (String clientId, Consumer<@Nullable String> done) ->
+                        confirmClosed(clientId, answers.silent(), done);
+                new Work(clientIds, AT_ONCE, confirm, withSilent).next();
+            }
+        });
+    }
+
+    /** Fails for a client whose connection is, or may be, on a node that did not confirm the disconnect. */
+    private void confirmClosed(String clientId, List<String> silent, Consumer<@Nullable String> done) {
+        Node node = broker.serving();
+        if (node == null) {
+            vertx.runOnContext(turn -> done.accept(NOT_SERVING));
+            return;
+        }
+        Context own = vertx.getOrCreateContext();
+        node.describe(clientId, new SessionAnswer() {
+            @Override
+            public void found(SessionReport report) {
+                ShardAddress owner = report.session().owner();
+                String name = owner == null ? null : questions.name(owner.node());
+                boolean unconfirmed = name != null && silent.contains(name);
+                own.runOnContext(back -> done.accept(unconfirmed ? "its node " + name + " did not respond" : null));
+            }
+
+            @Override
+            public void unknown() {
+                own.runOnContext(back -> done.accept(null));
+            }
+
+            @Override
+            public void unavailable(String reason) {
+                own.runOnContext(back -> done.accept(reason));
             }
         });
     }
@@ -124,7 +161,7 @@ final class ClientActions {
                 step.begin(clientId, error -> finished(clientId, error));
             }
             if (running == 0) {
-                told.accept(new Outcome(done, failed));
+                told.accept(new Outcome(done, failed, List.of()));
             }
         }
 

@@ -10,6 +10,8 @@ import io.vertx.ext.web.RoutingContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -145,11 +147,17 @@ public final class ClientRoutes implements Routes {
                         .put("more", next != null)
                         .put("next", next)
                         .put("dryRun", dryRun)
-                        .put("missing", missing));
+                        .put("missing", withNodes(missing, outcome.silent())));
         if (dryRun || clientIds.isEmpty()) {
-            tell.accept(new ClientActions.Outcome(0, List.of()));
+            tell.accept(new ClientActions.Outcome(0, List.of(), List.of()));
         } else {
             actions.act(action, clientIds, tell);
         }
+    }
+
+    private static JsonObject withNodes(JsonObject missing, List<String> more) {
+        Set<String> nodes = new TreeSet<>(more);
+        missing.getJsonArray("nodes").forEach(node -> nodes.add((String) node));
+        return missing.copy().put("nodes", new JsonArray(List.copyOf(nodes)));
     }
 }

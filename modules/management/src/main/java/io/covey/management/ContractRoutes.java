@@ -44,6 +44,7 @@ public final class ContractRoutes implements Routes {
                                 .put("user", AccessGuard.user(context))
                                 .put("role", AccessGuard.mayOperate(context) ? "operate" : "read")
                                 .put("node", nodeName)
-                                .put("cluster", clusterName)));
+                                .put("cluster", clusterName)
+                                .put("localTrustWarning", AccessGuard.needsLocalTrustWarning(context))));
     }
 }

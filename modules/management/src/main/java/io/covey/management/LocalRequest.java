@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Recognises requests of programs on the node's own host, such as a hook in the same pod. They need no credentials. */
+/** Recognises requests from the node's own host. They need no credentials unless {@code management.trust-local} is false. */
 final class LocalRequest {
     private static final Pattern PORT = Pattern.compile(":\\d*$");
     private static final Pattern LITERAL = Pattern.compile("\\[.*]|\\d{1,3}(\\.\\d{1,3}){3}");
@@ -18,8 +18,8 @@ final class LocalRequest {
     private LocalRequest() {}
 
     /**
-     * Whether the client's address is a loopback address, or the same as the server's. Requests that a proxy on this host passes on come from anywhere, so
-     * they do not count.
+     * Whether the client's address is a loopback address, or the same as the server's. Requests with a forwarding header do not count. A local proxy that
+     * adds no such header, as nginx and HAProxy by default, cannot be recognised.
      */
     static boolean isFromThisHost(HttpServerRequest request) {
         SocketAddress remote = request.remoteAddress();
@@ -47,10 +47,12 @@ final class LocalRequest {
      */
     static boolean hasNameOfThisHost(HttpServerRequest request, Set<String> hosts) {
         String header = request.getHeader(HttpHeaders.HOST);
-        if (header == null) {
-            return true; // HTTP 1.0, which no browser speaks
-        }
-        String name = PORT.matcher(header).replaceFirst("").toLowerCase(Locale.ROOT);
+        return header == null || isNameOfThisHost(header, hosts); // null in HTTP 1.0, which no browser speaks
+    }
+
+    /** Returns whether {@code host[:port]} is an address or a name of this machine, which DNS rebinding cannot use. */
+    static boolean isNameOfThisHost(String authority, Set<String> hosts) {
+        String name = PORT.matcher(authority).replaceFirst("").toLowerCase(Locale.ROOT);
         return LITERAL.matcher(name).matches()
                 || name.equals("localhost")
                 || name.endsWith(".localhost")

@@ -20,6 +20,9 @@ public interface Operators {
     /** Whether there are any. Without them, only programs on the node's own host may use more than health and metrics. */
     boolean areNamed();
 
+    /** Returns whether this is the token that the node wrote to its data directory for the command line. */
+    boolean isLocalToken(byte[] token);
+
     /**
      * Finds out who has these credentials. Must not block; any thread may answer.
      *

@@ -17,11 +17,20 @@ enum RefusedPage {
             "This dashboard is open to the node's own machine only",
             "To open it from here, go through SSH: <pre>ssh -L 8080:localhost:8080 THE-NODE</pre> and then"
                     + " <code>http://localhost:8080</code>. Or let users in. On the node: <pre>covey passwd operators anna\n"
-                    + "covey start --set management.users-file=operators --set management.operators=anna</pre>",
+                    + "covey start --set management.users-file=operators --set management.operators=anna --set management.trust-local=false</pre>",
             "此控制台只对节点本机开放",
             "要从这里打开，可以使用 SSH 隧道：<pre>ssh -L 8080:localhost:8080 节点地址</pre>然后访问 <code>http://localhost:8080</code>。"
                     + "也可以添加用户。在节点上执行：<pre>covey passwd operators anna\n"
-                    + "covey start --set management.users-file=operators --set management.operators=anna</pre>"),
+                    + "covey start --set management.users-file=operators --set management.operators=anna --set management.trust-local=false</pre>"),
+    /** Local requests need credentials, and there are none. */
+    NO_USERS(
+            "This dashboard has no users yet",
+            "<code>management.trust-local</code> is false, so every request needs credentials. Create a user on the node:"
+                    + " <pre>covey passwd operators anna</pre> Then set <code>management.users-file=operators</code> and"
+                    + " <code>management.operators=anna</code>, and restart the node.",
+            "此控制台还没有用户",
+            "<code>management.trust-local</code> 为 false，所有请求都需要凭据。请在节点上创建用户：<pre>covey passwd operators anna</pre>"
+                    + "然后设置 <code>management.users-file=operators</code> 和 <code>management.operators=anna</code>，并重启节点。"),
     /** The browser has asked for user and password, and nobody has given the right ones. */
     CREDENTIALS(
             "Who are you?",

@@ -12,6 +12,9 @@ public interface RunningSettings {
     /** Changes keys until the node starts again. If one of them is not allowed, none is changed. */
     void change(Map<String, String> values);
 
+    /** Reads the configuration and its files again. Returns the changed keys that take effect only after a restart. */
+    List<String> reload();
+
     /** The names of the users in the password file of clients. */
     List<String> users();
 
@@ -21,6 +24,6 @@ public interface RunningSettings {
     /** Adds a user to the password file, or changes the password. */
     void setUser(String user, String hash);
 
-    /** Deletes a user from the password file. */
-    void deleteUser(String user);
+    /** Deletes a user from the password file. Returns false if there is no such user. */
+    boolean deleteUser(String user);
 }

@@ -8,68 +8,110 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Shows the configuration of nodes, and changes settings and users at all nodes while they run. */
 public final class SettingsRoutes implements Routes {
+    private static final Logger LOG = LoggerFactory.getLogger(SettingsRoutes.class);
     private static final int NOT_FOUND = 404;
-    private static final int CONFLICT = 409;
     private static final String CHANGES = "changes";
     private static final String USER = "user";
+    private static final String CHANGE_SETTINGS = "change-settings";
+    private static final String RELOAD = "reload";
+    private static final String ORIGIN = "origin";
+    private static final String UNKNOWN_USER = "unknownUser";
+    private static final String RESTART_REQUIRED = "restartRequired";
 
     private final Vertx vertx;
     private final String nodeName;
     private final Questions questions;
+    private final Roster roster;
     private final RunningSettings settings;
 
+    /** Marks this node's own broadcasts. Names are not guaranteed to be unique. */
+    private final String origin = UUID.randomUUID().toString();
+
     /** @param vertx the event loop of the management port */
-    public SettingsRoutes(Vertx vertx, String nodeName, Questions questions, RunningSettings settings) {
+    public SettingsRoutes(Vertx vertx, String nodeName, Questions questions, Roster roster, RunningSettings settings) {
         this.vertx = vertx;
         this.nodeName = nodeName;
         this.questions = questions;
+        this.roster = roster;
         this.settings = settings;
         questions.on("configuration", (asked, answer) -> answer.accept(describe()));
-        questions.on(
-                "change-settings",
-                (asked, answer) -> answerAfter(answer, () -> {
-                    settings.change(texts(asked.getJsonObject(CHANGES)));
-                    return "";
-                }));
-        questions.on(
-                "set-user",
-                (asked, answer) -> answerAfter(answer, () -> {
-                    settings.setUser(asked.getString(USER), asked.getString("hash"));
-                    return "";
-                }));
-        questions.on(
-                "delete-user",
-                (asked, answer) -> answerAfter(answer, () -> {
-                    settings.deleteUser(asked.getString(USER));
-                    return "";
-                }));
+        onChange(CHANGE_SETTINGS, asked -> {
+            settings.change(texts(asked.getJsonObject(CHANGES)));
+            return new JsonObject();
+        });
+        onChange(RELOAD, asked -> reloadHere());
+        onChange("set-user", asked -> {
+            settings.setUser(asked.getString(USER), asked.getString("hash"));
+            return new JsonObject();
+        });
+        onChange("delete-user", asked -> new JsonObject()
+                .put(UNKNOWN_USER, !settings.deleteUser(asked.getString(USER))));
+    }
+
+    private void onChange(String kind, UnaryOperator<JsonObject> change) {
+        questions.on(kind, (asked, answer) -> {
+            if (origin.equals(asked.getString(ORIGIN))) {
+                answer.accept(new JsonObject().put(ORIGIN, origin)); // applied before the broadcast
+            } else {
+                apply(() -> change.apply(asked), answer);
+            }
+        });
     }
 
     @Override
     public void mount(Router router) {
         router.get("/api/v1/configuration").handler(this::show);
         router.patch("/api/v1/configuration").handler(this::change);
+        router.post("/api/v1/reload").handler(this::reload);
         router.get("/api/v1/users").handler(this::users);
         router.put("/api/v1/users/:user").handler(this::setUser);
         router.delete("/api/v1/users/:user").handler(this::deleteUser);
     }
 
-    /** Does something that may block, and answers with the operator's mistake, or without one. */
-    private void answerAfter(Consumer<JsonObject> answer, Callable<String> action) {
-        vertx.executeBlocking(action).onComplete(done -> {
-            JsonObject json = new JsonObject();
-            answer.accept(
+    /** Applies a change that may block, and replies with its result or its error. */
+    private void apply(Callable<JsonObject> change, Consumer<JsonObject> reply) {
+        vertx.executeBlocking(change).onComplete(done -> {
+            if (done.failed() && !(done.cause() instanceof ConfigurationException)) {
+                LOG.error("a change failed with an internal error", done.cause());
+            }
+            reply.accept(roster.describe(
                     done.failed()
-                            ? json.put("error", String.valueOf(done.cause().getMessage()))
-                            : json);
+                            ? new JsonObject()
+                                    .put(
+                                            ChangeResult.ERROR,
+                                            String.valueOf(done.cause().getMessage()))
+                            : done.result()));
+        });
+    }
+
+    private ChangeResult result(Answers answers) {
+        return ChangeResult.of(answers, roster.down(answers));
+    }
+
+    /** Broadcasts a change that this node has applied with the result {@code own}, even if it is isolated. */
+    private void applyOnOthers(String kind, JsonObject request, JsonObject own, Consumer<ChangeResult> done) {
+        questions.ask(kind, request.put(ORIGIN, origin), answers -> {
+            List<JsonObject> all = new ArrayList<>(answers.all());
+            List<String> silent = new ArrayList<>(answers.silent());
+            if (!all.removeIf(reply -> reply.containsKey(ORIGIN))) {
+                silent.remove(nodeName);
+            }
+            all.add(0, own.put(ChangeResult.NODE, nodeName));
+            done.accept(result(new Answers(all, silent)));
         });
     }
 
@@ -136,32 +178,39 @@ public final class SettingsRoutes implements Routes {
                     settings.change(changes);
                     return changes;
                 },
-                done -> questions.ask(
-                        "change-settings",
+                done -> applyOnOthers(
+                        CHANGE_SETTINGS,
                         new JsonObject().put(CHANGES, new JsonObject(Map.copyOf(changes))),
-                        answers -> tell(
+                        roster.describe(new JsonObject()),
+                        result -> result.send(
                                 context,
-                                new JsonObject()
-                                        .put(
-                                                "changed",
-                                                new JsonArray(changes.keySet().stream()
-                                                        .toList())),
-                                answers)));
+                                new JsonObject().put("changed", new JsonArray(List.copyOf(changes.keySet()))))));
     }
 
-    /** Tells which nodes have not done the same, and why. */
-    private static void tell(RoutingContext context, JsonObject json, Answers answers) {
-        JsonArray failed = new JsonArray();
-        for (JsonObject answer : answers.all()) {
-            if (answer.containsKey("error")) {
-                failed.add(answer);
+    private JsonObject reloadHere() {
+        return new JsonObject().put(RESTART_REQUIRED, new JsonArray(settings.reload()));
+    }
+
+    private void reload(RoutingContext context) {
+        boolean local = Parameters.of(context).flag("local");
+        apply(this::reloadHere, own -> {
+            if (local) {
+                Answers alone = new Answers(List.of(own.put(ChangeResult.NODE, nodeName)), List.of());
+                sendReloaded(context, ChangeResult.of(alone, List.of()));
+            } else {
+                applyOnOthers(RELOAD, new JsonObject(), own, result -> sendReloaded(context, result));
             }
+        });
+    }
+
+    private static void sendReloaded(RoutingContext context, ChangeResult result) {
+        JsonArray reloaded = new JsonArray();
+        for (JsonObject reply : result.applied()) {
+            reloaded.add(new JsonObject()
+                    .put(ChangeResult.NODE, reply.getString(ChangeResult.NODE))
+                    .put(RESTART_REQUIRED, reply.getJsonArray(RESTART_REQUIRED)));
         }
-        if (!failed.isEmpty() && failed.size() == answers.all().size()) {
-            Responses.refuse(context, CONFLICT, failed.getJsonObject(0).getString("error"));
-            return;
-        }
-        Responses.json(context, json.put("failed", failed).put("missing", Responses.missing(answers, 0)));
+        result.send(context, new JsonObject().put("reloaded", reloaded));
     }
 
     private void users(RoutingContext context) {
@@ -187,15 +236,21 @@ public final class SettingsRoutes implements Routes {
                 context,
                 () -> settings.hash(user, password),
                 hash -> questions.ask(
-                        "set-user",
-                        new JsonObject().put(USER, user).put("hash", hash),
-                        answers -> tell(context, new JsonObject(), answers)));
+                        "set-user", new JsonObject().put(USER, user).put("hash", hash), answers -> result(answers)
+                                .send(context, new JsonObject())));
     }
 
     private void deleteUser(RoutingContext context) {
-        questions.ask(
-                "delete-user",
-                new JsonObject().put(USER, user(context)),
-                answers -> tell(context, new JsonObject(), answers));
+        String user = user(context);
+        questions.ask("delete-user", new JsonObject().put(USER, user), answers -> {
+            // An unknown user is an error only if no node knew it: this may be a retry, or nodes may share the file.
+            if (result(answers).applied().stream().allMatch(reply -> reply.getBoolean(UNKNOWN_USER, false))) {
+                answers.all().stream()
+                        .filter(reply -> reply.containsKey(UNKNOWN_USER))
+                        .forEach(
+                                reply -> reply.put(ChangeResult.ERROR, "the password file has no user '" + user + "'"));
+            }
+            result(answers).send(context, new JsonObject());
+        });
     }
 }

@@ -2,6 +2,7 @@ package io.covey.management;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.management.ManagementAccess.LocalTrust;
 import io.covey.management.Operators.Answer;
 import io.covey.observability.BrokerMetrics;
 import io.vertx.core.Vertx;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 class AccessGuardTest {
     private static final int PATIENCE_SECONDS = 30;
     private static final String ELSEWHERE = "X-Forwarded-For: 192.0.2.7";
+    private static final String LOCAL_TOKEN = "Authorization: Bearer " + NamedOperators.LOCAL_TOKEN;
     private static final String TOKEN = "0123456789abcdefghij";
 
     private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
@@ -37,11 +39,16 @@ class AccessGuardTest {
     }
 
     private int listen(Operators operators, boolean metricsOpen) throws Exception {
-        AccessGuard guard =
-                new AccessGuard(new ManagementAccess(operators, Set.of("box.example"), metricsOpen, null), metrics);
+        return listen(operators, metricsOpen, LocalTrust.DEFAULT);
+    }
+
+    private int listen(Operators operators, boolean metricsOpen, LocalTrust trust) throws Exception {
+        AccessGuard guard = new AccessGuard(
+                new ManagementAccess(operators, Set.of("box.example"), metricsOpen, trust, null), metrics);
         Router router = Router.router(vertx);
         router.get("/metrics").handler(guard::checkMetrics).handler(context -> context.end("metrics"));
         router.route().handler(guard::check);
+        new ContractRoutes("node", "cluster").mount(router);
         router.route().handler(context -> context.end("done"));
         HttpServer server = vertx.createHttpServer()
                 .requestHandler(router)
@@ -186,5 +193,66 @@ class AccessGuardTest {
         }
         assertThat(status(port, "GET /api", "Host: node.example", basic("ben:secret")))
                 .isEqualTo(200);
+    }
+
+    @Test
+    void withoutLocalTrustALocalRequestNeedsCredentials() throws Exception {
+        int port = listen(named, true, LocalTrust.UNTRUSTED);
+
+        assertThat(ask(port, "GET /api"))
+                .startsWith("HTTP/1.1 401")
+                .contains("www-authenticate: Basic", "management.trust-local is false");
+        assertThat(status(port, "DELETE /api", basic("anna:secret"))).isEqualTo(200);
+        assertThat(status(port, "DELETE /api", basic("ben:secret"))).isEqualTo(403);
+        assertThat(status(port, "DELETE /api", LOCAL_TOKEN)).isEqualTo(200);
+        assertThat(status(port, "GET /metrics")).isEqualTo(200);
+        assertThat(status(listen(named, false, LocalTrust.UNTRUSTED), "GET /metrics"))
+                .isEqualTo(401);
+    }
+
+    @Test
+    void withoutLocalTrustAndUsersOnlyTheLocalTokenPasses() throws Exception {
+        int port = listen(new NamedOperators(), true, LocalTrust.UNTRUSTED);
+
+        assertThat(status(port, "GET /api")).isEqualTo(403);
+        assertThat(status(port, "GET /api", basic("who:ever"))).isEqualTo(403);
+        assertThat(status(port, "GET /api", "Authorization: Bearer wrong")).isEqualTo(403);
+        assertThat(status(port, "GET /api", LOCAL_TOKEN, ELSEWHERE)).isEqualTo(403);
+        assertThat(status(port, "GET /api", LOCAL_TOKEN)).isEqualTo(200);
+        assertThat(ask(port, "GET /", "Accept: text/html")).contains("has no users yet");
+    }
+
+    @Test
+    void theDashboardWarnsOnlyIfCredentialsAreConfiguredAndLocalTrustIsUnset() throws Exception {
+        String warning = "\"localTrustWarning\" : ";
+        for (LocalTrust trust : LocalTrust.values()) {
+            assertThat(ask(listen(named, true, trust), "GET /api/v1/me", basic("ben:secret")))
+                    .contains(warning + (trust == LocalTrust.DEFAULT));
+        }
+        assertThat(ask(listen(new NamedOperators(), true), "GET /api/v1/me")).contains(warning + false);
+    }
+
+    /** By default nginx sends the upstream's address as Host. */
+    @Test
+    void theDashboardWorksBehindAProxyThatRewritesHost() throws Exception {
+        int port = listen(named, true);
+        String origin = "Origin: http://proxy.example";
+        String dashboard = "X-Covey-Dashboard: 1";
+        String anna = basic("anna:secret");
+
+        assertThat(status(port, "GET /ui/0123abcd/main.js", origin, anna)).isEqualTo(200);
+        assertThat(status(port, "POST /api", origin, dashboard, anna)).isEqualTo(200);
+        assertThat(status(port, "POST /api", "Origin: http://box.example:81", dashboard))
+                .isEqualTo(200);
+
+        assertThat(status(port, "POST /api", origin, anna))
+                .as("a form of another site")
+                .isEqualTo(403);
+        assertThat(status(port, "POST /api", origin, dashboard))
+                .as("DNS rebinding")
+                .isEqualTo(403);
+        assertThat(status(port, "POST /api", origin, dashboard, anna, "Sec-Fetch-Site: cross-site"))
+                .isEqualTo(403);
+        assertThat(status(port, "GET /ui/0123abcd/../../api", origin, anna)).isEqualTo(403);
     }
 }

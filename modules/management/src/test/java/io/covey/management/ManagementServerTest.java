@@ -13,6 +13,7 @@ import io.covey.bucket.UpkeepCommand;
 import io.covey.connection.ConnectionEvent;
 import io.covey.connection.ConnectionView;
 import io.covey.control.EventLoop;
+import io.covey.management.ManagementAccess.LocalTrust;
 import io.covey.observability.BrokerMetrics;
 import io.covey.observability.Health;
 import io.covey.observability.Sessions;
@@ -48,7 +49,8 @@ import org.junit.jupiter.api.Test;
 /** The management interface over real HTTP. The test chooses the answers of the node. */
 class ManagementServerTest {
     private static final String READY = "GET /health/ready HTTP/1.1\r\nHost: a\r\n\r\n";
-    private static final ManagementAccess OPEN = new ManagementAccess(new NamedOperators(), Set.of(), true, null);
+    private static final ManagementAccess OPEN =
+            new ManagementAccess(new NamedOperators(), Set.of(), true, LocalTrust.DEFAULT, null);
     private static final int REQUESTS = 100;
     private static final long PATIENCE_SECONDS = 30;
 

@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Operators that a test names. */
 final class NamedOperators implements Operators {
+    static final String LOCAL_TOKEN = "token-from-the-data-directory";
+
     private final Map<String, Answer> known = new TreeMap<>();
 
     /** @param credentials {@code user:password}, or a token */
@@ -19,6 +21,11 @@ final class NamedOperators implements Operators {
     @Override
     public boolean areNamed() {
         return !known.isEmpty();
+    }
+
+    @Override
+    public boolean isLocalToken(byte[] token) {
+        return new String(token, StandardCharsets.UTF_8).equals(LOCAL_TOKEN);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.covey.broker.SessionsAnswer;
 import io.covey.bucket.SessionSelection;
 import io.covey.bucket.UpkeepCommand;
 import io.covey.control.EventLoop;
+import io.covey.management.ManagementAccess.LocalTrust;
 import io.covey.observability.BrokerMetrics;
 import io.covey.observability.Health;
 import io.covey.observability.Sessions;
@@ -88,7 +89,7 @@ final class TestPort {
                         List.of("127.0.0.1"),
                         0,
                         Integer.MAX_VALUE,
-                        new ManagementAccess(operators, Set.of(), true, null),
+                        new ManagementAccess(operators, Set.of(), true, LocalTrust.DEFAULT, null),
                         metrics,
                         node,
                         node,

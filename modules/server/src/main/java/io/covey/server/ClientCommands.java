@@ -255,6 +255,7 @@ final class ClientCommands {
         for (Object failed : answer.getJsonArray("failed")) {
             System.err.println("covey: " + ((JsonObject) failed).getString("error"));
         }
-        return answer.getJsonArray("failed").isEmpty() ? 0 : OperatorCommand.INCOMPLETE;
+        int status = OperatorCommand.tellMissing(answer);
+        return answer.getJsonArray("failed").isEmpty() ? status : OperatorCommand.INCOMPLETE;
     }
 }

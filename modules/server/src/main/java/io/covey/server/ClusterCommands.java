@@ -148,13 +148,53 @@ final class ClusterCommands {
         if (command.json) {
             System.out.println(answer.encodePrettily());
         }
-        for (Object failed : answer.getJsonArray("failed")) {
-            JsonObject each = (JsonObject) failed;
-            System.err.println("covey: " + each.getString("node") + ": " + each.getString("error"));
+        return reportSkippedNodes(answer);
+    }
+
+    /** Prints the nodes that have not applied a change. Returns the exit status. */
+    private static int reportSkippedNodes(JsonObject answer) {
+        JsonArray failed = answer.getJsonArray("failed");
+        JsonArray missing = answer.getJsonObject("missing").getJsonArray("nodes");
+        for (Object each : failed) {
+            JsonObject node = (JsonObject) each;
+            System.err.println("covey: " + node.getString("node") + ": " + node.getString("error"));
         }
-        return Math.max(
-                OperatorCommand.tellMissing(answer),
-                answer.getJsonArray("failed").isEmpty() ? 0 : OperatorCommand.INCOMPLETE);
+        for (Object node : missing) {
+            System.err.println(
+                    "covey: " + node + ": down or not responding; repeat the command when this node is ready");
+        }
+        return failed.isEmpty() && missing.isEmpty() ? 0 : OperatorCommand.INCOMPLETE;
+    }
+
+    /** {@code covey reload}. */
+    @Command(
+            name = "reload",
+            description = {
+                "Reloads the configuration file, users and ACL rules on every node, as SIGHUP does on one.",
+                "Exit status 0: all nodes reloaded; 1: some did not; 2: none did."
+            })
+    static final class ReloadCommand extends OperatorCommand {
+        @Option(names = "--local", description = "reloads only the node that receives the request")
+        boolean local;
+
+        @Override
+        public Integer call() throws InterruptedException {
+            JsonObject answer = node.client().ask("POST", with("/api/v1/reload", "local", local));
+            if (json) {
+                System.out.println(answer.encodePrettily());
+            } else {
+                answer.getJsonArray("reloaded").forEach(each -> print((JsonObject) each));
+            }
+            return reportSkippedNodes(answer);
+        }
+
+        private static void print(JsonObject reloaded) {
+            List<String> keys = reloaded.getJsonArray("restartRequired").stream()
+                    .map(String::valueOf)
+                    .toList();
+            System.out.println(reloaded.getString("node") + ": reloaded"
+                    + (keys.isEmpty() ? "" : "; restart required for " + String.join(", ", keys)));
+        }
     }
 
     /** {@code covey log-level}. */

@@ -98,6 +98,7 @@ final class CoveyServer implements Drain, Reload.Target {
                 metrics::countExpiredSessions,
                 settings.sessionUpkeep(metrics::reportAbsentLosses));
         load.logDropsTo(metrics::logDrop);
+        metrics.hideUserNames(settings.configuration().isOn("log.hide-user-names"));
         metrics.lookUpLimitsIn(this::activeLimit);
         this.gate = new ConnectionGate(
                 settings.connections(), settings.clients(), new ConnectionReport(metrics, this::descriptorsUsedUp));
@@ -197,6 +198,7 @@ final class CoveyServer implements Drain, Reload.Target {
         if (users != null) {
             users.close();
         }
+        management.close();
         LocalBackend.close(managementVertx);
         metrics.close();
     }
@@ -264,6 +266,12 @@ final class CoveyServer implements Drain, Reload.Target {
         if (users != null) {
             users.refresh();
         }
+    }
+
+    @Override
+    public void checkUsers() {
+        settings.auth().check();
+        settings.management().check(settings.configuration());
     }
 
     /** Uses the bridges of a configuration that was read again. */

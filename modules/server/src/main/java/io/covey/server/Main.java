@@ -46,6 +46,7 @@ public final class Main {
             ClusterCommands.Refusals.class,
             ClusterCommands.Settings.class,
             ClusterCommands.LogLevel.class,
+            ClusterCommands.ReloadCommand.class,
             ClusterCommands.Trace.class,
             TopicCommands.Subscriptions.class,
             TopicCommands.Retained.class,
@@ -215,7 +216,10 @@ public final class Main {
             }
             Reload reload = new Reload(options::load, server, configuration);
             server.changeBy(reload);
-            Signals.on("HUP", reload);
+            if (!Signals.on("HUP", reload)) {
+                log.warn(
+                        "SIGHUP does not reload this node: the process ignores the signal, as under nohup; use `covey reload`");
+            }
             for (String signal : List.of("TERM", "INT")) {
                 Signals.on(signal, () -> process.stopBecause("SIG" + signal));
             }

@@ -7,6 +7,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
@@ -17,6 +18,7 @@ import picocli.CommandLine.Option;
 /** The options that name the management port of a running node, and who asks there. */
 final class ManagementAddress {
     private static final Set<String> SCHEMES = Set.of("http", "https");
+    private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "[::1]");
     private static final Pattern SLASHES_AT_END = Pattern.compile("/+$");
 
     @Option(
@@ -30,7 +32,7 @@ final class ManagementAddress {
             names = "--credentials",
             paramLabel = "FILE",
             description =
-                    "a file with user:password or a token, for a node on another machine; or the variable COVEY_CREDENTIALS has them, or"
+                    "a file with user:password or a token (default: the token file of a node on this host); or the variable COVEY_CREDENTIALS has them, or"
                             + " COVEY_CREDENTIALS_FILE names the file")
     @Nullable
     Path credentials;
@@ -53,13 +55,40 @@ final class ManagementAddress {
 
     /** A client for the node that the options name. */
     ManagementClient client() {
-        return new ManagementClient(base(), ManagementCredentials.header(credentials, System.getenv()), trust());
+        return new ManagementClient(base(), authorization(), trust());
     }
 
     /** Starts a GET request for a large response from the node that the options name. */
     Download download(String path, Duration idleTimeout) {
-        return Download.open(
-                base() + path, ManagementCredentials.header(credentials, System.getenv()), trust(), idleTimeout);
+        return Download.open(base() + path, authorization(), trust(), idleTimeout);
+    }
+
+    /** Returns the Authorization header: the given credentials, else the token of a local node, else null. */
+    @Nullable
+    String authorization() {
+        String explicit = ManagementCredentials.header(credentials, System.getenv());
+        Path token = explicit == null ? localToken() : null;
+        return token == null ? explicit : ManagementCredentials.header(token, Map.of());
+    }
+
+    private @Nullable Path localToken() {
+        Configuration configuration;
+        try {
+            configuration = options.load();
+        } catch (ConfigurationException unusable) {
+            if (options.file != null || !options.assignments.isEmpty()) {
+                throw unusable;
+            }
+            return null; // --management needs no configuration, and this user may be unable to read the node's
+        }
+        if (given == null) {
+            return LocalToken.find(configuration, configuration.integer("management.port"));
+        }
+        URI target = URI.create(checked(given));
+        String host = String.valueOf(target.getHost());
+        boolean local = LOOPBACK.contains(host)
+                || host.equals(ListenAddresses.reachedAt(configuration.text("management.host")));
+        return local ? LocalToken.find(configuration, target.getPort()) : null;
     }
 
     /** What is trusted at an https address, or null for the authorities of Java. */

@@ -1,6 +1,7 @@
 package io.covey.server;
 
 import io.covey.auth.VerifiedPasswords;
+import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.management.BackupRoutes;
 import io.covey.management.BridgeStatus;
@@ -11,9 +12,11 @@ import io.covey.management.ContractRoutes;
 import io.covey.management.DashboardRoutes;
 import io.covey.management.Drain;
 import io.covey.management.ExplainRoutes;
+import io.covey.management.ManagementAccess;
 import io.covey.management.ManagementServer;
 import io.covey.management.Questions;
 import io.covey.management.RefusalRoutes;
+import io.covey.management.Roster;
 import io.covey.management.Routes;
 import io.covey.management.RunningSettings;
 import io.covey.management.SettingsRoutes;
@@ -39,6 +42,7 @@ final class ManagementPort {
     private final ServerSettings settings;
     private final BrokerMetrics metrics;
     private final VerifiedPasswords passwords;
+    private final LocalToken localToken;
     private volatile @Nullable ManagementUsers users;
     private volatile @Nullable RunningSettings changeable;
     private volatile int port;
@@ -52,6 +56,7 @@ final class ManagementPort {
         this.vertx = vertx;
         this.settings = settings;
         this.metrics = metrics;
+        this.localToken = new LocalToken(settings.configuration());
     }
 
     /** Shows and changes the node's settings here. To be called before {@link #open}. */
@@ -68,7 +73,9 @@ final class ManagementPort {
             Supplier<List<BridgeStatus>> bridges,
             BackupRoutes.Source backup) {
         ManagementSettings management = settings.management();
-        ManagementUsers opened = ManagementUsers.open(management);
+        ManagementUsers opened = ManagementUsers.open(management, localToken);
+        ManagementAccess access = management.access(opened);
+        warnOfLocalTrust(access);
         users = opened;
         management.show(metrics);
         vertx.setPeriodic(
@@ -86,7 +93,7 @@ final class ManagementPort {
                         hosts(),
                         wanted,
                         connectionsMax,
-                        management.access(opened),
+                        access,
                         metrics,
                         health,
                         node,
@@ -102,7 +109,24 @@ final class ManagementPort {
                             management.open(opened));
                 })
                 .recover(failure -> Future.failedFuture(new ConfigurationException("management.port: cannot listen on "
-                        + host + ":" + wanted + ": " + ListenerFailure.reason(failure))));
+                        + host + ":" + wanted + ": " + ListenerFailure.reason(failure))))
+                .compose(server -> vertx.executeBlocking(() -> {
+                    localToken.renew(server.port(), access.localTrust() == ManagementAccess.LocalTrust.UNTRUSTED);
+                    return server;
+                }));
+    }
+
+    private static void warnOfLocalTrust(ManagementAccess access) {
+        if (access.needsLocalTrustWarning()) {
+            LOG.warn("management credentials are configured, but requests from this host need none, including those"
+                    + " that a local reverse proxy or sidecar forwards; set management.trust-local=false, or true to"
+                    + " accept this");
+        }
+    }
+
+    /** Deletes the local token file. Call it while the port is still bound, or it could be the next process's. */
+    void close() {
+        localToken.delete();
     }
 
     private List<Routes> routes(
@@ -126,9 +150,21 @@ final class ManagementPort {
                 new RefusalRoutes(histories)));
         RunningSettings changed = changeable;
         if (changed != null) {
-            all.add(new SettingsRoutes(vertx, settings.nodeName(), questions, changed));
+            all.add(new SettingsRoutes(vertx, settings.nodeName(), questions, roster(questions, node), changed));
         }
         return all;
+    }
+
+    private Roster roster(Questions questions, RunningNode node) {
+        Configuration configuration = settings.configuration();
+        boolean clustered = settings.cluster() != null;
+        int configured = clustered ? ClusterReader.expectedMembers(configuration) : 1;
+        Roster roster = new Roster(
+                configuration.text("cluster.host") + ":" + configuration.text("cluster.port"),
+                clustered ? configuration.list("cluster.members") : List.of(),
+                () -> node.membersExpected() > 0 ? node.membersExpected() : configured);
+        roster.follow(vertx, questions, node::nodes);
+        return roster;
     }
 
     private Questions questions(RunningNode node) {

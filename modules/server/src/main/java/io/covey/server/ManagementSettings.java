@@ -6,6 +6,7 @@ import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.UnusableFileException;
 import io.covey.management.ManagementAccess;
+import io.covey.management.ManagementAccess.LocalTrust;
 import io.covey.management.Operators;
 import io.covey.observability.BrokerMetrics;
 import io.covey.tls.ServerCertificate;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param operators the users who may change something
  * @param tokensFile tokens of programs, or null
  * @param metricsOpen whether metrics need no credentials
+ * @param localTrust whether requests from this host need credentials
  * @param hosts names of this machine
  * @param certificate what the port shows, or null if it speaks HTTP
  */
@@ -33,6 +35,7 @@ record ManagementSettings(
         Set<String> operators,
         @Nullable Path tokensFile,
         boolean metricsOpen,
+        LocalTrust localTrust,
         Set<String> hosts,
         @Nullable ServerCertificate certificate) {
     private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
@@ -54,8 +57,18 @@ record ManagementSettings(
                 Set.copyOf(operators),
                 tokens.isEmpty() ? null : Path.of(tokens),
                 metricsOpen,
+                localTrust(configuration),
                 hosts,
                 ManagementTls.certificate(configuration));
+    }
+
+    private static LocalTrust localTrust(Configuration configuration) {
+        if (!configuration.isOn("management.trust-local")) {
+            return LocalTrust.UNTRUSTED;
+        }
+        return "default".equals(configuration.source("management.trust-local"))
+                ? LocalTrust.DEFAULT
+                : LocalTrust.TRUSTED;
     }
 
     /** The name that this machine gives itself, where the system tells it without a look-up over the network. */
@@ -68,7 +81,7 @@ record ManagementSettings(
     }
 
     ManagementAccess access(Operators users) {
-        return new ManagementAccess(users, hosts, metricsOpen, certificate);
+        return new ManagementAccess(users, hosts, metricsOpen, localTrust, certificate);
     }
 
     /** Reads the certificate again if it has changed. Blocks on the disk. */

@@ -26,20 +26,27 @@ final class ManagementUsers implements Operators {
     private final @Nullable LogIn users;
     private final Set<String> operators;
     private final @Nullable WatchedFile<TokenFile> tokens;
+    private final LocalToken localToken;
 
-    private ManagementUsers(@Nullable LogIn users, Set<String> operators, @Nullable WatchedFile<TokenFile> tokens) {
+    private ManagementUsers(
+            @Nullable LogIn users,
+            Set<String> operators,
+            @Nullable WatchedFile<TokenFile> tokens,
+            LocalToken localToken) {
+        this.localToken = localToken;
         this.users = users;
         this.operators = operators;
         this.tokens = tokens;
     }
 
     /** Reads the files, in which {@link ManagementSettings#check} has found no mistake. */
-    static ManagementUsers open(ManagementSettings settings) {
+    static ManagementUsers open(ManagementSettings settings, LocalToken localToken) {
         try {
             return new ManagementUsers(
                     settings.usersFile() == null ? null : LogIn.ofUsers(settings.usersFile(), WAITING_MAX),
                     settings.operators(),
-                    settings.tokensFile() == null ? null : TokenFile.watch(settings.tokensFile()));
+                    settings.tokensFile() == null ? null : TokenFile.watch(settings.tokensFile()),
+                    localToken);
         } catch (UnusableFileException changedSince) {
             throw new ConfigurationException(String.valueOf(changedSince.getMessage()));
         }
@@ -48,6 +55,11 @@ final class ManagementUsers implements Operators {
     @Override
     public boolean areNamed() {
         return users != null || tokens != null;
+    }
+
+    @Override
+    public boolean isLocalToken(byte[] token) {
+        return localToken.matches(token);
     }
 
     @Override

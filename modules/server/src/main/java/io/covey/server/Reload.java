@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,10 +27,14 @@ final class Reload implements Runnable, RunningSettings {
     private static final Logger LOG = LoggerFactory.getLogger(Reload.class);
     private static final String LEVEL = "log.level";
     private static final String PASSWORD_FILE = "auth.password-file";
-    private static final Set<String> RULES = Set.of("access.rules", "access.file");
+    private static final String RULES_FILE = "access.file";
+    private static final Set<String> RULES = Set.of("access.rules", RULES_FILE);
 
     private final Function<Map<String, String>, Configuration> source;
     private final Target target;
+
+    /** The file that the node authenticates against, even if the configuration names another one by now. */
+    private final String passwordFile;
 
     /** The access rules that are in force, and all else with which the node has started. */
     private final Map<String, String> started = new HashMap<>();
@@ -43,6 +48,9 @@ final class Reload implements Runnable, RunningSettings {
     interface Target {
         /** Reads the users again. */
         void readUsersAgain();
+
+        /** Throws a {@link ConfigurationException} if a file with users, keys or tokens is invalid. */
+        void checkUsers();
 
         /** Uses the bridges of a configuration, or throws a {@link ConfigurationException}. */
         void follow(Configuration now);
@@ -62,6 +70,7 @@ final class Reload implements Runnable, RunningSettings {
         this.source = source;
         this.target = target;
         this.inForce = started;
+        this.passwordFile = started.text(PASSWORD_FILE);
         started.keys().forEach(key -> this.started.put(key, started.text(key)));
         setLevel(started);
     }
@@ -72,47 +81,75 @@ final class Reload implements Runnable, RunningSettings {
         all.setLevel(Level.toLevel(configuration.text(LEVEL)));
     }
 
+    /** Handles SIGHUP. */
     @Override
-    public synchronized void run() {
-        LOG.info("SIGHUP: users and what a running node takes changes of are read again");
-        target.readUsersAgain();
-        Configuration now;
+    public void run() {
+        LOG.info("SIGHUP: reloading users and reloadable settings");
         try {
-            now = source.apply(changes);
-            target.follow(now);
-        } catch (ConfigurationException mistake) {
-            LOG.warn("{}; the configuration read before stays in force", mistake.getMessage());
-            return;
+            reload();
+        } catch (ConfigurationException invalid) {
+            LOG.debug("reload after SIGHUP failed", invalid); // reload has logged the warning
         }
+    }
+
+    @Override
+    public synchronized List<String> reload() {
         try {
-            use(now);
-        } catch (ConfigurationException mistake) {
-            LOG.warn("{}; the access rules read before stay in force", mistake.getMessage());
+            target.readUsersAgain();
+            Configuration now = source.apply(changes);
+            // The watcher of access.file waits until the file is stable, and reports errors only to the log.
+            apply(now, !now.text(RULES_FILE).isEmpty());
+            List<String> later = restartRequired(now);
+            if (!later.isEmpty()) {
+                LOG.warn("changed, in force after the next start: {}", String.join(", ", later));
+            }
+            target.checkUsers();
+            return later;
+        } catch (ConfigurationException invalid) {
+            ConfigurationException failure =
+                    new ConfigurationException(invalid.getMessage() + "; the previous version stays in effect");
+            LOG.warn("reload failed: {}", failure.getMessage());
+            throw failure;
         }
-        List<String> later = now.keys().stream()
-                .filter(key -> !Configuration.isChangeable(key) && isChanged(now, key))
+    }
+
+    private List<String> restartRequired(Configuration now) {
+        Set<String> keys = new TreeSet<>(started.keySet());
+        keys.addAll(now.keys());
+        return keys.stream()
+                .filter(key -> !Configuration.isChangeable(key) && (!now.keys().contains(key) || isChanged(now, key)))
                 .toList();
-        if (!later.isEmpty()) {
-            LOG.warn("changed, in force after the next start: {}", String.join(", ", later));
-        }
     }
 
     private boolean isChanged(Configuration now, String key) {
         return !Objects.equals(now.text(key), started.get(key));
     }
 
+    /** Applies a configuration completely, or not at all. */
+    private void apply(Configuration now, boolean rereadRules) {
+        Configuration before = inForce;
+        target.follow(now);
+        try {
+            use(now, rereadRules);
+        } catch (ConfigurationException invalid) {
+            target.follow(before);
+            use(before, false);
+            throw invalid;
+        }
+    }
+
     /** Uses everything but the bridges. The access rules come last, since they alone may have a mistake. */
-    private void use(Configuration now) {
+    private void use(Configuration now, boolean rereadRules) {
         setLevel(now);
         target.changeLimits(now);
         inForce = now;
-        if (RULES.stream().anyMatch(key -> isChanged(now, key))) {
+        if (rereadRules || RULES.stream().anyMatch(key -> isChanged(now, key))) {
             target.changeRules(now);
             RULES.forEach(key -> started.put(key, now.text(key)));
             if (RULES.stream().allMatch(key -> now.text(key).isEmpty())) {
                 LOG.warn("the last configured ACL rule was removed; access.rules and access.file restrict no client");
             } else {
-                LOG.info("the changed access rules are in force");
+                LOG.info("ACL rules reloaded");
             }
         }
     }
@@ -133,26 +170,17 @@ final class Reload implements Runnable, RunningSettings {
                         + " configuration file and restart the node");
             }
         }
-        Configuration before = inForce;
-        target.follow(now);
-        try {
-            use(now);
-        } catch (ConfigurationException mistake) {
-            target.follow(before);
-            use(before);
-            throw mistake;
-        }
+        apply(now, false);
         changes = all;
         LOG.info("changed until the next start: {}", String.join(", ", values.keySet()));
     }
 
     private Path passwordFile() {
-        String path = inForce.text(PASSWORD_FILE);
-        if (path.isEmpty()) {
+        if (passwordFile.isEmpty()) {
             throw new ConfigurationException(
                     PASSWORD_FILE + " names no file, so this node has no users; `covey passwd FILE USER` makes one");
         }
-        return Path.of(path);
+        return Path.of(passwordFile);
     }
 
     @Override
@@ -181,11 +209,13 @@ final class Reload implements Runnable, RunningSettings {
     }
 
     @Override
-    public void deleteUser(String user) {
+    public boolean deleteUser(String user) {
         if (!users().contains(user)) {
-            throw new ConfigurationException("the password file has no user '" + user + "'");
+            target.readUsersAgain(); // another node may have changed a shared file
+            return false;
         }
         changeUsers(users -> users.without(user));
+        return true;
     }
 
     private void changeUsers(PasswordFile.Change change) {

@@ -118,6 +118,12 @@ final class RunningNode implements Sessions, RunningBroker, TraceSource {
         return Math.max(current == null ? 0 : current.state().membersNeeded(), minimumMembers);
     }
 
+    /** Returns the agreed cluster size, including nodes that are down; 0 before it is known. */
+    int membersExpected() {
+        Node current = node;
+        return current == null ? 0 : current.state().membersExpected();
+    }
+
     int routes() {
         Node current = node;
         return current == null ? 0 : current.state().routes().filters();

@@ -14,8 +14,12 @@ final class Signals {
 
     private Signals() {}
 
-    /** Runs the action at each signal with this name, such as HUP, on a thread of its own. A signal that the process ignores, as with nohup, stays ignored. */
-    static void on(String name, Runnable action) {
+    /**
+     * Runs the action at each signal with this name, such as HUP, on a thread of its own.
+     *
+     * @return false if the signal cannot be handled. The JVM never handles one that was ignored at its start, as under nohup
+     */
+    static boolean on(String name, Runnable action) {
         try {
             Class<?> signal = Class.forName("sun.misc.Signal");
             Class<?> handler = Class.forName("sun.misc.SignalHandler");
@@ -27,13 +31,15 @@ final class Signals {
                         }
                         return method.invoke(action, arguments); // equals, hashCode, toString
                     });
-            signal.getMethod("handle", signal, handler)
+            Object previous = signal.getMethod("handle", signal, handler)
                     .invoke(null, signal.getConstructor(String.class).newInstance(name), ours);
+            return !handler.getField("SIG_IGN").get(null).equals(previous);
         } catch (InvocationTargetException refused) {
             // The JVM was started with -Xrs, or the system has no such signal.
             LOG.debug("SIG{} is left to the JVM", name, refused);
         } catch (ReflectiveOperationException missing) {
             LOG.warn("this Java has no signals; SIG{} is left to it", name, missing);
         }
+        return false;
     }
 }

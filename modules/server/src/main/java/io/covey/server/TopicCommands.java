@@ -88,6 +88,11 @@ final class TopicCommands {
                                 ? selected + (answer.getBoolean("more") ? " or more" : "") + " would be deleted"
                                 : deleted + " deleted");
             }
+            if (!dryRun && answer.getInteger("deleted") < answer.getInteger("selected")) {
+                System.err.println("covey: the broker rejected some deletions; repeat the command");
+                tellMissing(answer);
+                return INCOMPLETE;
+            }
             return tellMissing(answer);
         }
     }

@@ -38,6 +38,9 @@ class ReloadTest {
         public void readUsersAgain() {}
 
         @Override
+        public void checkUsers() {}
+
+        @Override
         public void follow(Configuration now) {
             bridges.add(now);
         }
@@ -132,5 +135,27 @@ class ReloadTest {
 
         assertThat(root.getLevel()).isEqualTo(Level.ERROR);
         assertThat(reload.inForce().text("log.level")).isEqualTo("error");
+    }
+
+    @Test
+    void aReloadReturnsTheKeysThatNeedARestartAndAlwaysReadsTheAclFile() {
+        Configuration now = configuration("access.file=acl", "node.name=new");
+        Reload reload = new Reload(changes -> now, node, configuration("access.file=acl", "listeners.old.port=1"));
+
+        assertThat(reload.reload()).contains("node.name", "listeners.old.port").doesNotContain("access.file");
+        assertThat(node.rules).containsExactly(now);
+    }
+
+    @Test
+    void aReloadWithInvalidRulesFailsAndChangesNothing() {
+        Reload reload = new Reload(
+                changes -> configuration("log.level=warn", "access.rules=mistake"),
+                node,
+                configuration("log.level=error"));
+
+        assertThatThrownBy(reload::reload).hasMessageContaining("'mistake' is not allowed");
+
+        assertThat(root.getLevel()).isEqualTo(Level.ERROR);
+        assertThat(reload.inForce().text("access.rules")).isEmpty();
     }
 }

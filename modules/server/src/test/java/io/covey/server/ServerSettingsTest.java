@@ -10,6 +10,7 @@ import io.covey.config.ConfigurationException;
 import io.covey.config.ConfigurationLoader;
 import io.covey.connection.ClientIdPatterns;
 import io.covey.connection.SessionSettings;
+import io.covey.management.ManagementAccess.LocalTrust;
 import io.covey.storage.Durability;
 import io.covey.storage.StorageSettings;
 import io.covey.wire.ClientLimits;
@@ -67,6 +68,7 @@ class ServerSettingsTest {
             "mqtt.takeover-rate",
             "cluster.drain-on-stop", // see LastDrainTest
             "log.level",
+            "log.hide-user-names", // see RedactionTest
             "management.host",
             "management.port",
             "management.operators", // see operatorsAreUsers
@@ -152,6 +154,7 @@ class ServerSettingsTest {
                 to("storage.reserve", "5000000", s -> storage(s).reserveBytes(), 5_000_000L),
                 to("management.users-file", "/some/file", s -> s.management().usersFile(), Path.of("/some/file")),
                 to("management.tokens-file", "/some/file", s -> s.management().tokensFile(), Path.of("/some/file")),
+                to("management.trust-local", "false", s -> s.management().localTrust(), LocalTrust.UNTRUSTED),
                 to("management.metrics-open", "false", s -> s.management().metricsOpen(), false),
                 to(
                         "management.allowed-hosts",

@@ -40,13 +40,14 @@ export function Confirm({action, client, selection = {}, given = {}, close, done
   const everybody = client === undefined && Object.keys(selection).length === 0 ? {clientId: '*'} : selection;
   const reach = useWork(() => ask(withQuery(path, {...everybody, dryRun: 'true'}), {method: 'POST', body: {action: 'disconnect'}}));
   const work = useWork(async () => {
-    const all = {done: 0, failed: []};
+    const all = {done: 0, failed: [], missing: {nodes: [], partitions: 0}};
     let next = null;
     do { // one request reaches a bounded number
       const result = await ask(client === undefined ? withQuery(path, {...everybody, after: next}) : path, {method: 'POST', body: {action, ...details}});
       all.done += result.done;
       all.failed.push(...result.failed.slice(0, FAILED_MAX - all.failed.length));
-      all.missing = result.missing;
+      all.missing.nodes = [...new Set([...all.missing.nodes, ...result.missing.nodes])];
+      all.missing.partitions = Math.max(all.missing.partitions, result.missing.partitions);
       next = result.next;
     } while (next);
     done?.();

@@ -29,7 +29,8 @@ export async function ask(path, {method = 'GET', body, signal} = {}) {
   try {
     response = await fetch(`api/v1/${path}`, {
       method,
-      headers: body ? {'content-type': 'application/json'} : {},
+      // The header passes the CSRF check behind a proxy that rewrites Host.
+      headers: {'x-covey-dashboard': '1', ...(body && {'content-type': 'application/json'})},
       body: body && JSON.stringify(body),
       signal: signal ? AbortSignal.any([signal, limit]) : limit,
     });

@@ -3,7 +3,7 @@ import {html} from './page.js';
 import {useState} from './hooks.js';
 import {ask, useAnswer, withQuery} from './api.js';
 import {t} from './text.js';
-import {Answered, Badge, Card, Dialog, Failure, Field, Missing, Notice, Table, Title, useWork} from './parts.js';
+import {Answered, Applied, Badge, Card, Dialog, Failure, Field, Table, Title, useWork} from './parts.js';
 
 const SOURCES = {
   default: t('default'),
@@ -20,8 +20,9 @@ function Change({setting, close, done}) {
     return result;
   });
   return html`<${Dialog} title=${t('Change a setting')} close=${close}>
-    ${work.result ? html`<${Notice} kind="good" live title=${t('Changed at all nodes')}>${t('It holds until they start again. To keep it, write it into the configuration file as well:')}<//>
-      <pre>${setting.key}: ${value}</pre><${Missing} missing=${work.result.missing} />
+    ${work.result ? html`<${Applied} result=${work.result} title=${t('Changed at all nodes')} />
+      <p>${t('It holds until they start again. To keep it, write it into the configuration file as well:')}</p>
+      <pre>${setting.key}: ${value}</pre>
       <button class="main" onClick=${close}>${t('Close')}</button>` : html`
       <form class="stack" onSubmit=${(event) => {
         event.preventDefault();

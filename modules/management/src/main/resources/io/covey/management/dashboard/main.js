@@ -3,7 +3,7 @@ import {html, render} from './page.js';
 import {useEffect, useState} from './hooks.js';
 import {useAnswer} from './api.js';
 import {choose, language, languages, t} from './text.js';
-import {Failure, address} from './parts.js';
+import {Failure, Notice, address} from './parts.js';
 import {Bridges} from './bridges.js';
 import {Changes} from './changes.js';
 import {Client} from './client.js';
@@ -89,6 +89,8 @@ function Frame() {
     </nav>
     <main id="main" tabindex="-1">
       ${me.failure && !me.answer && html`<${Failure} failure=${me.failure} again=${me.reload} />`}
+      ${me.answer?.localTrustWarning && html`<${Notice} kind="warning" title=${t('Local requests need no credentials')}>
+        ${t('Requests from the same host skip authentication, including those that a reverse proxy or sidecar forwards. Set management.trust-local to false, or to true to accept this.')}<//>`}
       ${me.answer && html`<${Page} key=${shown[0] + (at.parameters.id ?? '')} me=${me.answer} mayChange=${me.answer.role === 'operate'} ...${at} />`}
     </main>`;
 }

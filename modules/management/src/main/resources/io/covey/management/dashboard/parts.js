@@ -57,6 +57,19 @@ export function Missing({missing}) {
   <//>`;
 }
 
+/** The result of a cluster-wide change: `title` if every node applied it, else the nodes that did not. */
+export function Applied({result, title, children}) {
+  const missing = result.missing.nodes;
+  if (result.failed.length === 0 && missing.length === 0) {
+    return html`<${Notice} kind="good" live title=${title}>${children}<//>`;
+  }
+  return html`<${Notice} kind="warning" live title=${t('Not applied on all nodes')}>
+    ${missing.length > 0 && html`<div>${t('Down or not responding: {nodes}', {nodes: missing.join(', ')})}</div>`}
+    ${result.failed.map((one) => html`<div>${one.node}: ${one.error}</div>`)}
+    <div>${t('Repeat the change when these nodes are ready.')}</div>
+  <//>`;
+}
+
 /** What an answer is shown by, or why there is none. */
 export function Answered({from, children}) {
   if (!from.answer) {

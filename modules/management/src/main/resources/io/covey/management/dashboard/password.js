@@ -3,7 +3,7 @@ import {html} from './page.js';
 import {useState} from './hooks.js';
 import {ask} from './api.js';
 import {t} from './text.js';
-import {Dialog, Failure, Field, Missing, Notice, Said, useWork} from './parts.js';
+import {Applied, Dialog, Failure, Field, Said, useWork} from './parts.js';
 
 export function PasswordDialog({user, close, done}) {
   const [name, setName] = useState(user ?? '');
@@ -14,8 +14,8 @@ export function PasswordDialog({user, close, done}) {
     return result;
   });
   return html`<${Dialog} title=${user === undefined ? t('Add a user') : t('Set a password')} close=${close}>
-    ${work.result ? html`<${Notice} kind="good" live title=${t('The password is set')}>${t('The client gets in with it from now on.')}<//>
-      <${Missing} missing=${work.result.missing} /><button class="main" onClick=${close}>${t('Close')}</button>` : html`
+    ${work.result ? html`<${Applied} result=${work.result} title=${t('The password is set')}>${t('The client gets in with it from now on.')}<//>
+      <button class="main" onClick=${close}>${t('Close')}</button>` : html`
       <form class="stack" onSubmit=${(event) => {
         event.preventDefault();
         work.run();

@@ -3,7 +3,7 @@ import {html} from './page.js';
 import {useState} from './hooks.js';
 import {ask, useAnswer} from './api.js';
 import {t} from './text.js';
-import {Answered, Card, Dialog, Failure, Missing, Notice, Said, Table, Title, useWork} from './parts.js';
+import {Answered, Applied, Card, Dialog, Failure, Notice, Said, Table, Title, useWork} from './parts.js';
 import {SetPassword} from './password.js';
 
 /** What a node without a password file answers. */
@@ -16,7 +16,7 @@ function Delete({user, close, done}) {
     return result;
   });
   return html`<${Dialog} title=${t('Delete a user')} close=${close}>
-    ${work.result ? html`<p role="status">${t('The user is deleted.')}</p><${Missing} missing=${work.result.missing} /><button class="main" onClick=${close}>${t('Close')}</button>` : html`
+    ${work.result ? html`<${Applied} result=${work.result} title=${t('The user is deleted.')} /><button class="main" onClick=${close}>${t('Close')}</button>` : html`
       <p><b><${Said} text=${user} /></b></p><p>${t('Clients with this user name do not get in any more.')}</p>
       ${work.failure && html`<${Failure} failure=${work.failure} />`}
       <div class="actions"><button class="main danger" disabled=${work.busy} onClick=${() => work.run()}>${t('Delete')}</button><button onClick=${close}>${t('Cancel')}</button></div>`}

@@ -1,0 +1,97 @@
+package io.covey.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.covey.testkit.LoopbackPorts;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The command line against a node that runs under nohup and does not trust local requests. */
+@Timeout(240)
+@BesideOthers
+class LocalManagementTest {
+    private static final String JWT = "eyJhbGciOiJIUzI1NiJ9.eyJzdWIiOiJhIn0.a25vd24tc2lnbmF0dXJl";
+
+    @TempDir
+    static Path directory;
+
+    private static Path tokens;
+    private static NodeProcess node;
+
+    @BeforeAll
+    static void start() throws Exception {
+        int[] ports = LoopbackPorts.free(2);
+        tokens = Files.writeString(directory.resolve("tokens"), "");
+        List<String> settings = List.of("management.trust-local=false", "management.tokens-file=" + tokens);
+        node = NodeProcess.startBy(List.of("nohup"), "local", ports[0], ports[1], directory.resolve("data"), settings);
+        node.awaitReady();
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        node.terminate();
+        assertThat(directory.resolve("data")).isDirectoryNotContaining("glob:**.token");
+    }
+
+    private static String covey(int status, String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("covey.dist") + "/*",
+                "io.covey.server.Main"));
+        command.addAll(List.of(arguments));
+        command.addAll(List.of("--config", "/dev/null", "--set", "management.port=" + node.managementPort()));
+        command.addAll(List.of("--set", "storage.directory=" + directory.resolve("data")));
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isEqualTo(status);
+        return output;
+    }
+
+    @Test
+    void commandsAuthenticateWithTheTokenFileAndOtherRequestsAreDenied() throws Exception {
+        assertThat(node.get("/api/v1/backup")).contains("management.trust-local is false");
+        assertThat(node.isReady()).isTrue();
+        assertThat(covey(0, "backup", "--to", directory.resolve("backup").toString()))
+                .contains("wrote");
+        assertThat(node.log()).doesNotContain("set management.trust-local=false");
+    }
+
+    @Test
+    void reloadReplacesTheIgnoredSighupAndReportsAnInvalidFile() throws Exception {
+        assertThat(node.log()).contains("SIGHUP does not reload this node");
+        assertThat(covey(0, "reload")).contains("local: reloaded");
+
+        Files.writeString(tokens, "nonsense");
+        assertThat(covey(2, "reload")).contains("line 1", "the previous version stays in effect");
+    }
+
+    @Test
+    void theFirstAclRuleAppliesToAConnectedClientWhoseJwtIsNeverShown() throws Exception {
+        ConnectBytes connect = new ConnectBytes(Mqtt.V311, "lamp").userName(Bytes.utf8(JWT));
+        try (Wire lamp = new Wire(new InetSocketAddress("127.0.0.1", node.mqttPort()), Mqtt.V311, "lamp", false)) {
+            assertThat(lamp.send(connect.bytes()).next(Packet.CONNACK).code()).isZero();
+            lamp.subscribe("#", 0);
+            assertThat(covey(0, "client", "lamp", "--json"))
+                    .contains("[redacted]")
+                    .doesNotContain("eyJ");
+
+            covey(0, "configuration", "access.rules=allow all public");
+
+            lamp.publish("private", "denied", 0).publish("public", "allowed", 0);
+            lamp.receive("public", "allowed");
+        }
+        assertThat(node.log()).doesNotContain("eyJ");
+    }
+}

@@ -1,0 +1,55 @@
+package io.covey.management;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.covey.management.Questions.Answers;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RosterTest {
+    private static final List<String> ADDRESSES = List.of("a:1", "b:1", "c:1");
+
+    private int expected = 3;
+    private final Roster a = new Roster("a:1", ADDRESSES, () -> expected);
+    private final Roster b = new Roster("b:1", ADDRESSES, () -> expected);
+
+    private Answers ofAAndB(String... silent) {
+        return new Answers(
+                List.of(a.describe(new JsonObject().put("node", "a")), b.describe(new JsonObject().put("node", "b"))),
+                List.of(silent));
+    }
+
+    @Test
+    void aNodeThatLeftIsNamedAndASilentOneIsNotNamedTwice() {
+        a.update(List.of("a", "b", "c"));
+        assertThat(a.down(ofAAndB("c"))).isEmpty();
+
+        a.update(List.of("a", "b"));
+        assertThat(a.down(ofAAndB())).containsExactly("c");
+    }
+
+    @Test
+    void aRestartedNodeLearnsTheNameFromItsPeers() {
+        b.update(List.of("a", "b", "c"));
+        a.update(List.of("a", "b"));
+
+        assertThat(a.down(ofAAndB())).containsExactly("c");
+    }
+
+    @Test
+    void aNodeThatNoPeerHasSeenIsNamedByItsAddressOrCounted() {
+        assertThat(a.down(ofAAndB())).containsExactly("c:1");
+        assertThat(new Roster("a:1", List.of(), () -> 4).down(ofAAndB()))
+                .containsExactly(Roster.UNKNOWN, Roster.UNKNOWN);
+    }
+
+    @Test
+    void aDrainedNodeIsForgotten() {
+        a.update(List.of("a", "b", "c", "drained"));
+        a.update(List.of("a", "b", "c"));
+        a.update(List.of("a", "b"));
+
+        assertThat(a.down(ofAAndB())).containsExactly("c");
+    }
+}
