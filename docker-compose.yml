@@ -32,6 +32,7 @@ x-environment: &environment
   COVEY_AUTH__ALLOW_ANONYMOUS: ${COVEY_ANONYMOUS:-true}
   COVEY_AUTH__PASSWORD_FILE: ${COVEY_USERS:-}
   COVEY_MANAGEMENT__USERS_FILE: /run/covey/passwords
+  COVEY_MANAGEMENT__TRUST_LOCAL: "false"
   COVEY_CLUSTER__SECRET_FILE: /run/covey/cluster
   COVEY_CLUSTER__ENABLED: "true"
   COVEY_CLUSTER__NAME: compose

@@ -1,7 +1,7 @@
 # The configuration of a Covey node. As it is, programs on this machine may publish and subscribe, and no other machine can connect.
 #
 # covey check                 says what is in force, and where each value comes from
-# systemctl restart covey     puts changes in force; systemctl reload covey does for users, access rules and log.level
+# systemctl restart covey     puts changes in force; covey reload or systemctl reload covey does for users, access rules and log.level
 #
 # docs/configuration.md has every key. Relative paths begin in the directory where the node runs, as a service in /var/lib/covey.
 
@@ -24,9 +24,12 @@ listeners:
 #access:
 #  file: /etc/covey/acl
 
-# Metrics, health and sessions are on port 8080, for this machine only. To let Prometheus in:
+# Metrics, health and sessions are on port 8080, for this machine only. To let in Prometheus, and the dashboard
+# users that `covey passwd /etc/covey/operators NAME` has created:
 #management:
 #  host: 0.0.0.0
+#  users-file: /etc/covey/operators
+#  trust-local: false             # otherwise a reverse proxy on this machine bypasses authentication
 
 # One of several nodes; docs/membership.md. All name the same members and the same secret, and each its own address.
 #cluster:

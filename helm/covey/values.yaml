@@ -69,7 +69,8 @@ clusterTls:
   existingSecret: ""
 
 management:
-  # A secret with a password file under the key `users`: who may look at sessions from outside a node's pod. Health and metrics are for all.
+  # A secret with a password file under the key `users`: who may use the dashboard and the management API. Health and metrics need no credentials.
+  # With this or tokensSecret, config.management.trust-local defaults to false.
   usersSecret: ""
   # Which of these users may also end sessions and drain nodes.
   operators: []

@@ -257,5 +257,10 @@ clients is generated, too: elsewhere each rendering would make another one, and 
     "cluster" $cluster
     "storage" (dict "directory" "/data/node")
     "auth" (dict "password-file" "/etc/covey/auth/passwords" "allow-anonymous" .Values.auth.anonymous) -}}
-{{- toYaml (mustMergeOverwrite (dict "cluster" $defaults) (deepCopy .Values.config) $owned) -}}
+{{- $overridable := dict "cluster" $defaults -}}
+{{- /* A service-mesh sidecar forwards requests from other pods over loopback. */ -}}
+{{- if or .Values.management.usersSecret .Values.management.tokensSecret -}}
+{{- $_ := set $overridable "management" (dict "trust-local" false) -}}
+{{- end -}}
+{{- toYaml (mustMergeOverwrite $overridable (deepCopy .Values.config) $owned) -}}
 {{- end -}}

@@ -93,6 +93,19 @@ class NodeConfigurationTest {
     }
 
     @Test
+    void managementCredentialsTurnLocalTrustOffUnlessItIsConfigured() {
+        String users = "management: {usersSecret: operators}\n";
+
+        assertThat(Chart.render(users).configuration()).contains("trust-local: false");
+        assertThat(Chart.render("management: {tokensSecret: tokens}").configuration())
+                .contains("trust-local: false");
+        assertThat(Chart.render(users + "config: {management: {trust-local: true}}")
+                        .configuration())
+                .contains("trust-local: true");
+        assertThat(Chart.render("replicaCount: 1").configuration()).doesNotContain("trust-local");
+    }
+
+    @Test
     void numbersAndTextsArriveAsTheyWereGiven() {
         assertThat(Chart.render(ValueSets.of("everything")).configuration())
                 .contains("max-packet-size: 16777216\n")
