@@ -65,6 +65,8 @@ class ServerSettingsTest {
             "access.http.ca-file",
             "access.http.proxy",
             "access.refused-publish",
+            "auth.bind-sessions", // see AccessTest
+            "listeners.tcp.tls-library", // see TlsOptionsTest
             "mqtt.takeover-rate",
             "cluster.drain-on-stop", // see LastDrainTest
             "log.level",
