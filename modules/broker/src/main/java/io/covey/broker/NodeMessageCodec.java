@@ -137,7 +137,11 @@ public final class NodeMessageCodec {
                     .varLong(request.term());
             Lists.write(request.members(), ByteWriter::i64, out);
         } else if (message instanceof ControlMessage.LeaseGrant grant) {
-            kind(Kind.LEASE_GRANT, out).i64(grant.from()).varLong(grant.round()).varLong(grant.heardTerm());
+            kind(Kind.LEASE_GRANT, out)
+                    .i64(grant.from())
+                    .varLong(grant.round())
+                    .varLong(grant.heardTerm())
+                    .i64(grant.clusterMillis());
         } else if (message instanceof ControlMessage.LeaseReturned returned) {
             kind(Kind.LEASE_RETURNED, out).i64(returned.from());
         } else if (message instanceof ControlMessage.RouteBatch batch) {
@@ -188,7 +192,7 @@ public final class NodeMessageCodec {
         return switch (Kind.of(in.u8())) {
             case LEASE_REQUEST ->
                 new ControlMessage.LeaseRequest(in.i64(), in.varLong(), in.varLong(), Lists.read(in, ByteReader::i64));
-            case LEASE_GRANT -> new ControlMessage.LeaseGrant(in.i64(), in.varLong(), in.varLong());
+            case LEASE_GRANT -> new ControlMessage.LeaseGrant(in.i64(), in.varLong(), in.varLong(), in.i64());
             case LEASE_RETURNED -> new ControlMessage.LeaseReturned(in.i64());
             case ROUTE_BATCH ->
                 new ControlMessage.RouteBatch(

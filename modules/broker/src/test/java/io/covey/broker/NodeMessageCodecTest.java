@@ -33,7 +33,7 @@ class NodeMessageCodecTest {
 
     private static final List<NodeMessage> EACH_KIND = List.of(
             new ControlMessage.LeaseRequest(NODE, 4, 1_700_000_000_000L, List.of(NODE, 7L)),
-            new ControlMessage.LeaseGrant(1, 5, 1_700_000_000_000L),
+            new ControlMessage.LeaseGrant(1, 5, 1_700_000_000_000L, 1_700_000_000_123L),
             new ControlMessage.LeaseReturned(NODE),
             new ControlMessage.RouteBatch(
                     2,

@@ -81,7 +81,7 @@ class LargeMessagesTest {
     @Test
     void largePayloadsOnTheEventBusAreBoundedAndDoNotDisplaceLeaseRenewals() {
         PendingFrame pending = new PendingFrame(2, () -> 1);
-        NodeMessage grant = new ControlMessage.LeaseGrant(1, 1, 1);
+        NodeMessage grant = new ControlMessage.LeaseGrant(1, 1, 1, 1);
         assertThat(pending.add(NodeLink.CONTROL, grant)).isTrue();
         assertThat(pending.add(0, hint(FIRST))).isTrue();
         assertThat(pending.add(1, hint(FIRST))).isTrue();

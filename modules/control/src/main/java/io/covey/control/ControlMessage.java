@@ -19,8 +19,11 @@ public sealed interface ControlMessage extends NodeMessage {
      * Grants the lease for a round.
      *
      * @param heardTerm the highest term of which the granter had heard before the request
+     * @param clusterMillis the granter's cluster time, or {@link #NOT_SERVING} while its clock may still jump
      */
-    record LeaseGrant(long from, long round, long heardTerm) implements ControlMessage {}
+    record LeaseGrant(long from, long round, long heardTerm, long clusterMillis) implements ControlMessage {
+        public static final long NOT_SERVING = Long.MIN_VALUE;
+    }
 
     /** Gives the lease back: the sender has ended in order, and will not serve anybody again under this incarnation. */
     record LeaseReturned(long from) implements ControlMessage {}

@@ -69,6 +69,7 @@ public final class NodeControl implements Control {
     private final long self;
     private final EventLoop loop;
     private final Lease lease;
+    private final PeerClock peerClock = new PeerClock();
     private final RouteTableWriter writer = new RouteTableWriter();
     private final RouteIntake intake;
     private final RouteBroadcast broadcast;
@@ -258,6 +259,7 @@ public final class NodeControl implements Control {
             phase = Phase.SERVING;
             publishRoutes();
             comparedMillis = loop.monotonicMillis();
+            peerClock.at(comparedMillis).ifPresent(ports.lifecycle()::peerTime);
             ports.state().setServing(true);
             ports.lifecycle().serving();
         }
@@ -375,6 +377,7 @@ public final class NodeControl implements Control {
         if (message instanceof ControlMessage.LeaseRequest request) {
             requested(request, now);
         } else if (message instanceof ControlMessage.LeaseGrant grant) {
+            peerClock.record(grant, now);
             boolean tooLow = lease.granted(grant.from(), grant.round(), grant.heardTerm(), now);
             leaseMayHaveChanged(now);
             if (tooLow) {
@@ -394,7 +397,8 @@ public final class NodeControl implements Control {
     private void requested(ControlMessage.LeaseRequest request, long now) {
         long heard = lease.requested(request.from(), request.term(), request.members(), now);
         if (heard != Lease.NOT_GRANTED) {
-            send(request.from(), new ControlMessage.LeaseGrant(self, request.round(), heard));
+            long time = phase == Phase.SERVING ? loop.clusterMillis() : ControlMessage.LeaseGrant.NOT_SERVING;
+            send(request.from(), new ControlMessage.LeaseGrant(self, request.round(), heard, time));
             if (!lease.hasGranted(request.from())) {
                 // A new member is a witness only when all nodes have asked it, and may have begun after they did.
                 sendRequest(request.from());

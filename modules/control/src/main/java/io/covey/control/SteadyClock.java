@@ -79,6 +79,13 @@ public final class SteadyClock {
         }
     }
 
+    /** Like {@link #hold}, but first advances a free clock to this time if it is behind. */
+    public synchronized void holdAtLeast(long millis) {
+        if (!line.held) {
+            set(Math.max(millis, millis()));
+        }
+    }
+
     /** From now on the time may jump, since nobody depends on it. */
     public synchronized void release() {
         line = new Line(false, nanos.getAsLong(), 0, 0);

@@ -418,6 +418,11 @@ final class CoveyServer implements Drain, Reload.Target {
                 metrics,
                 new NodeLifecycle() {
                     @Override
+                    public void peerTime(long clusterMillis) {
+                        backend.clock().holdAtLeast(clusterMillis);
+                    }
+
+                    @Override
                     public void serving() {
                         events.add(Event.SERVING);
                     }

@@ -189,6 +189,11 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
     private NodeLifecycle lifecycle(GridMember member, SimulatedProcess incarnation) {
         return new NodeLifecycle() {
             @Override
+            public void peerTime(long clusterMillis) {
+                member.time.clock().holdAtLeast(clusterMillis);
+            }
+
+            @Override
             public void serving() {
                 member.time.clock().hold();
                 trace(incarnation.host(), "serves clients");
