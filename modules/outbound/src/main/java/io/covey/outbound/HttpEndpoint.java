@@ -11,6 +11,7 @@ import io.vertx.core.http.PoolOptions;
 import io.vertx.core.net.TrustOptions;
 import java.io.IOException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -48,6 +49,9 @@ public final class HttpEndpoint implements AutoCloseable {
     private final Map<HttpExchange, Long> queued = new LinkedHashMap<>();
 
     private int inFlight;
+
+    /** Counts exchanges that did not time out, to distinguish a stalled server from one slow request. */
+    private long endedInTime;
 
     /** A complete response, with its body decoded as UTF-8. */
     public record Response(int status, String body) {}
@@ -137,8 +141,25 @@ public final class HttpEndpoint implements AutoCloseable {
 
     private void start(HttpExchange exchange) {
         inFlight++;
-        // A new task: the connection returns to the pool first, and immediate failures cannot recurse.
-        exchange.start(vertx, client, () -> context.runOnContext(ignored -> startNext()));
+        long endedBefore = endedInTime;
+        exchange.start(vertx, client, () -> {
+            if (!exchange.hasTimedOut()) {
+                endedInTime++;
+            } else if (endedInTime == endedBefore) {
+                failQueued();
+            }
+            // A new task: the connection returns to the pool first, and immediate failures cannot recurse.
+            context.runOnContext(ignored -> startNext());
+        });
+    }
+
+    /** The server has stalled for a whole timeout. Sending the waiting requests would only double their wait. */
+    private void failQueued() {
+        List<HttpExchange> waiting = List.copyOf(queued.keySet());
+        queued.values().forEach(vertx::cancelTimer);
+        queued.clear();
+        IOException stalled = new IOException("no request has completed for " + settings.timeoutMillis + " ms");
+        waiting.forEach(exchange -> exchange.result.completeExceptionally(stalled));
     }
 
     private void startNext() {

@@ -41,6 +41,7 @@ final class HttpExchange {
     private int redirects;
     private boolean retried;
     private boolean ended;
+    private boolean timedOut;
 
     /** The request that holds a connection now. */
     private @Nullable HttpClientRequest active;
@@ -57,13 +58,19 @@ final class HttpExchange {
 
     /** @param finished runs once, before the result completes */
     void start(Vertx vertx, HttpClient client, Runnable finished) {
-        long deadline = vertx.setTimer(
-                settings.timeoutMillis, timer -> fail("timed out after " + settings.timeoutMillis + " ms " + phase));
+        long deadline = vertx.setTimer(settings.timeoutMillis, timer -> {
+            timedOut = true;
+            fail("timed out after " + settings.timeoutMillis + " ms " + phase);
+        });
         onEnd = () -> {
             vertx.cancelTimer(deadline);
             finished.run();
         };
         connect(client);
+    }
+
+    boolean hasTimedOut() {
+        return timedOut;
     }
 
     private void connect(HttpClient client) {

@@ -297,10 +297,30 @@ class HttpEndpointTest {
     }
 
     @Test
-    void aQueuedRequestIsRejectedAfterTheTimeout() throws Exception {
-        HttpEndpoint endpoint = endpoint(server(ScriptedServer.Peer::awaitClose).url(), SHORT);
+    void queuedRequestsFailWithTheFirstTimeoutOfAStalledServer() throws Exception {
+        ScriptedServer server = server(ScriptedServer.Peer::awaitClose);
+        HttpEndpoint endpoint = endpoint(server.url(), SHORT);
         List<CompletableFuture<Response>> requests =
                 Stream.generate(() -> endpoint.get(Map.of())).limit(3).toList();
+
+        assertThat(failure(requests.get(1))).isEqualTo("no request has completed for 400 ms");
+        assertThat(failure(requests.get(2))).isEqualTo("no request has completed for 400 ms");
+        assertThat(server.connections()).isOne();
+    }
+
+    @Test
+    void aQueuedRequestIsRejectedAfterTheTimeout() throws Exception {
+        CountDownLatch resume = new CountDownLatch(1);
+        ScriptedServer server = server(peer -> {
+            peer.read();
+            resume.await();
+            peer.write(ok("yes"));
+            peer.awaitClose();
+        });
+        HttpEndpoint endpoint = endpoint(server.url(), "auth.http.timeout=1500");
+        List<CompletableFuture<Response>> requests =
+                Stream.generate(() -> endpoint.get(Map.of())).limit(3).toList();
+        resume.countDown();
 
         assertThat(failure(requests.get(2))).isEqualTo("all 1 connections are in use");
     }
