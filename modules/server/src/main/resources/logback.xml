@@ -20,8 +20,8 @@
   <!-- It tells at ERROR of each connection to the management port that the other side resets. -->
   <logger name="io.vertx.core.net.impl.ConnectionBase" level="OFF" />
   <logger name="io.netty" level="WARN" />
-  <!-- The driver of MariaDB writes down each packet, with passwords of clients. -->
-  <logger name="org.mariadb" level="WARN" />
+  <!-- The driver of MariaDB logs each packet and each server error, which may contain passwords. -->
+  <logger name="org.mariadb" level="OFF" />
   <!-- Covey reports database failures itself; HikariCP adds a stack trace for each broken connection. -->
   <logger name="com.zaxxer.hikari" level="OFF" />
   <root level="${COVEY_LOG_LEVEL:-INFO}">
