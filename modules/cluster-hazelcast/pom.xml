@@ -73,6 +73,10 @@
           <forkCount>2</forkCount>
           <!-- The long ones are in the middle: one for each fork. -->
           <runOrder>alphabetical</runOrder>
+          <systemPropertyVariables>
+            <!-- Hazelcast chooses its clock once per JVM, and some tests use it before a ClusterNode has installed ours. -->
+            <com.hazelcast.clock.impl>io.covey.grid.GridTime</com.hazelcast.clock.impl>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
     </plugins>

@@ -137,8 +137,11 @@ class EventBusTlsTest {
         try {
             TestMember from = members.get(0);
             TestMember to = members.get(1);
-            from.node.link().send(new ShardAddress(to.incarnation, 0), new ShardMessage.Kicked("client", 1, 0));
-            to.await(() -> !to.received.isEmpty());
+            to.await(() -> {
+                // The link drops a message if the connection is not established in time.
+                from.node.link().send(new ShardAddress(to.incarnation, 0), new ShardMessage.Kicked("client", 1, 0));
+                return !to.received.isEmpty();
+            });
 
             int port = settings.get(0).address().eventBusPort();
             assertThat(heard(port, own)).as("with a certificate").isNotEqualTo(END);
