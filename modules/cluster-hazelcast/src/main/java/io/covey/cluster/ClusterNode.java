@@ -112,6 +112,7 @@ public final class ClusterNode {
         this.settings = settings;
         this.secret = secret(settings);
         host = new PartitionHost(settings, incarnation, load, haltSwitch, storage);
+        warnIfUnauthenticated(settings);
         awaitNames();
         hazelcast = join(HazelcastConfiguration.of(settings, incarnation, nodeId, host));
         host.joined(hazelcast);
@@ -204,6 +205,24 @@ public final class ClusterNode {
         return known.former() == null
                 ? secret
                 : secret.replacing(ClusterSecret.of(known.former(), settings.clusterName(), known.isRequired()));
+    }
+
+    /** Logs a warning if other hosts can reach the cluster ports and need no secret to join. */
+    static void warnIfUnauthenticated(ClusterSettings settings) {
+        ClusterSettings.Secret secret = settings.secret();
+        if (secret != null && secret.isRequired()
+                || HazelcastConfiguration.address(settings).isLoopbackAddress()) {
+            return;
+        }
+        LOG.warn(
+                "the cluster ports are unauthenticated: any host that reaches them can join, and read and change all"
+                        + " data; host={} ports={},{}; {} (docs/membership.md)",
+                settings.address().host(),
+                settings.address().port(),
+                settings.address().eventBusPort(),
+                secret == null
+                        ? "set cluster.secret on every node"
+                        : "remove cluster.secret-required=false once every node has the secret");
     }
 
     private void awaitNames() {

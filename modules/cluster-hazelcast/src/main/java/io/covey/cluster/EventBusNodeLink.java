@@ -36,6 +36,8 @@ final class EventBusNodeLink implements NodeLink {
     /** The link reports a member after this long without a frame from it. */
     private static final long SILENCE_MILLIS = 10_000;
 
+    private static final int REASON_CHARS_MAX = 200;
+
     private static final Logger LOG = LoggerFactory.getLogger(EventBusNodeLink.class);
 
     private final Vertx vertx;
@@ -70,7 +72,10 @@ final class EventBusNodeLink implements NodeLink {
     /** Begins to listen; {@code ready} runs on the link's event loop. */
     void start(String nodeId, Consumer<@Nullable Throwable> ready) {
         context.runOnContext(begin -> {
-            MessageConsumer<Buffer> consumer = vertx.eventBus()
+            // Frames are buffers, so no class has to be deserialized by name.
+            MessageConsumer<Object> consumer = vertx.eventBus()
+                    .serializableChecker(className -> false)
+                    .clusterSerializableChecker(className -> false)
                     .consumer(EventBusCluster.address(NAME, nodeId), message -> receive(nodeId, message));
             consumer.completion().onComplete(done -> ready.accept(done.cause()));
             vertx.setPeriodic(HELLO_MILLIS, timer -> attend());
@@ -106,8 +111,12 @@ final class EventBusNodeLink implements NodeLink {
     }
 
     /** Reads a frame: the sender's incarnation and its messages. */
-    private void receive(String nodeId, Message<Buffer> received) {
-        byte[] frame = received.body().getBytes();
+    private void receive(String nodeId, Message<Object> received) {
+        byte[] frame = frame(received);
+        if (frame == null) {
+            dropped.increment();
+            return;
+        }
         long number = seals.numberIn(received.headers(), nodeId, frame);
         if (number == FrameSeals.BROKEN) {
             unreadable = "a frame without a proof of cluster.secret";
@@ -133,6 +142,22 @@ final class EventBusNodeLink implements NodeLink {
             unreadable = foreign.toString();
             dropped.increment();
         }
+    }
+
+    /** Returns the bytes of a frame, or null after noting for the log why the message is none. */
+    private byte @Nullable [] frame(Message<Object> received) {
+        try {
+            if (received.body() instanceof Buffer buffer && buffer.length() >= Long.BYTES) {
+                return buffer.getBytes();
+            }
+            unreadable = "a message that is not a frame";
+        } catch (RuntimeException rejected) {
+            String reason = String.valueOf(rejected.getMessage()); // has the class name, which is untrusted
+            unreadable = "a body that cannot be deserialized: "
+                    + reason.substring(0, Math.min(reason.length(), REASON_CHARS_MAX))
+                            .replaceAll("[^ -~]", "?");
+        }
+        return null;
     }
 
     /** Forgets nodes that left, sends the others a frame, and reports members that are silent. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.hazelcast.core.HazelcastInstance;
+import io.covey.bucket.BucketLimits;
 import io.covey.cluster.ClusterSettings.Secret;
 import io.covey.grid.ClusterSecret;
 import io.covey.grid.RefusedMembers;
@@ -12,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -34,6 +36,36 @@ class ClusterSecretTest {
         assertThatThrownBy(start).isInstanceOf(IllegalStateException.class).hasMessageContaining("failed to start");
     }
 
+    private static List<String> warnings(String host, ClusterSettings.@Nullable Secret secret) {
+        try (CapturedLog log = new CapturedLog()) {
+            ClusterNode.warnIfUnauthenticated(new ClusterSettings(
+                            NAME,
+                            new ClusterSettings.Address(host, 5701, 5702),
+                            new ClusterSettings.Members(List.of("127.0.0.1:5701"), 3, 0),
+                            new ClusterSettings.Buckets(31, 1, 1, BucketLimits.DEFAULT),
+                            ClusterSettings.Timing.DEFAULT)
+                    .withSecret(secret));
+            return log.warnings.stream()
+                    .filter(line -> line.contains("unauthenticated"))
+                    .toList();
+        }
+    }
+
+    @Test
+    void portsBeyondLoopbackWithoutARequiredSecretLogAWarning() {
+        String host = "192.0.2.1";
+
+        assertThat(warnings(host, null)).singleElement().asString().contains(host, "set cluster.secret");
+        assertThat(warnings(host, new ClusterSettings.Secret("the right secret", false, null)))
+                .singleElement()
+                .asString()
+                .contains("remove cluster.secret-required=false");
+        assertThat(warnings(host, new ClusterSettings.Secret("the right secret", true, null)))
+                .isEmpty();
+        assertThat(warnings("127.0.0.2", null)).isEmpty();
+        assertThat(warnings("::1", null)).isEmpty();
+    }
+
     @Test
     void whoKnowsTheSecretJoinsAndNobodyElseDoes() {
         try (PlainMembers members = new PlainMembers()) {
@@ -51,12 +83,12 @@ class ClusterSecretTest {
     }
 
     @Test
-    void whoHasNoSecretOrAnEarlierReleaseStaysOutside() {
+    void aMemberWithoutASecretAndPlainHazelcastAreRejected() {
         try (PlainMembers members = new PlainMembers()) {
             HazelcastInstance first = members.start(secret("the right secret", true));
 
             assertStaysOutside(() -> members.startInVain(null));
-            assertStaysOutside(members::startOfEarlierRelease);
+            assertStaysOutside(members::startUnguarded);
             assertThat(size(first)).isEqualTo(1);
         }
     }
@@ -65,7 +97,7 @@ class ClusterSecretTest {
     @Test
     void aClusterChangesOverToASecretWhileItRuns() {
         try (PlainMembers members = new PlainMembers()) {
-            HazelcastInstance first = members.startOfEarlierRelease();
+            HazelcastInstance first = members.start(null);
             first.getMap("map").put("key", "value");
             HazelcastInstance second = members.start(secret("the right secret", false));
             assertThat(second.getMap("map").get("key")).isEqualTo("value");

@@ -21,9 +21,9 @@ class OtherHazelcastTest {
     }
 
     @Test
-    void soIsOneThatMeetsAClusterOfAnEarlierRelease() {
+    void soIsOneThatIsRejectedByPlainHazelcast() {
         try (PlainMembers members = new PlainMembers()) {
-            assertRefused(members, members.startOfEarlierRelease());
+            assertRefused(members, members.startUnguarded());
         }
     }
 

@@ -52,8 +52,8 @@ final class PlainMembers implements AutoCloseable {
         started.add(GuardedMember.start(config(4), secret, refused));
     }
 
-    /** A member as earlier releases start them, which knows nothing of secrets. */
-    HazelcastInstance startOfEarlierRelease() {
+    /** Starts a member of plain Hazelcast, without secrets or an allow-list. */
+    HazelcastInstance startUnguarded() {
         started.add(Hazelcast.newHazelcastInstance(config(4)));
         return started.get(started.size() - 1);
     }

@@ -12,6 +12,7 @@ import com.hazelcast.internal.cluster.impl.JoinMessage;
 import com.hazelcast.internal.hotrestart.InternalHotRestartService;
 import com.hazelcast.internal.networking.InboundHandler;
 import com.hazelcast.internal.networking.OutboundHandler;
+import com.hazelcast.internal.serialization.InternalSerializationService;
 import com.hazelcast.internal.server.ServerConnection;
 import com.hazelcast.internal.server.ServerContext;
 import com.hazelcast.internal.server.tcp.TcpServerConnection;
@@ -19,7 +20,10 @@ import com.hazelcast.version.Version;
 import java.util.logging.Level;
 import org.jspecify.annotations.Nullable;
 
-/** Starts members whose connections go through a {@link MemberGate}. The open-source edition of Hazelcast itself lets everybody in who knows the cluster's name. */
+/**
+ * Starts members whose connections go through a {@link MemberGate} and whose data is checked by a
+ * {@link ClassAllowList}. The open-source edition of Hazelcast admits any member that knows the cluster's name.
+ */
 public final class GuardedMember {
     private GuardedMember() {}
 
@@ -51,11 +55,23 @@ public final class GuardedMember {
     private static final class Extension extends DefaultNodeExtension {
         private final @Nullable ClusterSecret secret;
         private final Refusals refusals;
+        private final ClassAllowList allowed;
 
         Extension(Node node, @Nullable ClusterSecret secret, RefusedMembers refused) {
             super(node);
             this.secret = secret;
             this.refusals = new Refusals(node.getLogger(MemberGate.class), refused);
+            this.allowed = new ClassAllowList(refusals::forbiddenClass);
+        }
+
+        @Override
+        public InternalSerializationService createSerializationService() {
+            return RestrictedSerialization.create(node, allowed, /* compatibility= */ false);
+        }
+
+        @Override
+        public InternalSerializationService createCompatibilitySerializationService() {
+            return RestrictedSerialization.create(node, allowed, /* compatibility= */ true);
         }
 
         /** Hazelcast tells its service for restarts when a member is taken off the table of partitions. */

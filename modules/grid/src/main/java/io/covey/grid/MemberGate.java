@@ -101,7 +101,7 @@ final class MemberGate extends PacketDecoder {
             challenge();
         } else {
             super.onPacketComplete(packet);
-            challenge(); // after Hazelcast's own handshake, so that an earlier release ignores it
+            challenge(); // after Hazelcast's own handshake, which must be the first packet
         }
     }
 
@@ -201,7 +201,7 @@ final class MemberGate extends PacketDecoder {
                 refusals.count(RefusedMembers.Reason.NO_SECRET);
                 refusals.tell(
                         address(),
-                        "is refused: it does not prove that it knows cluster.secret. It has none, or is of an earlier release."
+                        "is refused: it does not prove that it knows cluster.secret."
                                 + " While nodes change over, cluster.secret-required=false lets both work together");
             }
             connection.close("cluster.secret was not proved in time", null);

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 final class Refusals {
     private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int KNOWN_MAX = 100;
+    private static final int CLASS_NAME_CHARS_MAX = 200;
 
     private final ILogger log;
     private final RefusedMembers counts;
@@ -24,7 +25,19 @@ final class Refusals {
     }
 
     void tell(String address, String what) {
-        String text = "the node at " + address + " " + what;
+        warn("the node at " + address + " " + what);
+    }
+
+    /** Counts and logs a class that is not on the {@link ClassAllowList}. The name comes from the network. */
+    void forbiddenClass(String name) {
+        count(RefusedMembers.Reason.FORBIDDEN_CLASS);
+        String shown =
+                name.substring(0, Math.min(name.length(), CLASS_NAME_CHARS_MAX)).replaceAll("[^\\w.$]", "?");
+        warn("rejected data with a class outside the deserialization allow-list; class=" + shown
+                + "; check who can reach cluster.port, and set cluster.secret");
+    }
+
+    private void warn(String text) {
         if (isNew(text, System.nanoTime())) {
             log.warning(text);
         }

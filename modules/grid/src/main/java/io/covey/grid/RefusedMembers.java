@@ -13,7 +13,9 @@ public final class RefusedMembers {
         /** It knows another secret. */
         OTHER_SECRET,
         /** It has sent too much before it proved the secret. */
-        TOO_MUCH
+        TOO_MUCH,
+        /** Its data names a class that is not on the allow-list. The data is rejected; the connection stays open. */
+        FORBIDDEN_CLASS
     }
 
     public RefusedMembers() {

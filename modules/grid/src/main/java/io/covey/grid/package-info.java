@@ -19,6 +19,8 @@
  * <tr><td>{@link PromptHeir}</td><td>whoever leads next pauses moves until the members are agreed on, and before that tells the service for restarts of each member that
  *     left; the thread that assigns partitions sleeps for 250 ms when it sees a pause</td></tr>
  * <tr><td>{@link GuardedMember}</td><td>a member's extension makes the handlers of its connections</td></tr>
+ * <tr><td>{@link RestrictedSerialization}</td><td>it sets what {@code DefaultNodeExtension} sets, and every serializer that loads a class by name uses the
+ *     service's class loader</td></tr>
  * <tr><td>{@link MemberGate}</td><td>the first packet in each direction is Hazelcast's own handshake, and until it is answered nothing else is sent; a second
  *     handshake is ignored, and bytes after it are</td></tr>
  * <tr><td>{@link MemberEncoder}</td><td>an input thread that writes does not wake the connection's output thread for what is left: packets in its queues, or bytes
@@ -26,7 +28,7 @@
  * <tr><td>{@link GridMember#endPolling}</td><td>the task {@code CompletableFutureTask} completes futures that only operations for managing make</td></tr>
  * <tr><td>{@link GridTime}</td><td>every timestamp comes from one clock, whose class a system property names</td></tr></table>
  *
- * <p>{@code ClusterSecretTest}, {@code HazelcastBucketsTest}, {@code FormationTest}, {@code MembersLeaveTest}, {@code SplitTest} and {@code WallClocksTest} show each of these at work. Then
+ * <p>{@code ClusterSecretTest}, {@code DeserializationTest}, {@code HazelcastBucketsTest}, {@code FormationTest}, {@code MembersLeaveTest}, {@code SplitTest} and {@code WallClocksTest} show each of these at work. Then
  * {@link GridMember#TESTED} takes the new release.
  */
 @NullMarked

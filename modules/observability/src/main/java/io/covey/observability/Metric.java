@@ -307,7 +307,8 @@ public enum Metric {
             "covey_nodes_refused_total",
             "connections of other nodes that this one refused; a refused node tries again each second",
             "`other_secret`, `no_secret`: a node has an old `cluster.secret` or none, or somebody tries to join; the log names the address."
-                    + " `too_much`: it sent too much before it proved the secret.",
+                    + " `too_much`: it sent too much before it proved the secret."
+                    + " `forbidden_class` counts rejected packets: they named a class outside the deserialization allow-list.",
             "reason"),
     LINK_DROPPED(
             Kind.COUNTER,
