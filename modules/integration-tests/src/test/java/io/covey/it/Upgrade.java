@@ -1,6 +1,7 @@
 package io.covey.it;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,6 +70,9 @@ final class Upgrade implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        use(Build.TO);
+        // Otherwise the class archive would be made during the first outage, and count as downtime.
+        SharedClasses.options(Files.createDirectories(Path.of(work, Build.TO.toString())));
         use(Build.FROM);
         System.out.println("seed " + seed + ", " + NODES + " nodes, files in " + work);
         boolean kept = false;
