@@ -27,8 +27,15 @@ final class GridBuckets {
         this.grid = grid;
     }
 
-    /** Copies an owner's buckets to newly assigned backups, some time after the assignment. */
-    void copyToBackups(GridMember owner) {
+    /** Applies a new partition table: fills the member's backups and drops the replicas that it no longer holds. */
+    void applyTable(GridMember member) {
+        PartitionTable table = member.table();
+        copyToBackups(member);
+        member.replicas.keySet().removeIf(p -> !table.of(p).contains(member.id()) && !member.migrating.contains(p));
+    }
+
+    /** Copies an owner's buckets to its backups after a delay. Keeps a replica that an unfinished migration has brought. */
+    private void copyToBackups(GridMember owner) {
         PartitionTable table = owner.table();
         for (int p = 0; p < grid.partitions(); p++) {
             int partition = p;
@@ -39,7 +46,6 @@ final class GridBuckets {
                 events.after(events.between(1000, 100_000), owner.process, () -> copy(owner, partition, backup));
             }
         }
-        owner.replicas.keySet().removeIf(p -> !table.of(p).contains(owner.id()) && !owner.migrating.contains(p));
     }
 
     private void copy(GridMember owner, int partition, long backup) {

@@ -269,7 +269,7 @@ final class SimulatedGrid {
     void publish(GridMember master, List<Long> view, PartitionTable table) {
         long number = master.viewNumber + 1;
         master.adopt(number, view, table, events.nowMillis());
-        buckets.copyToBackups(master);
+        buckets.applyTable(master);
         tell(master);
     }
 
@@ -293,7 +293,7 @@ final class SimulatedGrid {
                     if (accepted && !member.merging && number > member.viewNumber) {
                         boolean joins = !member.isJoined();
                         member.adopt(number, view, table, events.nowMillis());
-                        buckets.copyToBackups(member);
+                        buckets.applyTable(member);
                         if (joins) {
                             buckets.offer(member);
                         }

@@ -44,6 +44,13 @@ class ClusterSimulationTest {
         assertThat(new ClusterSimulation(8, Tampering.NONE).run().digest()).isNotEqualTo(first.digest());
     }
 
+    /** In this seed a member merges a split-brain replica while another partition migrates to it. */
+    @Test
+    void aMergeDoesNotDiscardAMigratingReplica() {
+        assertThat(new ClusterSimulation(1_600_218, Tampering.NONE).run().acknowledged())
+                .isPositive();
+    }
+
     @ParameterizedTest
     @EnumSource(value = Tampering.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
     void everyDeliberateFaultIsCaught(Tampering tampering) {
