@@ -26,9 +26,9 @@ public final class AccessRules implements AccessControl {
     private static final String FILE_KIND = "file of access rules";
 
     private volatile Source source;
-    private final @Nullable RuleService service;
+    private final @Nullable HttpAclService service;
     private final boolean endsRefusedPublisher;
-    private final Refusals refusals;
+    private final DenialListener refusals;
 
     /**
      * Where the rules are that hold for all clients.
@@ -58,9 +58,9 @@ public final class AccessRules implements AccessControl {
         }
     }
 
-    private AccessRules(Source source, Configuration configuration, Refusals refusals) {
+    private AccessRules(Source source, Configuration configuration, DenialListener refusals) {
         this.source = source;
-        this.service = configuration.text("access.http.url").isEmpty() ? null : new RuleService(configuration);
+        this.service = configuration.text("access.http.url").isEmpty() ? null : new HttpAclService(configuration);
         this.endsRefusedPublisher = configuration.text("access.refused-publish").equals("disconnect");
         this.refusals = refusals;
     }
@@ -71,7 +71,7 @@ public final class AccessRules implements AccessControl {
      * @return what restricts nobody if the configuration has none, except clients that come with rules of their own
      * @throws ConfigurationException if there is a mistake in them
      */
-    public static AccessControl open(Configuration configuration, Refusals refusals) {
+    public static AccessControl open(Configuration configuration, DenialListener refusals) {
         return new AccessRules(Source.of(configuration), configuration, refusals);
     }
 
@@ -128,9 +128,10 @@ public final class AccessRules implements AccessControl {
 
     private static List<Rule> configured(Configuration configuration) {
         List<Rule> rules = new ArrayList<>();
-        Place begin = new Place("rule ", 0, " of access.rules (" + configuration.source("access.rules") + ")");
+        RuleLocation begin =
+                new RuleLocation("rule ", 0, " of access.rules (" + configuration.source("access.rules") + ")");
         for (String text : configuration.lines("access.rules")) {
-            rules.add(RuleText.parse(text, begin.at(rules.size() + 1)));
+            rules.add(RuleParser.parse(text, begin.at(rules.size() + 1)));
         }
         return rules;
     }
@@ -153,7 +154,7 @@ public final class AccessRules implements AccessControl {
     /** Reads lines in Covey's own form, in that of Mosquitto's {@code acl_file} or of EMQX's {@code acl.conf}. The first one tells which. */
     static List<Rule> rulesOf(List<String> lines, String file) {
         List<Rule> own = new ArrayList<>();
-        Place begin = Place.line(file, 0);
+        RuleLocation begin = RuleLocation.line(file, 0);
         for (int i = 0; i < lines.size(); i++) {
             String line = TextFile.strip(lines.get(i));
             if (line.isEmpty() || line.startsWith("#")) {
@@ -165,10 +166,10 @@ public final class AccessRules implements AccessControl {
             if (own.isEmpty() && EmqxRules.isLine(line)) {
                 return EmqxRules.read(lines, file);
             }
-            if (!RuleText.isLine(line)) { // not quoted: this may be a file of secrets, named by mistake
-                throw new ConfigurationException(begin.at(i + 1) + ": not an access rule; it takes " + RuleText.FORM);
+            if (!RuleParser.isLine(line)) { // not quoted: this may be a file of secrets, named by mistake
+                throw new ConfigurationException(begin.at(i + 1) + ": not an access rule; it takes " + RuleParser.FORM);
             }
-            own.add(RuleText.parse(line, begin.at(i + 1)));
+            own.add(RuleParser.parse(line, begin.at(i + 1)));
         }
         return own;
     }
@@ -177,7 +178,7 @@ public final class AccessRules implements AccessControl {
     public void permit(ClientIdentity client, Consumer<@Nullable Permissions> answer) {
         String acl = client.attributes().get(ClientIdentity.ACL);
         if (acl != null || service == null) {
-            answer.accept(permissions(client, acl == null ? null : OwnRules.of(acl, client)));
+            answer.accept(permissions(client, acl == null ? null : ClientAclParser.of(acl, client)));
             return;
         }
         service.find(client, found -> answer.accept(found == null ? null : permissions(client, found.rules())));

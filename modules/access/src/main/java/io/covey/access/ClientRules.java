@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 /** The rules that apply to one client. Only one thread may use it. */
 final class ClientRules {
     private final List<RuleTree> trees;
-    private final ClientValues values;
+    private final PlaceholderValues values;
     private final LevelKey probe = new LevelKey();
 
-    ClientRules(List<RuleTree> trees, ClientValues values) {
+    ClientRules(List<RuleTree> trees, PlaceholderValues values) {
         this.trees = trees;
         this.values = values;
     }

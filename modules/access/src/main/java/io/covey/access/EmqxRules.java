@@ -24,7 +24,7 @@ final class EmqxRules {
 
     static List<Rule> read(List<String> lines, String file) {
         List<Rule> rules = new ArrayList<>();
-        Place begin = Place.line(file, 0);
+        RuleLocation begin = RuleLocation.line(file, 0);
         try {
             for (Term term : ErlangTerms.read(lines)) {
                 rules.addAll(rules(term, begin.at(term.line())));
@@ -35,7 +35,7 @@ final class EmqxRules {
         return rules;
     }
 
-    private static List<Rule> rules(Term term, Place place) {
+    private static List<Rule> rules(Term term, RuleLocation place) {
         if (!(term.value() instanceof Tuple rule)
                 || rule.parts().size() < 2
                 || rule.parts().size() > 4
@@ -50,7 +50,7 @@ final class EmqxRules {
         List<Rule> rules = new ArrayList<>();
         for (String who : who(parts.get(1), term, place)) {
             for (String action : actions(parts.size() < 3 ? "all" : parts.get(2), term, place)) {
-                Rule read = RuleText.parse(parts.get(0) + who + action + topics, place);
+                Rule read = RuleParser.parse(parts.get(0) + who + action + topics, place);
                 // A rule without topics is for all of them, also for those of the broker.
                 List<TopicPattern> meant =
                         allTopics ? List.of(new TopicPattern("#", false, false, true)) : read.topics();
@@ -61,7 +61,7 @@ final class EmqxRules {
     }
 
     /** The conditions for clients; several where any of them is enough. */
-    private static List<String> who(Object who, Term term, Place place) {
+    private static List<String> who(Object who, Term term, RuleLocation place) {
         if (who.equals("all")) {
             return List.of("");
         }
@@ -104,7 +104,7 @@ final class EmqxRules {
         return all;
     }
 
-    private static List<String> actions(Object action, Term term, Place place) {
+    private static List<String> actions(Object action, Term term, RuleLocation place) {
         if (action instanceof Tuple limited
                 && limited.parts().size() == 2
                 && limited.parts().get(1) instanceof List<?> limits) {
@@ -142,7 +142,7 @@ final class EmqxRules {
                 : joined(limited(List.of(" publish"), levels, retain), both(List.of(" subscribe"), levels));
     }
 
-    private static String topics(Object topics, Term term, Place place) {
+    private static String topics(Object topics, Term term, RuleLocation place) {
         if (!(topics instanceof List<?> list) || list.isEmpty()) {
             throw mistake(term, place, "a list of topics at the end");
         }
@@ -162,14 +162,14 @@ final class EmqxRules {
         return String.join(", ", texts);
     }
 
-    private static String quoted(String value, Term term, Place place) {
+    private static String quoted(String value, Term term, RuleLocation place) {
         if (value.indexOf('"') >= 0) {
             throw mistake(term, place, "names and topics without double quotes");
         }
         return '"' + value + '"';
     }
 
-    private static ConfigurationException mistake(Term term, Place place, String takes) {
+    private static ConfigurationException mistake(Term term, RuleLocation place, String takes) {
         return new ConfigurationException(place + ": '" + term.text() + "' is not allowed; it takes " + takes);
     }
 }

@@ -19,7 +19,7 @@ public final class JsonService implements AutoCloseable {
     private final String section;
     private final HttpEndpoint endpoint;
     private final Map<String, String> headers = new HashMap<>();
-    private final Breaker breaker;
+    private final CircuitBreaker breaker;
 
     /**
      * Interprets a response.
@@ -40,7 +40,7 @@ public final class JsonService implements AutoCloseable {
     public JsonService(String section, HttpSettings settings, int connections, Map<String, String> headers) {
         this.section = section;
         this.endpoint = HttpEndpoint.open(settings, connections);
-        this.breaker = new Breaker(section + ".url");
+        this.breaker = new CircuitBreaker(section + ".url");
         this.headers.put("Content-Type", "application/json");
         this.headers.put("Accept", "application/json");
         this.headers.putAll(headers);

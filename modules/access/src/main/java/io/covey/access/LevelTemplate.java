@@ -17,8 +17,8 @@ record LevelTemplate(List<String> parts) {
             Pattern.compile("%(?<letter>[cu])|%\\{(?<attribute>[^{}]+)}|\\$\\{(?<foreign>[^{}]+)}");
 
     /** How EMQX writes placeholders. */
-    private static final Map<String, String> FOREIGN =
-            Map.of("clientid", ClientValues.CLIENT_ID, "username", ClientValues.USER_NAME, "cert_common_name", "cn");
+    private static final Map<String, String> FOREIGN = Map.of(
+            "clientid", PlaceholderValues.CLIENT_ID, "username", PlaceholderValues.USER_NAME, "cert_common_name", "cn");
 
     private static final String FOREIGN_ATTRIBUTE = "client_attrs.";
 
@@ -43,7 +43,7 @@ record LevelTemplate(List<String> parts) {
 
     private static String name(Matcher found) {
         if (found.group("letter") != null) {
-            return found.group("letter").equals("c") ? ClientValues.CLIENT_ID : ClientValues.USER_NAME;
+            return found.group("letter").equals("c") ? PlaceholderValues.CLIENT_ID : PlaceholderValues.USER_NAME;
         }
         if (found.group("attribute") != null) {
             return found.group("attribute");
@@ -61,7 +61,7 @@ record LevelTemplate(List<String> parts) {
     }
 
     /** Whether the level of a topic between two indices is this one with the client's values. */
-    boolean matches(String topic, int from, int to, ClientValues values) {
+    boolean matches(String topic, int from, int to, PlaceholderValues values) {
         int at = from;
         for (int i = 0; i < parts.size(); i++) {
             String part = i % 2 == 0 ? parts.get(i) : values.get(parts.get(i));
@@ -75,7 +75,7 @@ record LevelTemplate(List<String> parts) {
 
     /** This level with the client's values, or null if one is missing. */
     @Nullable
-    String with(ClientValues values) {
+    String with(PlaceholderValues values) {
         StringBuilder level = new StringBuilder();
         for (int i = 0; i < parts.size(); i++) {
             String part = i % 2 == 0 ? parts.get(i) : values.get(parts.get(i));

@@ -46,7 +46,7 @@ final class MosquittoRules {
 
     static List<Rule> read(List<String> lines, String file) {
         MosquittoRules rules = new MosquittoRules();
-        Place begin = Place.line(file, 0);
+        RuleLocation begin = RuleLocation.line(file, 0);
         for (int i = 0; i < lines.size(); i++) {
             String line = TextFile.strip(lines.get(i));
             if (!line.isEmpty() && !line.startsWith("#")) {
@@ -73,7 +73,7 @@ final class MosquittoRules {
         return TextFile.strip(text.substring(word(text).length()));
     }
 
-    private void add(String line, Place place) {
+    private void add(String line, RuleLocation place) {
         String given = afterWord(line);
         switch (word(line)) {
             case "user" -> {
@@ -91,7 +91,7 @@ final class MosquittoRules {
         }
     }
 
-    private void add(String line, Place place, String given, boolean pattern) {
+    private void add(String line, RuleLocation place, String given, boolean pattern) {
         boolean hasAccess = !afterWord(given).isEmpty();
         String access = hasAccess ? word(given) : "readwrite";
         String filter = hasAccess ? afterWord(given) : given;
@@ -106,19 +106,30 @@ final class MosquittoRules {
             throw mistake(place, line, "it takes %c and %u; %m was VerneMQ's mountpoint, which is empty by default");
         }
         boolean allow = !access.equals("deny");
-        Who who = pattern
-                ? new Who(null, null, null, allow ? Who.Names.WITHOUT_WILDCARDS : Who.Names.ANY, List.of())
-                : new Who(user, null, null, user == null ? Who.Names.ANONYMOUS : Who.Names.ANY, List.of());
+        ClientMatcher who = pattern
+                ? new ClientMatcher(
+                        null,
+                        null,
+                        null,
+                        allow ? ClientMatcher.Names.WITHOUT_WILDCARDS : ClientMatcher.Names.ANY,
+                        List.of())
+                : new ClientMatcher(
+                        user,
+                        null,
+                        null,
+                        user == null ? ClientMatcher.Names.ANONYMOUS : ClientMatcher.Names.ANY,
+                        List.of());
         List<TopicPattern> topic = List.of(new TopicPattern(filter, pattern, false, false));
         Rule rule =
                 new Rule(place, line, allow, who, operations, topic, allow && (operations & Operation.RECEIVE) != 0);
         (pattern ? allow ? patterns : patternDenials : allow ? topics : topicDenials).add(rule);
-        if (allow && who.names() == Who.Names.ANONYMOUS) {
-            notForUsers.add(new Rule(place, line + FOR_NOBODY_ELSE, false, Who.ANYBODY, operations, topic, false));
+        if (allow && who.names() == ClientMatcher.Names.ANONYMOUS) {
+            notForUsers.add(
+                    new Rule(place, line + FOR_NOBODY_ELSE, false, ClientMatcher.ANYBODY, operations, topic, false));
         }
     }
 
-    private static ConfigurationException mistake(Place place, String line, String allowed) {
+    private static ConfigurationException mistake(RuleLocation place, String line, String allowed) {
         return new ConfigurationException(place + ": '" + line + "' is not allowed; " + allowed);
     }
 }

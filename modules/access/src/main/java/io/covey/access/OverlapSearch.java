@@ -16,7 +16,7 @@ final class OverlapSearch {
     private static final int NODES_MAX = 10_000;
 
     private final String filter;
-    private final ClientValues values;
+    private final PlaceholderValues values;
     private final Sink sink;
     private final LevelKey probe = new LevelKey();
     private int nodes;
@@ -30,7 +30,7 @@ final class OverlapSearch {
         boolean found(Entry entry, String common);
     }
 
-    OverlapSearch(String filter, ClientValues values, Sink sink) {
+    OverlapSearch(String filter, PlaceholderValues values, Sink sink) {
         this.filter = filter;
         this.values = values;
         this.sink = sink;

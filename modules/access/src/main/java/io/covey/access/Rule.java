@@ -10,7 +10,13 @@ import java.util.List;
  * @param partial whether it also allows a SUBSCRIBE whose filter matches topics that no rule allows. These are dropped on their way to the client
  */
 record Rule(
-        Place place, String text, boolean allow, Who who, int operations, List<TopicPattern> topics, boolean partial) {
+        RuleLocation place,
+        String text,
+        boolean allow,
+        ClientMatcher who,
+        int operations,
+        List<TopicPattern> topics,
+        boolean partial) {
 
     /** The rule for the log and the command line. */
     String told() {

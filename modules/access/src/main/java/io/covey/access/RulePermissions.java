@@ -17,7 +17,7 @@ final class RulePermissions implements Permissions {
 
     private final Supplier<Rules> source;
     private final ClientIdentity client;
-    private final Refusals refusals;
+    private final DenialListener refusals;
     private final boolean endsRefusedPublisher;
     private final @Nullable RuleTree brought;
     private final boolean openWithoutRules;
@@ -40,7 +40,7 @@ final class RulePermissions implements Permissions {
             ClientIdentity client,
             @Nullable RuleTree brought,
             boolean openWithoutRules,
-            Refusals refusals,
+            DenialListener refusals,
             boolean endsRefusedPublisher) {
         this.brought = brought;
         this.openWithoutRules = openWithoutRules;

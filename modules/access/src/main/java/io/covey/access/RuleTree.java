@@ -204,7 +204,7 @@ final class RuleTree {
      * @return the earlier one of that rule and this tree's
      */
     @Nullable
-    Entry first(String topic, int operation, ClientValues values, @Nullable Entry best, LevelKey probe) {
+    Entry first(String topic, int operation, PlaceholderValues values, @Nullable Entry best, LevelKey probe) {
         if (best != null && best.order < firstOrder) {
             return best;
         }
@@ -220,7 +220,7 @@ final class RuleTree {
             String topic,
             int from,
             int operation,
-            ClientValues values,
+            PlaceholderValues values,
             @Nullable Entry best,
             LevelKey probe) {
         Entry found = earlier(node.rest, operation, best); // "sport/#" matches "sport", too
@@ -242,7 +242,7 @@ final class RuleTree {
             String topic,
             int from,
             int operation,
-            ClientValues values,
+            PlaceholderValues values,
             @Nullable Entry best,
             LevelKey probe) {
         int end = LevelKey.endOfLevel(topic, from);
@@ -257,7 +257,7 @@ final class RuleTree {
     }
 
     /** A client may not reach names with a dollar sign by a client id or User Name that begins with one. */
-    static boolean isLevel(LevelTemplate template, String topic, int from, int end, ClientValues values) {
+    static boolean isLevel(LevelTemplate template, String topic, int from, int end, PlaceholderValues values) {
         return template.matches(topic, from, end, values)
                 && !(from == 0 && topic.startsWith("$") && template.beginsWithValue());
     }

@@ -22,10 +22,10 @@ final class Rules {
     /** Those for one client id and any User Name, by that client id. */
     private final Map<String, List<Group>> ofClients = new HashMap<>();
 
-    private final Map<Who, Group> others = new HashMap<>();
+    private final Map<ClientMatcher, Group> others = new HashMap<>();
 
     /** The rules for the same clients. */
-    private record Group(Who who, RuleTree tree) {}
+    private record Group(ClientMatcher who, RuleTree tree) {}
 
     Rules(List<Rule> rules) {
         this(rules, false);
@@ -43,7 +43,7 @@ final class Rules {
         }
     }
 
-    private RuleTree treeOf(Who who) {
+    private RuleTree treeOf(ClientMatcher who) {
         return who.userName() != null
                 ? treeOf(who, ofUsers, who.userName())
                 : who.clientId() != null
@@ -52,7 +52,7 @@ final class Rules {
     }
 
     /** A user has few groups, and mostly one: lists without spare room take least memory. */
-    private static RuleTree treeOf(Who who, Map<String, List<Group>> named, String name) {
+    private static RuleTree treeOf(ClientMatcher who, Map<String, List<Group>> named, String name) {
         List<Group> present = named.getOrDefault(name, List.of());
         for (Group group : present) {
             if (group.who.equals(who)) {
@@ -94,7 +94,7 @@ final class Rules {
                 trees.add(denials);
             }
         }
-        return new ClientRules(List.copyOf(trees), new ClientValues(client));
+        return new ClientRules(List.copyOf(trees), new PlaceholderValues(client));
     }
 
     private static void add(Collection<Group> groups, ClientIdentity client, List<RuleTree> trees) {

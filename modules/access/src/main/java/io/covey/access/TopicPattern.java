@@ -44,9 +44,9 @@ record TopicPattern(String filter, boolean placeholders, boolean exact, boolean 
             StringBuilder text = new StringBuilder(parts.get(0));
             boolean anyValue = false;
             for (int i = 1; i < parts.size(); i += 2) {
-                String value = ClientValues.raw(client, parts.get(i));
+                String value = PlaceholderValues.raw(client, parts.get(i));
                 if (value == null) {
-                    if (parts.get(i).equals(ClientValues.USER_NAME)) {
+                    if (parts.get(i).equals(PlaceholderValues.USER_NAME)) {
                         return null; // as in Mosquitto and EMQX
                     }
                     anyValue = true;
@@ -56,7 +56,7 @@ record TopicPattern(String filter, boolean placeholders, boolean exact, boolean 
                     levels.add("#");
                     return literal(levels);
                 }
-                unmatched |= !ClientValues.isOneLevel(value) || value.startsWith("$");
+                unmatched |= !PlaceholderValues.isOneLevel(value) || value.startsWith("$");
                 text.append(value).append(parts.get(i + 1));
             }
             if (anyValue && text.indexOf("/") >= 0) { // the attribute may stand in any of several levels

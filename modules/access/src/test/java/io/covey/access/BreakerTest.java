@@ -7,12 +7,12 @@ import org.junit.jupiter.api.Test;
 class BreakerTest {
     @Test
     void afterAPauseOneClientTriesAgain() {
-        Breaker breaker = new Breaker("auth.http.url");
-        for (int i = 0; i < Breaker.FAILURES_MAX; i++) {
+        CircuitBreaker breaker = new CircuitBreaker("auth.http.url");
+        for (int i = 0; i < CircuitBreaker.FAILURES_MAX; i++) {
             assertThat(breaker.mayAsk(i)).isTrue();
             breaker.failed("timed out", i);
         }
-        long later = Breaker.PAUSE_NANOS + 100;
+        long later = CircuitBreaker.PAUSE_NANOS + 100;
 
         assertThat(breaker.mayAsk(100)).isFalse();
         assertThat(breaker.reason()).endsWith("last error: timed out");

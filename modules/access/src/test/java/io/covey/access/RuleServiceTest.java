@@ -60,7 +60,7 @@ class RuleServiceTest {
                 "access.http.authorization=Bearer of-the-broker"));
         assignments.addAll(List.of(more));
         Configuration configuration = ConfigurationLoader.load(null, Map.of(), assignments);
-        return AccessRules.open(configuration, Refusals.IGNORED);
+        return AccessRules.open(configuration, DenialListener.IGNORED);
     }
 
     private static @Nullable Permissions ask(AccessControl control, ClientIdentity client) throws Exception {
@@ -108,10 +108,10 @@ class RuleServiceTest {
         status = 500;
         AccessControl control = open("access.http.cache=0");
 
-        for (int i = 0; i < 3 * Breaker.FAILURES_MAX; i++) {
+        for (int i = 0; i < 3 * CircuitBreaker.FAILURES_MAX; i++) {
             assertThat(ask(control, ANN)).isNull();
         }
-        assertThat(asked).hasSizeBetween(Breaker.FAILURES_MAX, 2 * Breaker.FAILURES_MAX);
+        assertThat(asked).hasSizeBetween(CircuitBreaker.FAILURES_MAX, 2 * CircuitBreaker.FAILURES_MAX);
 
         service.stop(0);
         assertThat(ask(open(), ANN)).isNull();

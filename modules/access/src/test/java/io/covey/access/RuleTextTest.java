@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RuleTextTest {
     private static ClientRules rules(@Nullable String user, String clientId, String... texts) {
         List<Rule> rules = List.of(texts).stream()
-                .map(text -> RuleText.parse(text, Place.line("rules", 1)))
+                .map(text -> RuleParser.parse(text, RuleLocation.line("rules", 1)))
                 .toList();
         return new Rules(rules).of(new ClientIdentity(clientId, user, "10.1.2.3", Map.of("ou", "north")));
     }
@@ -170,7 +170,7 @@ class RuleTextTest {
                 "allow user ann, bob"
             })
     void whatIsNoRuleIsRefusedInOneLine(String text) {
-        assertThatThrownBy(() -> RuleText.parse(text, Place.line("covey.yaml", 7)))
+        assertThatThrownBy(() -> RuleParser.parse(text, RuleLocation.line("covey.yaml", 7)))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageStartingWith("covey.yaml line 7: '" + text + "' is not allowed; it takes ")
                 .hasMessageNotContaining("\n");
@@ -186,7 +186,8 @@ class RuleTextTest {
                 text.setCharAt(random.nextInt(text.length()), (char) (random.nextInt(96) + 32));
             }
             try {
-                assertThat(RuleText.parse(text.toString(), Place.line("x", 1)).topics())
+                assertThat(RuleParser.parse(text.toString(), RuleLocation.line("x", 1))
+                                .topics())
                         .isNotEmpty();
             } catch (ConfigurationException told) {
                 assertThat(told.getMessage()).startsWith("x line 1: '");
@@ -213,8 +214,8 @@ class RuleTextTest {
 
     @Test
     void anAttributeNamedLikeAPlaceholderIsNotTheClientId() {
-        ClientRules rules = new Rules(
-                        List.of(RuleText.parse("allow %{c}, %{u}, x/${client_attrs.c}", Place.line("rules", 1))))
+        ClientRules rules = new Rules(List.of(
+                        RuleParser.parse("allow %{c}, %{u}, x/${client_attrs.c}", RuleLocation.line("rules", 1))))
                 .of(new ClientIdentity("FR", "ann", "10.0.0.1", Map.of("c", "DE")));
 
         assertThat(List.of("DE", "x/DE")).allMatch(topic -> publish(rules, topic));

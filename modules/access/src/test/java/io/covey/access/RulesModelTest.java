@@ -90,9 +90,9 @@ class RulesModelTest {
                         case 4 -> "publish qos 1 retain true ";
                         default -> "";
                     };
-            Rule rule = RuleText.parse(
+            Rule rule = RuleParser.parse(
                     (allow ? "allow " : "deny ") + who + action + filter(true) + ", " + filter(true),
-                    Place.line("rules", i + 1));
+                    RuleLocation.line("rules", i + 1));
             rules.add(new Rule(
                     rule.place(), rule.text(), allow, rule.who(), rule.operations(), rule.topics(), partial && allow));
         }
@@ -147,7 +147,7 @@ class RulesModelTest {
     void noValueWidensRights(int seed) {
         random = new Random(seed);
         draw(false);
-        rules.add(RuleText.parse("allow #, $s/#", Place.line("rules", 99)));
+        rules.add(RuleParser.parse("allow #, $s/#", RuleLocation.line("rules", 99)));
         Rules tree = new Rules(rules);
 
         for (String name : NAMES) {
@@ -168,7 +168,7 @@ class RulesModelTest {
     void aMissingAttributeNeverWidensRights(int seed) {
         random = new Random(seed);
         draw(false);
-        rules.add(RuleText.parse("allow #, $s/#", Place.line("rules", 99)));
+        rules.add(RuleParser.parse("allow #, $s/#", RuleLocation.line("rules", 99)));
         Rules tree = new Rules(rules);
         ClientIdentity client = client();
         ClientRules without =
@@ -185,8 +185,8 @@ class RulesModelTest {
 
     @Test
     void aMissingAttributeDeniesOnlyWhatSomeValueWould() {
-        rules.add(RuleText.parse("deny dev/%{cn}/config", Place.line("rules", 1)));
-        rules.add(RuleText.parse("allow #", Place.line("rules", 2)));
+        rules.add(RuleParser.parse("deny dev/%{cn}/config", RuleLocation.line("rules", 1)));
+        rules.add(RuleParser.parse("allow #", RuleLocation.line("rules", 2)));
 
         ClientRules own = new Rules(rules).of(new ClientIdentity("c", "ann", "10.0.0.1", Map.of()));
 
@@ -296,7 +296,7 @@ class RulesModelTest {
 
     @Test
     void aClientThatCallsItselfLikeTheBrokersTopicsDoesNotGetThem() {
-        rules.add(RuleText.parse("allow %c/#, %u", Place.line("rules", 1)));
+        rules.add(RuleParser.parse("allow %c/#, %u", RuleLocation.line("rules", 1)));
 
         ClientRules own = new Rules(rules).of(new ClientIdentity("$SYS", "$SYS", "10.0.0.1", Map.of()));
 

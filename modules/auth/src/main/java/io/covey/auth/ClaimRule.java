@@ -35,7 +35,7 @@ record ClaimRule(String claim, String key, List<String> wanted) {
 
     /** Why a token does not keep this rule, or null. A claim with several values keeps it when one of them does. */
     @Nullable
-    String violation(JwtClaims claims, LogInRequest client) {
+    String violation(JwtClaims claims, AuthRequest client) {
         List<String> accepted = wanted.stream()
                 .map(each -> value(each, client))
                 .filter(Objects::nonNull)
@@ -60,7 +60,7 @@ record ClaimRule(String claim, String key, List<String> wanted) {
         return claim.equals("aud") && !wanted.contains("%c") && !wanted.contains("%u");
     }
 
-    private static @Nullable String value(String wanted, LogInRequest client) {
+    private static @Nullable String value(String wanted, AuthRequest client) {
         return switch (wanted) {
             case "%c" -> client.clientId();
             case "%u" -> client.userName();

@@ -1,6 +1,6 @@
 package io.covey.auth;
 
-import io.covey.access.Breaker;
+import io.covey.access.CircuitBreaker;
 import io.covey.outbound.JdbcPool;
 import io.covey.outbound.JdbcSettings;
 import java.sql.PreparedStatement;
@@ -20,13 +20,13 @@ final class Database implements AutoCloseable {
     private static final Set<Integer> LETTERS_MISSING = Set.of(1267, 3988);
 
     private final JdbcPool pool;
-    private final Breaker breaker = new Breaker("auth.sql.url");
+    private final CircuitBreaker breaker = new CircuitBreaker("auth.sql.url");
 
     Database(JdbcSettings settings) {
         this.pool = new JdbcPool(settings);
     }
 
-    Breaker breaker() {
+    CircuitBreaker breaker() {
         return breaker;
     }
 

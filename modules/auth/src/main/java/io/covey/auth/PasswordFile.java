@@ -205,7 +205,7 @@ public final class PasswordFile {
     /** Changes a file, or creates it. Waits for other processes that are changing the same file. */
     public static void change(Path file, Change change) throws PasswordFileException {
         try {
-            ReplacedFile.change(file, lines -> change.of(parse(lines, file.toString())).lines);
+            AtomicTextFile.change(file, lines -> change.of(parse(lines, file.toString())).lines);
         } catch (IOException e) {
             throw new PasswordFileException("cannot write the password file " + file + ": " + TextFile.reason(e));
         }

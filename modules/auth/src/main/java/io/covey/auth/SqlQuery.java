@@ -106,12 +106,12 @@ record SqlQuery(String text, List<String> placeholders) {
     }
 
     /** The values of the placeholders for a client, in their order; null where the client has none. */
-    List<@Nullable String> values(LogInRequest client) {
+    List<@Nullable String> values(AuthRequest client) {
         return values(client, client.userName());
     }
 
     /** Returns the values of the placeholders, with the given name for {@code %u}. */
-    List<@Nullable String> values(LogInRequest client, @Nullable String userName) {
+    List<@Nullable String> values(AuthRequest client, @Nullable String userName) {
         Map<String, String> certificate = CertificateAttributes.of(client.peer().certificate());
         List<@Nullable String> values = new ArrayList<>();
         for (String placeholder : placeholders) {

@@ -37,7 +37,7 @@ class LogInSettingsTest {
     void theNextMethodIsAskedAboutWhomOneDoesNotKnow() throws Exception {
         try (TestLogIn logIn = new TestLogIn("auth.password-file=" + users, "auth.signature-file=" + keys)) {
             assertThat(logIn.ask("anna", "secret")).isEqualTo(ReasonCode.SUCCESS);
-            assertThat(logIn.ask("LTAI1", SignatureLogIn.signature("c", "secretKey1")))
+            assertThat(logIn.ask("LTAI1", SignatureAuthProvider.signature("c", "secretKey1")))
                     .isEqualTo(ReasonCode.SUCCESS);
             assertThat(logIn.ask("LTAI1", "other"))
                     .as("the first method that knows the client decides")
@@ -96,7 +96,7 @@ class LogInSettingsTest {
                 "auth.jwt.claims=sub | auth.jwt.claims: 'sub' is not allowed; it takes claims with their values"
             })
     void mistakesAreNamedWithWhatIsAllowed(String setting, String message) {
-        assertThatThrownBy(() -> LogInSettings.of(ConfigurationLoader.load(null, Map.of(), List.of(setting))))
+        assertThatThrownBy(() -> AuthSettings.of(ConfigurationLoader.load(null, Map.of(), List.of(setting))))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining(message);
     }
@@ -105,14 +105,14 @@ class LogInSettingsTest {
     void aMethodThatTheOrderLeavesOutIsAMistake() {
         List<String> settings = List.of("auth.chain=signature", "auth.password-file=x", "auth.signature-file=y");
 
-        assertThatThrownBy(() -> LogInSettings.of(ConfigurationLoader.load(null, Map.of(), settings)))
+        assertThatThrownBy(() -> AuthSettings.of(ConfigurationLoader.load(null, Map.of(), settings)))
                 .hasMessageContaining("'password-file' is missing, though there is auth.password-file");
     }
 
     @Test
     void checkReadsTheFiles() {
         for (String key : List.of("auth.password-file", "auth.signature-file", "auth.jwt.key-file")) {
-            LogInSettings settings = LogInSettings.of(
+            AuthSettings settings = AuthSettings.of(
                     ConfigurationLoader.load(null, Map.of(), List.of(key + "=" + directory.resolve("none"))));
 
             assertThatThrownBy(settings::check)
@@ -132,7 +132,7 @@ class LogInSettingsTest {
     void detectsAKeySetWithoutAnAudienceCheck(String setting, boolean warns) {
         List<String> settings = List.of("auth.jwt.jwks-url=http://127.0.0.1/keys", setting);
 
-        assertThat(LogInSettings.of(ConfigurationLoader.load(null, Map.of(), settings))
+        assertThat(AuthSettings.of(ConfigurationLoader.load(null, Map.of(), settings))
                         .acceptsAnyAudience())
                 .isEqualTo(warns);
     }

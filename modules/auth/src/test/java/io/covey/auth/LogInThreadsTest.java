@@ -14,30 +14,31 @@ class LogInThreadsTest {
 
     @Test
     void nobodyLooksAtAClientWhoseTurnComesTooLate() throws Exception {
-        try (LogInThreads threads = new LogInThreads(1, 2, PATIENCE_MILLIS)) {
+        try (AuthThreadPool threads = new AuthThreadPool(1, 2, PATIENCE_MILLIS)) {
             CountDownLatch held = new CountDownLatch(1);
             AtomicBoolean looked = new AtomicBoolean();
-            CompletableFuture<Verdict> first = new CompletableFuture<>();
-            CompletableFuture<Verdict> late = new CompletableFuture<>();
+            CompletableFuture<AuthResult> first = new CompletableFuture<>();
+            CompletableFuture<AuthResult> late = new CompletableFuture<>();
             threads.find(
                     () -> {
                         TestLogIn.awaitQuietly(held);
-                        return Verdict.accepted("first");
+                        return AuthResult.accepted("first");
                     },
                     first::complete);
             threads.find(
                     () -> {
                         looked.set(true);
-                        return Verdict.accepted("late");
+                        return AuthResult.accepted("late");
                     },
                     late::complete);
 
             Thread.sleep(PATIENCE_MILLIS * 3 / 2);
             held.countDown();
 
-            assertThat(first.get(TestLogIn.PATIENCE_SECONDS, TimeUnit.SECONDS)).isEqualTo(Verdict.accepted("first"));
+            assertThat(first.get(TestLogIn.PATIENCE_SECONDS, TimeUnit.SECONDS)).isEqualTo(AuthResult.accepted("first"));
             assertThat(late.get(TestLogIn.PATIENCE_SECONDS, TimeUnit.SECONDS))
-                    .isEqualTo(new Verdict.Refused(ReasonCode.SERVER_BUSY, "too many clients wait for their log-in"));
+                    .isEqualTo(
+                            new AuthResult.Refused(ReasonCode.SERVER_BUSY, "too many clients wait for their log-in"));
             assertThat(looked).isFalse();
         }
     }

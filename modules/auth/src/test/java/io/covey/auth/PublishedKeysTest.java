@@ -35,12 +35,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class PublishedKeysTest {
-    private final LogInThreads threads = new LogInThreads(1, 10);
+    private final AuthThreadPool threads = new AuthThreadPool(1, 10);
     private final AtomicInteger requests = new AtomicInteger();
     private PublicJsonWebKey first;
     private PublicJsonWebKey second;
     private HttpServer provider;
-    private TokenLogIn tokens;
+    private JwtAuthProvider tokens;
     private volatile int status = 200;
     private volatile String published;
 
@@ -83,8 +83,8 @@ class PublishedKeysTest {
     private void open() {
         HttpSettings settings =
                 HttpSettings.read(ConfigurationLoader.load(null, Map.of(), List.of(url())), "auth.jwt.jwks-url");
-        tokens = new TokenLogIn(
-                new PublishedKeys(settings, 0), new TokenLogIn.Settings(false, "sub", List.of()), threads);
+        tokens = new JwtAuthProvider(
+                new JwksKeySource(settings, 0), new JwtAuthProvider.Settings(false, "sub", List.of()), threads);
     }
 
     private static String token(String algorithm, Key key) throws Exception {
@@ -95,39 +95,39 @@ class PublishedKeysTest {
         return signature.getCompactSerialization();
     }
 
-    private Verdict verdict(String token) throws Exception {
-        CompletableFuture<Verdict> answer = new CompletableFuture<>();
-        tokens.check(new LogInRequest(TestLogIn.connect("c", "u", token), TestLogIn.HERE), answer::complete);
+    private AuthResult verdict(String token) throws Exception {
+        CompletableFuture<AuthResult> answer = new CompletableFuture<>();
+        tokens.check(new AuthRequest(TestLogIn.connect("c", "u", token), TestLogIn.HERE), answer::complete);
         return answer.get();
     }
 
-    private Verdict signedWith(PublicJsonWebKey key) throws Exception {
+    private AuthResult signedWith(PublicJsonWebKey key) throws Exception {
         return verdict(token("ES256", key.getPrivateKey()));
     }
 
     @Test
     void aRotatedKeyIsFetchedAndARemovedOneIsRejected() throws Exception {
         open();
-        assertThat(signedWith(first)).isInstanceOf(Verdict.Accepted.class);
-        assertThat(signedWith(second)).isInstanceOf(Verdict.Refused.class);
+        assertThat(signedWith(first)).isInstanceOf(AuthResult.Accepted.class);
+        assertThat(signedWith(second)).isInstanceOf(AuthResult.Refused.class);
 
         published = new JsonWebKeySet(second).toJson();
 
-        assertThat(signedWith(second)).isInstanceOf(Verdict.Accepted.class);
-        assertThat(signedWith(first)).isInstanceOf(Verdict.Refused.class);
+        assertThat(signedWith(second)).isInstanceOf(AuthResult.Accepted.class);
+        assertThat(signedWith(first)).isInstanceOf(AuthResult.Refused.class);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "<html>", "[]", "{\"keys\":5}", "{\"keys\":[5]}", "{\"keys\":[]}", "{\"kty\":7}"})
     void anInvalidSetKeepsThePreviousKeys(String invalid) throws Exception {
         open();
-        assertThat(signedWith(first)).isInstanceOf(Verdict.Accepted.class);
+        assertThat(signedWith(first)).isInstanceOf(AuthResult.Accepted.class);
         published = invalid;
 
-        assertThat(signedWith(second)).isInstanceOf(Verdict.Refused.class);
+        assertThat(signedWith(second)).isInstanceOf(AuthResult.Refused.class);
 
         assertThat(requests).hasValueGreaterThan(1);
-        assertThat(signedWith(first)).isInstanceOf(Verdict.Accepted.class);
+        assertThat(signedWith(first)).isInstanceOf(AuthResult.Accepted.class);
     }
 
     @Test
@@ -135,13 +135,13 @@ class PublishedKeysTest {
         status = 503;
         open();
         assertThat(signedWith(first))
-                .isEqualTo(new Verdict.Refused(
+                .isEqualTo(new AuthResult.Refused(
                         ReasonCode.SERVER_UNAVAILABLE,
                         "the keys of auth.jwt.jwks-url are not loaded yet: the response has the status 503"));
 
         status = 200;
 
-        assertThat(signedWith(first)).isInstanceOf(Verdict.Accepted.class);
+        assertThat(signedWith(first)).isInstanceOf(AuthResult.Accepted.class);
     }
 
     @Test
@@ -151,9 +151,9 @@ class PublishedKeysTest {
                 + second.toJson(JsonWebKey.OutputControlLevel.INCLUDE_PRIVATE) + "]}";
         open();
 
-        assertThat(signedWith(first)).isInstanceOf(Verdict.Accepted.class);
-        assertThat(signedWith(second)).isInstanceOf(Verdict.Refused.class);
-        assertThat(verdict(token("HS256", secret.getKey()))).isInstanceOf(Verdict.Refused.class);
+        assertThat(signedWith(first)).isInstanceOf(AuthResult.Accepted.class);
+        assertThat(signedWith(second)).isInstanceOf(AuthResult.Refused.class);
+        assertThat(verdict(token("HS256", secret.getKey()))).isInstanceOf(AuthResult.Refused.class);
     }
 
     @Test

@@ -29,27 +29,27 @@ class ScramTest {
     @TempDir
     Path directory;
 
-    private static Dialogue.Reply reply(Dialogue dialogue, String data) {
-        CompletableFuture<Dialogue.Reply> reply = new CompletableFuture<>();
+    private static AuthExchange.Reply reply(AuthExchange dialogue, String data) {
+        CompletableFuture<AuthExchange.Reply> reply = new CompletableFuture<>();
         dialogue.next(bytes(data), reply::complete);
         return reply.join();
     }
 
-    private static Dialogue example() {
+    private static AuthExchange example() {
         ScramHash pencil = ScramHash.of(bytes("pencil"), Base64.getDecoder().decode(SALT), 4096);
-        return new ScramDialogue(user -> pencil, () -> SERVER_NONCE);
+        return new ScramExchange(user -> pencil, () -> SERVER_NONCE);
     }
 
     @Test
     void theExampleOfTheStandardIsAnsweredAsThere() {
-        Dialogue dialogue = example();
+        AuthExchange dialogue = example();
 
         assertThat(reply(dialogue, FIRST).data())
                 .asString(StandardCharsets.UTF_8)
                 .isEqualTo("r=rOprNGfwEbeRWgbNEkqO" + SERVER_NONCE + ",s=" + SALT + ",i=4096");
-        Dialogue.Reply end = reply(dialogue, LAST);
+        AuthExchange.Reply end = reply(dialogue, LAST);
 
-        assertThat(end.verdict()).isEqualTo(Verdict.accepted("user"));
+        assertThat(end.verdict()).isEqualTo(AuthResult.accepted("user"));
         assertThat(end.data())
                 .asString(StandardCharsets.UTF_8)
                 .isEqualTo("v=6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4=");
@@ -60,7 +60,7 @@ class ScramTest {
     void decodesCommaAndEqualsSignInUserNames() {
         List<String> users = new ArrayList<>();
         ScramHash pencil = ScramHash.of(bytes("pencil"));
-        Dialogue dialogue = new ScramDialogue(user -> {
+        AuthExchange dialogue = new ScramExchange(user -> {
             users.add(user);
             return pencil;
         });
@@ -79,15 +79,15 @@ class ScramTest {
             "",
             "p=,p="
         }) {
-            Dialogue dialogue = example();
+            AuthExchange dialogue = example();
             reply(dialogue, FIRST);
 
-            assertThat(reply(dialogue, last).verdict()).as(last).isInstanceOf(Verdict.Refused.class);
+            assertThat(reply(dialogue, last).verdict()).as(last).isInstanceOf(AuthResult.Refused.class);
         }
         for (String first : new String[] {
             "", "n", "n,,", "p=tls-unique,,n=user,r=x", "n,,n=user", "n,,m=x,n=user,r=x", "n,,,n=user,r=x", LAST
         }) {
-            assertThat(reply(example(), first).verdict()).as(first).isInstanceOf(Verdict.Refused.class);
+            assertThat(reply(example(), first).verdict()).as(first).isInstanceOf(AuthResult.Refused.class);
         }
     }
 

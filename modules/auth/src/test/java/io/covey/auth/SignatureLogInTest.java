@@ -84,8 +84,8 @@ class SignatureLogInTest {
     void changingASecretKeyRevokesItsClients(@TempDir Path temporary) throws Exception {
         Path keys = Files.writeString(temporary.resolve("keys"), "one:secret\ntwo:secret\n");
         try (TestLogIn node = new TestLogIn("auth.signature-file=" + keys)) {
-            var one = node.step("c", "one", SignatureLogIn.signature("c", "secret"));
-            var two = node.step("c", "two", SignatureLogIn.signature("c", "secret"));
+            var one = node.step("c", "one", SignatureAuthProvider.signature("c", "secret"));
+            var two = node.step("c", "two", SignatureAuthProvider.signature("c", "secret"));
 
             Files.writeString(keys, "one:secret\ntwo:another secret\n");
             node.logIn.refresh();

@@ -39,8 +39,8 @@ class SqlLogInTest {
     /** Unique per test: H2 keeps a database open until the worker threads have released their connections. */
     private final String url = "jdbc:h2:mem:" + UUID.randomUUID();
 
-    private final List<SqlLogIn> opened = new ArrayList<>();
-    private VerifiedPasswords verified = new VerifiedPasswords();
+    private final List<SqlAuthProvider> opened = new ArrayList<>();
+    private VerifiedPasswordCache verified = new VerifiedPasswordCache();
     private Connection database;
 
     @BeforeEach
@@ -52,7 +52,7 @@ class SqlLogInTest {
 
     @AfterEach
     void drop() throws SQLException {
-        opened.forEach(SqlLogIn::close);
+        opened.forEach(SqlAuthProvider::close);
         database.close();
     }
 
@@ -66,13 +66,13 @@ class SqlLogInTest {
         execute("INSERT INTO mqtt_user VALUES (7, " + values + ")");
     }
 
-    private SqlLogIn logIn(boolean isLast, int cacheSeconds, String... assignments) {
+    private SqlAuthProvider logIn(boolean isLast, int cacheSeconds, String... assignments) {
         Configuration configuration = ConfigurationLoader.load(null, Map.of(), List.of(assignments));
-        SqlLogIn logIn = new SqlLogIn(
+        SqlAuthProvider logIn = new SqlAuthProvider(
                 new Database(new JdbcSettings(
                         url + ";IFEXISTS=TRUE", "", configuration.secret("auth.sql.password"), 2, 9_000)),
                 verified,
-                new SqlLogIn.Settings(
+                new SqlAuthProvider.Settings(
                         SqlQuery.of(configuration, "auth.sql.query"),
                         configuration.text("auth.sql.rules-query").isEmpty()
                                 ? null
@@ -85,29 +85,29 @@ class SqlLogInTest {
         return logIn;
     }
 
-    private static Verdict ask(SqlLogIn logIn, String user, String password) throws Exception {
-        CompletableFuture<Verdict> answer = new CompletableFuture<>();
-        logIn.check(new LogInRequest(TestLogIn.connect("c1", user, password), TestLogIn.HERE), answer::complete);
+    private static AuthResult ask(SqlAuthProvider logIn, String user, String password) throws Exception {
+        CompletableFuture<AuthResult> answer = new CompletableFuture<>();
+        logIn.check(new AuthRequest(TestLogIn.connect("c1", user, password), TestLogIn.HERE), answer::complete);
         return answer.get(TestLogIn.PATIENCE_SECONDS, TimeUnit.SECONDS);
     }
 
-    private static ReasonCode refusal(Verdict verdict) {
-        return ((Verdict.Refused) verdict).reason();
+    private static ReasonCode refusal(AuthResult verdict) {
+        return ((AuthResult.Refused) verdict).reason();
     }
 
-    private static String rules(Verdict verdict) {
-        return ((Verdict.Accepted) verdict).attributes().get("acl");
+    private static String rules(AuthResult verdict) {
+        return ((AuthResult.Accepted) verdict).attributes().get("acl");
     }
 
-    private static String why(Verdict verdict) {
-        return ((Verdict.Refused) verdict).why();
+    private static String why(AuthResult verdict) {
+        return ((AuthResult.Refused) verdict).why();
     }
 
     @Test
     void aUserOfEmqxLogsInAndBringsAttributes() throws Exception {
-        SqlLogIn logIn = logIn(true, 0);
+        SqlAuthProvider logIn = logIn(true, 0);
 
-        Verdict.Accepted anna = (Verdict.Accepted) ask(logIn, "ANNA", "public");
+        AuthResult.Accepted anna = (AuthResult.Accepted) ask(logIn, "ANNA", "public");
 
         assertThat(anna.userName()).as("as the database writes it").isEqualTo("anna");
         assertThat(anna.attributes())
@@ -117,7 +117,7 @@ class SqlLogInTest {
         assertThat(refusal(ask(logIn, "anna", "wrong"))).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
         assertThat(refusal(ask(logIn, "anna", null))).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
         assertThat(refusal(ask(logIn, "x' OR '1'='1", "public"))).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
-        assertThat(ask(logIn, null, null)).isEqualTo(Verdict.unknown());
+        assertThat(ask(logIn, null, null)).isEqualTo(AuthResult.unknown());
     }
 
     @Test
@@ -127,20 +127,20 @@ class SqlLogInTest {
         execute("INSERT INTO mqtt_acl VALUES ('ben', 'allow', 'all', 'b'), ('anna', 'deny', 'publish', 'a')");
         insert("'ben', rawtohex(" + HASH + "), 'slat_foo123', FALSE, NULL, NULL");
         insert("'carl', rawtohex(" + HASH + "), 'slat_foo123', NULL, NULL, NULL");
-        SqlLogIn logIn = logIn(true, 0, "auth.sql.rules-query=SELECT * FROM mqtt_acl WHERE username = %u");
+        SqlAuthProvider logIn = logIn(true, 0, "auth.sql.rules-query=SELECT * FROM mqtt_acl WHERE username = %u");
 
         assertThat(rules(ask(logIn, "ben", "public"))).contains("\"topic\":\"b\"");
         assertThat(rules(ask(logIn, "anna", "public"))).contains("$SYS").doesNotContain("deny");
         assertThat(rules(ask(logIn, "carl", "public"))).isEqualTo("{\"acl\":[]}");
-        assertThat(((Verdict.Accepted) ask(logIn(true, 0), "carl", "public")).attributes())
+        assertThat(((AuthResult.Accepted) ask(logIn(true, 0), "carl", "public")).attributes())
                 .doesNotContainKey("acl");
     }
 
     @Test
     void whomTheDatabaseDoesNotKnowTheNextMethodIsAskedAbout() throws Exception {
-        SqlLogIn logIn = logIn(false, 0);
+        SqlAuthProvider logIn = logIn(false, 0);
 
-        assertThat(ask(logIn, "ben", "public")).isEqualTo(Verdict.unknown());
+        assertThat(ask(logIn, "ben", "public")).isEqualTo(AuthResult.unknown());
         assertThat(refusal(ask(logIn, "anna", "wrong"))).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
     }
 
@@ -148,12 +148,12 @@ class SqlLogInTest {
     void ofSeveralRowsOneIsEnough() throws Exception {
         insert("'anna', NULL, NULL, NULL, NULL, 'none'");
         insert("'anna', '" + PasswordHash.of(TestLogIn.bytes("other"), 4) + "', '', NULL, NULL, 'south'");
-        SqlLogIn logIn = logIn(true, 0);
+        SqlAuthProvider logIn = logIn(true, 0);
 
         for (int i = 0; i < 2; i++) {
-            assertThat(((Verdict.Accepted) ask(logIn, "anna", "other")).attributes())
+            assertThat(((AuthResult.Accepted) ask(logIn, "anna", "other")).attributes())
                     .containsEntry("site", "south");
-            assertThat(((Verdict.Accepted) ask(logIn, "anna", "public")).attributes())
+            assertThat(((AuthResult.Accepted) ask(logIn, "anna", "public")).attributes())
                     .containsEntry("site", "north");
             assertThat(refusal(ask(logIn, "anna", ""))).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
         }
@@ -163,20 +163,20 @@ class SqlLogInTest {
     @Test
     void whatAnotherNodeHasComparedIsNotComparedAgainUntilItChanges() throws Exception {
         insert("'ben', '" + PasswordHash.of(TestLogIn.bytes("old"), 4) + "', '', NULL, NULL, NULL");
-        VerifiedPasswords first = VerifiedPasswords.of(List.of(new byte[] {1}));
-        VerifiedPasswords second = VerifiedPasswords.of(List.of(new byte[] {1}));
+        VerifiedPasswordCache first = VerifiedPasswordCache.of(List.of(new byte[] {1}));
+        VerifiedPasswordCache second = VerifiedPasswordCache.of(List.of(new byte[] {1}));
         verified = first;
-        assertThat(ask(logIn(true, 0), "ben", "old")).isInstanceOf(Verdict.Accepted.class);
+        assertThat(ask(logIn(true, 0), "ben", "old")).isInstanceOf(AuthResult.Accepted.class);
         second.learn(first.takeNews());
         verified = second;
-        SqlLogIn logIn = logIn(true, 0);
+        SqlAuthProvider logIn = logIn(true, 0);
 
-        assertThat(ask(logIn, "ben", "old")).isInstanceOf(Verdict.Accepted.class);
+        assertThat(ask(logIn, "ben", "old")).isInstanceOf(AuthResult.Accepted.class);
         assertThat(second.takeNews()).isEmpty();
         execute("UPDATE mqtt_user SET password_hash = '" + PasswordHash.of(TestLogIn.bytes("new"), 4)
                 + "' WHERE username = 'ben'");
         assertThat(refusal(ask(logIn, "ben", "old"))).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
-        assertThat(ask(logIn, "ben", "new")).isInstanceOf(Verdict.Accepted.class);
+        assertThat(ask(logIn, "ben", "new")).isInstanceOf(AuthResult.Accepted.class);
         assertThat(second.takeNews()).isNotEmpty();
     }
 
@@ -184,7 +184,7 @@ class SqlLogInTest {
     void aHashOfUnknownFormIsNoWrongPassword() throws Exception {
         insert("'ben', '$scrypt$ln=16,r=8,p=1$c2FsdA$aGFzaA', NULL, NULL, NULL, NULL");
 
-        Verdict ben = ask(logIn(true, 0), "ben", "public");
+        AuthResult ben = ask(logIn(true, 0), "ben", "public");
 
         assertThat(refusal(ben)).isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
         assertThat(why(ben)).contains("finds a hash that begins with $scrypt$").doesNotContain("aGFzaA");
@@ -192,13 +192,13 @@ class SqlLogInTest {
 
     @Test
     void theDatabaseMayCompareThePassword() throws Exception {
-        SqlLogIn logIn = logIn(
+        SqlAuthProvider logIn = logIn(
                 true,
                 0,
                 "auth.sql.query=SELECT site FROM mqtt_user WHERE username = %u AND password_hash ="
                         + " rawtohex(hash('SHA256', %P || salt))");
 
-        assertThat(((Verdict.Accepted) ask(logIn, "anna", "public")).attributes())
+        assertThat(((AuthResult.Accepted) ask(logIn, "anna", "public")).attributes())
                 .containsEntry("site", "north");
         assertThat(refusal(ask(logIn, "anna", "wrong"))).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
         assertThat(refusal(ask(logIn, "anna", null))).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
@@ -208,23 +208,24 @@ class SqlLogInTest {
     @ParameterizedTest
     @ValueSource(strings = {"count(*)", "max(password_hash) = rawtohex(hash('SHA256', %P || max(salt)))"})
     void aCountOfNothingAndAComparisonThatFailsLetNobodyIn(String column) throws Exception {
-        SqlLogIn logIn = logIn(
+        SqlAuthProvider logIn = logIn(
                 true,
                 0,
                 "auth.sql.query=SELECT " + column + " FROM mqtt_user WHERE username = %u"
                         + " AND password_hash = rawtohex(hash('SHA256', %P || salt))");
 
-        assertThat(ask(logIn, "anna", "public")).isInstanceOf(Verdict.Accepted.class);
+        assertThat(ask(logIn, "anna", "public")).isInstanceOf(AuthResult.Accepted.class);
         assertThat(refusal(ask(logIn, "anna", "wrong"))).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
     }
 
     @Test
     void whatOnlyTheDatabaseKnowsIsToldAndNoReasonToStopAsking() throws Exception {
-        SqlLogIn noTable = logIn(true, 0, "auth.sql.query=SELECT * FROM users WHERE name = %u");
-        SqlLogIn noPassword = logIn(true, 0, "auth.sql.query=SELECT id, site FROM mqtt_user WHERE username = %u");
+        SqlAuthProvider noTable = logIn(true, 0, "auth.sql.query=SELECT * FROM users WHERE name = %u");
+        SqlAuthProvider noPassword =
+                logIn(true, 0, "auth.sql.query=SELECT id, site FROM mqtt_user WHERE username = %u");
 
         for (int i = 0; i < 10; i++) {
-            Verdict refused = ask(noTable, "anna", "public");
+            AuthResult refused = ask(noTable, "anna", "public");
             assertThat(refusal(refused)).isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
             assertThat(why(refused)).contains("Table \"USERS\" not found").doesNotContain("\n");
         }
@@ -235,21 +236,21 @@ class SqlLogInTest {
     /** One client must not be able to make the database look broken for all others. */
     @Test
     void aValueThatNoRowCanHaveIsNobodys() throws Exception {
-        SqlLogIn logIn = logIn(true, 0, "auth.sql.query=SELECT * FROM mqtt_user WHERE id = %u");
+        SqlAuthProvider logIn = logIn(true, 0, "auth.sql.query=SELECT * FROM mqtt_user WHERE id = %u");
 
         for (int i = 0; i < 10; i++) {
             assertThat(refusal(ask(logIn, "seven", "public"))).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
         }
-        assertThat(ask(logIn, "7", "public")).isInstanceOf(Verdict.Accepted.class);
+        assertThat(ask(logIn, "7", "public")).isInstanceOf(AuthResult.Accepted.class);
     }
 
     @Test
     void aDatabaseThatIsGoneLetsNobodyInAndIsNotAskedForEach() throws Exception {
-        SqlLogIn logIn = logIn(true, 60);
-        assertThat(ask(logIn, "anna", "public")).isInstanceOf(Verdict.Accepted.class);
+        SqlAuthProvider logIn = logIn(true, 60);
+        assertThat(ask(logIn, "anna", "public")).isInstanceOf(AuthResult.Accepted.class);
         execute("SET EXCLUSIVE 2"); // closes all other connections and rejects new ones
 
-        assertThat(ask(logIn, "anna", "public")).as("known for a while").isInstanceOf(Verdict.Accepted.class);
+        assertThat(ask(logIn, "anna", "public")).as("known for a while").isInstanceOf(AuthResult.Accepted.class);
         for (int i = 0; i < FAILURES; i++) {
             assertThat(refusal(ask(logIn, "ben", "public"))).isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
         }
@@ -258,11 +259,11 @@ class SqlLogInTest {
 
     @Test
     void aConnectionThatHasDiedIsReplaced() throws Exception {
-        SqlLogIn logIn = logIn(true, 0);
-        assertThat(ask(logIn, "anna", "public")).isInstanceOf(Verdict.Accepted.class);
+        SqlAuthProvider logIn = logIn(true, 0);
+        assertThat(ask(logIn, "anna", "public")).isInstanceOf(AuthResult.Accepted.class);
         execute("SELECT ABORT_SESSION(session_id) FROM information_schema.sessions WHERE session_id <> SESSION_ID()");
 
-        assertThat(ask(logIn, "anna", "public")).isInstanceOf(Verdict.Accepted.class);
+        assertThat(ask(logIn, "anna", "public")).isInstanceOf(AuthResult.Accepted.class);
     }
 
     @ParameterizedTest
@@ -276,7 +277,7 @@ class SqlLogInTest {
                 "SELECT CASE WHEN %P = 'public' THEN 1 ELSE -1 END FROM mqtt_user WHERE username = %u"
             })
     void noShapeOfResultAcceptsAWrongPassword(String query) throws Exception {
-        Verdict verdict = ask(logIn(true, 0, "auth.sql.query=" + query), "anna", "wrong");
+        AuthResult verdict = ask(logIn(true, 0, "auth.sql.query=" + query), "anna", "wrong");
 
         assertThat(why(verdict)).containsAnyOf("a column named authenticated", "says no to its password");
     }
@@ -290,7 +291,7 @@ class SqlLogInTest {
         execute("INSERT INTO test_acl VALUES (1, 1, 'own', 2), (2, 2, 'other', 2), (3, 1, 'none', 0)");
         String page = Files.readString(Path.of("..", "..", "docs", "access-rules.md"));
         int start = page.indexOf("SELECT 'allow' AS permission");
-        SqlLogIn logIn = logIn(
+        SqlAuthProvider logIn = logIn(
                 true,
                 0,
                 "auth.sql.query=SELECT password_hash FROM test_user WHERE username = %u",
@@ -304,12 +305,12 @@ class SqlLogInTest {
 
     @Test
     void theColumnAuthenticatedDecides() throws Exception {
-        SqlLogIn logIn = logIn(
+        SqlAuthProvider logIn = logIn(
                 true,
                 0,
                 "auth.sql.query=SELECT site, %P = 'public' AS authenticated FROM mqtt_user WHERE username = %u");
 
-        assertThat(ask(logIn, "anna", "public")).isInstanceOf(Verdict.Accepted.class);
+        assertThat(ask(logIn, "anna", "public")).isInstanceOf(AuthResult.Accepted.class);
         assertThat(refusal(ask(logIn, "anna", "wrong"))).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
     }
 
@@ -318,8 +319,9 @@ class SqlLogInTest {
         execute("CREATE TABLE acl (device INT, permission VARCHAR(5), action VARCHAR(9), topic VARCHAR(99))");
         execute("INSERT INTO acl VALUES (7, 'deny', 'all', 'a')");
         execute("UPDATE mqtt_user SET is_superuser = FALSE");
-        SqlLogIn rules = logIn(true, 0, "auth.sql.rules-query=SELECT * FROM acl WHERE device = %c");
-        SqlLogIn users = logIn(false, 0, "auth.sql.query=SELECT * FROM mqtt_user WHERE username = %u AND id = %c");
+        SqlAuthProvider rules = logIn(true, 0, "auth.sql.rules-query=SELECT * FROM acl WHERE device = %c");
+        SqlAuthProvider users =
+                logIn(false, 0, "auth.sql.query=SELECT * FROM mqtt_user WHERE username = %u AND id = %c");
 
         assertThat(refusal(ask(rules, "anna", "public"))).isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
         assertThat(refusal(ask(users, "anna", "public"))).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
@@ -330,7 +332,7 @@ class SqlLogInTest {
         execute("CREATE TABLE acl (username VARCHAR(9), permission VARCHAR(5), action VARCHAR(9), topic VARCHAR(99))");
         execute("INSERT INTO acl VALUES ('anna', 'deny', 'all', 'a')");
         execute("UPDATE mqtt_user SET is_superuser = FALSE");
-        SqlLogIn logIn = logIn(true, 0, "auth.sql.rules-query=SELECT * FROM acl WHERE username = %u");
+        SqlAuthProvider logIn = logIn(true, 0, "auth.sql.rules-query=SELECT * FROM acl WHERE username = %u");
 
         assertThat(rules(ask(logIn, "ANNA", "public"))).contains("deny");
     }

@@ -57,7 +57,7 @@ class SqlQueryTest {
 
     @Test
     void aClientWithoutAValueHasNone() {
-        LogInRequest client = new LogInRequest(TestLogIn.connect("c1", null, null), TestLogIn.HERE);
+        AuthRequest client = new AuthRequest(TestLogIn.connect("c1", null, null), TestLogIn.HERE);
 
         assertThat(read("SELECT 1 WHERE %c, %u, %P, %a, %{cn}").values(client))
                 .containsExactly("c1", null, null, "127.0.0.1", null);
@@ -65,7 +65,7 @@ class SqlQueryTest {
 
     @Test
     void partsOfTheCertificateAreNotValuesThatTheClientChooses() {
-        LogInRequest client = new LogInRequest(TestLogIn.connect("c1", "anna", "x"), TestLogIn.HERE);
+        AuthRequest client = new AuthRequest(TestLogIn.connect("c1", "anna", "x"), TestLogIn.HERE);
         SqlQuery query = read("SELECT 1 WHERE %{c}, %{u}, %{a}, %{P}");
 
         assertThat(query.values(client)).containsExactly(null, null, null, null);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.access.AccessRules;
 import io.covey.access.ClientIdentity;
-import io.covey.access.Refusals;
+import io.covey.access.DenialListener;
 import io.covey.config.ConfigurationLoader;
 import io.covey.connection.Permissions;
 import io.covey.protocol.QoS;
@@ -23,7 +23,7 @@ class SqlRulesTest {
     private final List<String> refusals = new ArrayList<>();
 
     private Permissions permissions(String rules) {
-        Refusals listener = (client, action, topic, rule) -> refusals.add(rule);
+        DenialListener listener = (client, action, topic, rule) -> refusals.add(rule);
         CompletableFuture<Permissions> found = new CompletableFuture<>();
         AccessRules.open(ConfigurationLoader.load(null, Map.of(), List.of("access.rules=allow publish also")), listener)
                 .permit(new ClientIdentity("c1", "anna", "127.0.0.1", Map.of("acl", rules)), found::complete);

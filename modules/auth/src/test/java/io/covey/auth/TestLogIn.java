@@ -23,7 +23,7 @@ final class TestLogIn implements AutoCloseable {
     static final long PATIENCE_SECONDS = 30;
     static final Peer HERE = new Peer("127.0.0.1:50000", "tcp", null, null);
 
-    final LogIn logIn;
+    final AuthenticatorChain logIn;
 
     /** Who was let in last, as the access rules see the client. */
     volatile ClientIdentity identity = new ClientIdentity("", null, "", Map.of());
@@ -39,7 +39,7 @@ final class TestLogIn implements AutoCloseable {
             identity = client;
             answer.accept(Permissions.ALL);
         };
-        logIn = LogInSettings.of(ConfigurationLoader.load(null, Map.of(), List.of(assignments)), passwords)
+        logIn = AuthSettings.of(ConfigurationLoader.load(null, Map.of(), List.of(assignments)), passwords)
                 .open(access);
     }
 

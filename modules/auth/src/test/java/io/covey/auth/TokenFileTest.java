@@ -3,7 +3,7 @@ package io.covey.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.covey.auth.TokenFile.Right;
+import io.covey.auth.ApiTokenFile.Right;
 import io.covey.config.UnusableFileException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,13 +21,13 @@ class TokenFileTest {
         return Files.writeString(directory.resolve("tokens"), content);
     }
 
-    private static Right right(TokenFile tokens, String token) {
+    private static Right right(ApiTokenFile tokens, String token) {
         return tokens.rightOf(token.getBytes(StandardCharsets.UTF_8));
     }
 
     @Test
     void tokensAndTheirHashesHaveARight() throws Exception {
-        TokenFile tokens = TokenFile.read(file("# dashboards\r\nread " + TOKEN + "\r\n\r\n"
+        ApiTokenFile tokens = ApiTokenFile.read(file("# dashboards\r\nread " + TOKEN + "\r\n\r\n"
                 // printf the-hook-of-the-cluster | sha256sum
                 + "Operate\tsha256:379ed9e93d15339e176334c2941321428513a1646d19705da0732955e5221ac2\r\n"));
 
@@ -43,7 +43,7 @@ class TokenFileTest {
         for (String line : new String[] {
             TOKEN, "write " + TOKEN, "read " + TOKEN + " x", "read short-secret", "read sha256:" + TOKEN
         }) {
-            assertThatThrownBy(() -> TokenFile.read(file("\n" + line)))
+            assertThatThrownBy(() -> ApiTokenFile.read(file("\n" + line)))
                     .as(line)
                     .isInstanceOf(UnusableFileException.class)
                     .hasMessageContaining("tokens line 2: ")

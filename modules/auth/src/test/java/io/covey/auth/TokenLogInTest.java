@@ -255,7 +255,7 @@ class TokenLogInTest {
             JsonWebSignature signature = new JsonWebSignature();
             signature.setAlgorithmHeaderValue("HS256");
 
-            assertThat(TokenKeys.parse(List.of(text), "keys").keyOf(signature).getEncoded())
+            assertThat(JwtKeys.parse(List.of(text), "keys").keyOf(signature).getEncoded())
                     .isEqualTo(TestLogIn.bytes(text));
         }
     }

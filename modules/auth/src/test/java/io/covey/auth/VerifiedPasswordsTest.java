@@ -16,8 +16,8 @@ class VerifiedPasswordsTest {
 
     @Test
     void anotherNodeLearnsWhichPasswordMatchedWhichHash() {
-        VerifiedPasswords first = node(KEY);
-        VerifiedPasswords second = node(KEY);
+        VerifiedPasswordCache first = node(KEY);
+        VerifiedPasswordCache second = node(KEY);
         first.add(PASSWORD, "hash");
 
         second.learn(first.takeNews());
@@ -33,11 +33,11 @@ class VerifiedPasswordsTest {
     /** What travels is of no use to whoever does not know the secret. */
     @Test
     void nodesWithOtherKeysLearnNothing() {
-        VerifiedPasswords told = node(KEY);
+        VerifiedPasswordCache told = node(KEY);
         told.add(PASSWORD, "hash");
         byte[] news = told.takeNews();
 
-        for (VerifiedPasswords other : List.of(node(OTHER_KEY), node(), new VerifiedPasswords())) {
+        for (VerifiedPasswordCache other : List.of(node(OTHER_KEY), node(), new VerifiedPasswordCache())) {
             other.learn(news);
             assertThat(other.isKnown(PASSWORD, "hash")).isFalse();
         }
@@ -45,7 +45,7 @@ class VerifiedPasswordsTest {
 
     @Test
     void withoutAKeyANodeRemembersForItself() {
-        VerifiedPasswords alone = node();
+        VerifiedPasswordCache alone = node();
         alone.add(PASSWORD, "hash");
 
         assertThat(alone.areShared()).isFalse();
@@ -56,9 +56,9 @@ class VerifiedPasswordsTest {
     /** Nodes get the new key one by one, and then lose the former one in the same way. */
     @Test
     void whatTheNodesKnowOutlivesAChangeOfTheKey() {
-        VerifiedPasswords before = node(OTHER_KEY);
-        VerifiedPasswords between = node(KEY, OTHER_KEY);
-        VerifiedPasswords after = node(KEY);
+        VerifiedPasswordCache before = node(OTHER_KEY);
+        VerifiedPasswordCache between = node(KEY, OTHER_KEY);
+        VerifiedPasswordCache after = node(KEY);
         before.add(PASSWORD, "hash");
         between.add(PASSWORD, "later hash");
 
@@ -74,10 +74,10 @@ class VerifiedPasswordsTest {
 
     @Test
     void whatIsNotUsedGivesWayWhenTooMuchIsTold() {
-        VerifiedPasswords small = VerifiedPasswords.of(List.of(KEY), 1_000);
+        VerifiedPasswordCache small = VerifiedPasswordCache.of(List.of(KEY), 1_000);
         small.add(PASSWORD, "used");
         small.add(PASSWORD, "unused");
-        VerifiedPasswords other = node(KEY);
+        VerifiedPasswordCache other = node(KEY);
 
         for (int i = 0; i < 5_000; i++) {
             other.add(PASSWORD, "of a file that this node does not have " + i);
@@ -92,12 +92,12 @@ class VerifiedPasswordsTest {
 
     @Test
     void newsIsBoundedAndWhoComesLaterGetsAllInParts() {
-        VerifiedPasswords first = VerifiedPasswords.of(List.of(KEY), 4 * MANY);
+        VerifiedPasswordCache first = VerifiedPasswordCache.of(List.of(KEY), 4 * MANY);
         IntStream.range(0, MANY).forEach(i -> first.add(PASSWORD, "hash " + i));
-        VerifiedPasswords late = VerifiedPasswords.of(List.of(KEY), 4 * MANY);
+        VerifiedPasswordCache late = VerifiedPasswordCache.of(List.of(KEY), 4 * MANY);
 
-        assertThat(first.takeNews()).hasSize(16 * VerifiedPasswords.TOLD_MAX);
-        assertThat(first.all()).allMatch(part -> part.length <= 16 * VerifiedPasswords.TOLD_MAX);
+        assertThat(first.takeNews()).hasSize(16 * VerifiedPasswordCache.TOLD_MAX);
+        assertThat(first.all()).allMatch(part -> part.length <= 16 * VerifiedPasswordCache.TOLD_MAX);
         first.all().forEach(late::learn);
 
         assertThat(IntStream.range(0, MANY)).allMatch(i -> late.isKnown(PASSWORD, "hash " + i));
@@ -105,17 +105,17 @@ class VerifiedPasswordsTest {
 
     @Test
     void halfAMessageTeachesWhatIsWhole() {
-        VerifiedPasswords first = node(KEY);
+        VerifiedPasswordCache first = node(KEY);
         first.add(PASSWORD, "hash");
         byte[] news = first.takeNews();
-        VerifiedPasswords second = node(KEY);
+        VerifiedPasswordCache second = node(KEY);
 
         second.learn(Arrays.copyOf(news, news.length + 5));
 
         assertThat(second.isKnown(PASSWORD, "hash")).isTrue();
     }
 
-    private static VerifiedPasswords node(byte[]... keys) {
-        return VerifiedPasswords.of(List.of(keys));
+    private static VerifiedPasswordCache node(byte[]... keys) {
+        return VerifiedPasswordCache.of(List.of(keys));
     }
 }

@@ -3,7 +3,7 @@ package io.covey.benchmarks;
 import io.covey.access.AccessControl;
 import io.covey.access.AccessRules;
 import io.covey.access.ClientIdentity;
-import io.covey.access.Refusals;
+import io.covey.access.DenialListener;
 import io.covey.config.ConfigurationLoader;
 import io.covey.connection.Permissions;
 import io.covey.protocol.QoS;
@@ -74,7 +74,7 @@ public class AccessRulesBenchmark {
 
     private AccessControl open() {
         return AccessRules.open(
-                ConfigurationLoader.load(null, Map.of(), List.of("access.file=" + file)), Refusals.IGNORED);
+                ConfigurationLoader.load(null, Map.of(), List.of("access.file=" + file)), DenialListener.IGNORED);
     }
 
     /** A client that stays with its topic. */

@@ -1,5 +1,6 @@
 package io.covey.benchmarks;
 
+import io.covey.bucket.ApplyContext;
 import io.covey.bucket.Batch;
 import io.covey.bucket.BatchOutcome;
 import io.covey.bucket.Bucket;
@@ -8,7 +9,6 @@ import io.covey.bucket.Command;
 import io.covey.bucket.Partitions;
 import io.covey.bucket.Result;
 import io.covey.bucket.RouteDelta;
-import io.covey.bucket.Standing;
 import io.covey.protocol.QoS;
 import io.covey.routing.LocalSubscriptions;
 import io.covey.routing.Matches;
@@ -27,7 +27,8 @@ final class ScaleNode {
     private static final int HANDED_AHEAD = 128;
     private static final long NEVER_EXPIRES = 0xFFFF_FFFFL;
     private static final long TIME_MILLIS = 1_000_000;
-    private static final Standing STANDING = new Standing(1, Standing.ALONE, true, node -> true, TIME_MILLIS);
+    private static final ApplyContext STANDING =
+            new ApplyContext(1, ApplyContext.ALONE, true, node -> true, TIME_MILLIS);
     static final BucketLimits LIMITS =
             new BucketLimits(Integer.MAX_VALUE, Long.MAX_VALUE / 2, Long.MAX_VALUE / 2, HANDED_AHEAD);
 

@@ -4,8 +4,8 @@ import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.tls.CertificateException;
 import io.covey.tls.CertificateFiles;
-import io.covey.tls.OwnCertificate;
-import io.covey.tls.RemoteAuthorities;
+import io.covey.tls.ClientCertificate;
+import io.covey.tls.RemoteTrustManager;
 import io.covey.wire.RemoteAddress;
 import io.covey.wire.RemoteTls;
 import java.nio.file.Path;
@@ -121,16 +121,16 @@ final class AddressReader {
         return new RemoteTls(authorities(), certificate(), configuration.isOn(prefix + "verify-host"));
     }
 
-    private @Nullable RemoteAuthorities authorities() {
+    private @Nullable RemoteTrustManager authorities() {
         String file = configuration.text(prefix + "ca-file");
         try {
-            return file.isEmpty() ? null : RemoteAuthorities.read(Path.of(file));
+            return file.isEmpty() ? null : RemoteTrustManager.read(Path.of(file));
         } catch (CertificateException mistake) {
             throw configuration.unusable(prefix + "ca-file", mistake);
         }
     }
 
-    private @Nullable OwnCertificate certificate() {
+    private @Nullable ClientCertificate certificate() {
         String certificate = configuration.text(prefix + "certificate-file");
         String key = configuration.text(prefix + "key-file");
         if (certificate.isEmpty()) {
@@ -142,7 +142,7 @@ final class AddressReader {
             return null;
         }
         try {
-            return OwnCertificate.read(new CertificateFiles(
+            return ClientCertificate.read(new CertificateFiles(
                     Path.of(certificate),
                     key.isEmpty() ? null : Path.of(key),
                     configuration.text(prefix + "key-password")));

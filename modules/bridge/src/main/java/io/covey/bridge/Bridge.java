@@ -45,7 +45,7 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
     private final Surroundings around;
     private final EventLoop loop;
     private final BridgeContext context;
-    private final Reconnection reconnection;
+    private final ReconnectPolicy reconnectPolicy;
     private final QueueMonitor queues;
     private @Nullable LocalSession local;
     private @Nullable RemoteSession remote;
@@ -77,7 +77,7 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
             RetainedMessages retained,
             Buckets buckets,
             int packetBytesMax,
-            Trail trail,
+            LoopDetector trail,
             BridgeEvents events) {
         /** Like {@link Buckets#command}, but responds on the bridge's loop. */
         void command(String clientId, Command command, Consumer<@Nullable Result> response) {
@@ -87,7 +87,7 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
 
     /** Opens connections to remote brokers. */
     interface Network {
-        void connect(RemoteAddress address, Greeting greeting, RemoteInput input);
+        void connect(RemoteAddress address, ConnectVariant greeting, RemoteInput input);
     }
 
     /** Sends commands to the bucket of a client id. */
@@ -102,7 +102,7 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
         this.around = around;
         loop = around.loop();
         context = new BridgeContext(settings, credentials, around);
-        reconnection = new Reconnection(settings.remote(), loop::uniqueLong);
+        reconnectPolicy = new ReconnectPolicy(settings.remote(), loop::uniqueLong);
         queues = new QueueMonitor(context, credentials.clientId());
     }
 
@@ -252,7 +252,7 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
             }
         }
         if (answer.reasons().contains(ReasonCode.QUOTA_EXCEEDED)) {
-            var unused = loop.schedule(reconnection.backoffMicros(Integer.MAX_VALUE), () -> subscribe(session));
+            var unused = loop.schedule(reconnectPolicy.backoffMicros(Integer.MAX_VALUE), () -> subscribe(session));
         }
         if (session.markReady()) {
             ready(session);
@@ -286,23 +286,23 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
         long now = loop.monotonicMicros();
         var unused = loop.schedule(Math.max(connectNotBeforeMicros, now) - now, () -> {
             if (session == local) {
-                RemoteSession opening =
-                        new RemoteSession(context, reconnection.greeting(), session, reconnection.address(), this);
+                RemoteSession opening = new RemoteSession(
+                        context, reconnectPolicy.greeting(), session, reconnectPolicy.address(), this);
                 remote = opening;
-                around.network().connect(reconnection.address(), opening.greeting(), opening);
+                around.network().connect(reconnectPolicy.address(), opening.greeting(), opening);
             }
         });
     }
 
     @Override
     public void greeted(RemoteSession session, ConnAck answer) {
-        reconnection.accepted();
+        reconnectPolicy.accepted();
         connectedMillis = loop.monotonicMillis();
-        connection = "connected to " + reconnection.address();
+        connection = "connected to " + reconnectPolicy.address();
         LOG.info(
                 "bridge connected; name={} remote={} protocol={} sessionPresent={}",
                 settings.name(),
-                reconnection.address(),
+                reconnectPolicy.address(),
                 session.greeting(),
                 answer.sessionPresent());
         if (settings.retained().compared()) {
@@ -334,17 +334,17 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
         remote = null;
         RemoteSession.End end = outcome.end();
         sessionUncertain |= end == RemoteSession.End.NO_CONNACK
-                || (end == RemoteSession.End.CLOSED && !reconnection.isKnownToFail());
-        if (reconnection.fallBack(end)) {
+                || (end == RemoteSession.End.CLOSED && !reconnectPolicy.isKnownToFail());
+        if (reconnectPolicy.fallBack(end)) {
             connectLater(open);
             return;
         }
         boolean connected = end == RemoteSession.End.AFTER_CONNACK;
         report(connected, outcome.why());
         boolean stable = connected && loop.monotonicMillis() - connectedMillis >= STABLE_MILLIS;
-        long pauseMicros = reconnection.pauseMicros(connected, outcome.progressed() || stable);
+        long pauseMicros = reconnectPolicy.pauseMicros(connected, outcome.progressed() || stable);
         connectNotBeforeMicros =
-                loop.monotonicMicros() + (outcome.poisonFound() ? reconnection.backoffMicros(1) : pauseMicros);
+                loop.monotonicMicros() + (outcome.poisonFound() ? reconnectPolicy.backoffMicros(1) : pauseMicros);
         if (connected) {
             around.events().connected(false);
             // A reopened session resends what was not acknowledged. It is reopened before the pause, or another node
@@ -366,7 +366,7 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
 
     /** Logs why there is no connection, once for each reason. */
     private void report(boolean wasConnected, String why) {
-        String now = "not connected to " + reconnection.address() + ": " + why;
+        String now = "not connected to " + reconnectPolicy.address() + ": " + why;
         if (!now.equals(connection)) {
             connection = now;
             publishState();
@@ -374,7 +374,7 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
                     "bridge {} {}; remote={} why: {}; it tries again, at most every {} s",
                     settings.name(),
                     wasConnected ? "has lost its connection" : "cannot connect",
-                    reconnection.address(),
+                    reconnectPolicy.address(),
                     why,
                     settings.remote().retrySecondsMax());
         }

@@ -10,8 +10,8 @@ final class BridgeContext {
     final BridgeEvents events;
     final TopicNames names;
     final BridgeLog log;
-    final SendPace pace;
-    final Suspects suspects = new Suspects();
+    final SendThrottle pace;
+    final PoisonMessageDetector suspects = new PoisonMessageDetector();
     final DeadLetters deadLetters;
     final SyncState syncState;
     final SubscriptionHistory subscriptionHistory = new SubscriptionHistory();
@@ -30,7 +30,7 @@ final class BridgeContext {
         events = around.events();
         names = new TopicNames(settings.topics());
         log = new BridgeLog(settings.name(), loop, events);
-        pace = new SendPace(settings.limits().messagesPerSecond());
+        pace = new SendThrottle(settings.limits().messagesPerSecond());
         deadLetters = new DeadLetters(settings, credentials, around, log);
         syncState = new SyncState(settings.name(), around.retained(), loop, log);
     }

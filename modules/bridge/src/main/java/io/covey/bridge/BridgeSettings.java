@@ -4,8 +4,8 @@ import io.covey.bucket.QueueLimits;
 import io.covey.config.Configuration;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.QoS;
-import io.covey.tls.OwnCertificate;
-import io.covey.tls.RemoteAuthorities;
+import io.covey.tls.ClientCertificate;
+import io.covey.tls.RemoteTrustManager;
 import io.covey.wire.RemoteAddress;
 import io.covey.wire.RemoteTls;
 import java.util.ArrayList;
@@ -130,10 +130,10 @@ public record BridgeSettings(
     }
 
     /** What the bridge shows the remote broker; null for nothing. All addresses have the same. */
-    public @Nullable OwnCertificate certificate() {
+    public @Nullable ClientCertificate certificate() {
         for (RemoteAddress address : remote.addresses) {
             RemoteTls tls = address.tls();
-            if (tls != null && tls.certificate() instanceof OwnCertificate certificate) {
+            if (tls != null && tls.certificate() instanceof ClientCertificate certificate) {
                 return certificate;
             }
         }
@@ -150,11 +150,11 @@ public record BridgeSettings(
         }
         for (RemoteAddress address : remote.addresses) {
             RemoteTls tls = address.tls();
-            if (tls != null && tls.authorities() instanceof RemoteAuthorities authorities) {
+            if (tls != null && tls.authorities() instanceof RemoteTrustManager authorities) {
                 authorities.refresh();
             }
         }
-        OwnCertificate certificate = certificate();
+        ClientCertificate certificate = certificate();
         if (certificate != null) {
             certificate.refresh();
         }

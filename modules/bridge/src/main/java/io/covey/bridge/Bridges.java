@@ -4,7 +4,7 @@ import io.covey.broker.Authenticator;
 import io.covey.broker.EnhancedAuthentication;
 import io.covey.broker.Node;
 import io.covey.broker.Peer;
-import io.covey.broker.SessionAnswer;
+import io.covey.broker.SessionCallback;
 import io.covey.broker.SessionReport;
 import io.covey.connection.AuthenticationStep;
 import io.covey.connection.Permissions;
@@ -111,7 +111,7 @@ public final class Bridges {
     public synchronized void use(List<BridgeSettings> now) {
         all = List.copyOf(now);
         if (node != null) {
-            node.dropReturned(Trail.left(all));
+            node.dropReturned(LoopDetector.left(all));
         }
         running.values().removeIf(bridge -> {
             boolean stays = now.contains(bridge.settings());
@@ -131,7 +131,7 @@ public final class Bridges {
     /** This incarnation serves clients from now on, and so may run bridges. */
     public synchronized void serve(Node incarnation) {
         node = incarnation;
-        incarnation.dropReturned(Trail.left(all));
+        incarnation.dropReturned(LoopDetector.left(all));
         look();
     }
 
@@ -229,7 +229,7 @@ public final class Bridges {
     }
 
     private void beginIfVacant(BridgeSettings bridge, int place, Node serving) {
-        serving.describe(clientId(bridge), new SessionAnswer() {
+        serving.describe(clientId(bridge), new SessionCallback() {
             @Override
             public void found(SessionReport report) {
                 vacant(bridge, place, serving, report.session().owner() == null);
@@ -272,7 +272,7 @@ public final class Bridges {
                 serving.retained(shard),
                 serving::command,
                 packetBytesMax,
-                new Trail(bridge, all),
+                new LoopDetector(bridge, all),
                 events.apply(bridge.name()));
         Bridge begun = new Bridge(bridge, new Credentials(clientId(bridge), clientId(bridge), secret), around);
         running.put(bridge.name(), begun);
@@ -280,7 +280,7 @@ public final class Bridges {
     }
 
     /** Takes the Topic Filters from a session's description. */
-    private record Filters(Consumer<List<String>> taker) implements SessionAnswer {
+    private record Filters(Consumer<List<String>> taker) implements SessionCallback {
         @Override
         public void found(SessionReport report) {
             taker.accept(

@@ -37,8 +37,8 @@ final class LocalSession implements ClientConnection {
     private final Owner owner;
     private final List<PubRel> releases = new ArrayList<>();
     private @Nullable ClientInput input;
-    private @Nullable Outgoing outgoing;
-    private @Nullable Incoming incoming;
+    private @Nullable OutgoingRelay outgoing;
+    private @Nullable IncomingRelay incoming;
     private String why = "this cluster has closed the session's connection";
     private int receiveMaximum = RECEIVE_MAXIMUM_DEFAULT;
     private int keepAliveSeconds;
@@ -92,7 +92,7 @@ final class LocalSession implements ClientConnection {
     }
 
     /** Copies messages in both directions from now on. */
-    void copy(Outgoing to, Incoming from) {
+    void copy(OutgoingRelay to, IncomingRelay from) {
         outgoing = to;
         incoming = from;
         releases.forEach(to::release);

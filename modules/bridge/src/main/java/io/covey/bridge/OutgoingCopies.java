@@ -14,12 +14,12 @@ final class OutgoingCopies {
     private static final long ENCODABLE_BYTES_MAX = 268_435_455;
 
     private final BridgeContext context;
-    private final RemoteTerms terms;
+    private final RemoteLimits terms;
 
     /** Why a message cannot be sent. */
     record Obstacle(BridgeEvents.Drop reason, String detail) {}
 
-    OutgoingCopies(BridgeContext context, RemoteTerms terms) {
+    OutgoingCopies(BridgeContext context, RemoteLimits terms) {
         this.context = context;
         this.terms = terms;
     }

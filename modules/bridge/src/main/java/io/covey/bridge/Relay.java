@@ -20,8 +20,8 @@ final class Relay {
     private final boolean flagCleared;
     private final BiConsumer<String, Rejections.Blame> close;
     private final RetainedTraffic traffic;
-    private final Outgoing outgoing;
-    private final Incoming incoming;
+    private final OutgoingRelay outgoing;
+    private final IncomingRelay incoming;
     private final RemoteSubscriptions subscriptions;
     private final SecondConnection second;
     private final RetainedRepairs repairs;
@@ -34,7 +34,7 @@ final class Relay {
             BridgeContext context,
             RemoteLink link,
             LocalSession local,
-            Greeting greeting,
+            ConnectVariant greeting,
             RemoteAddress address,
             boolean sessionPresent,
             BiConsumer<String, Rejections.Blame> close) {
@@ -44,11 +44,11 @@ final class Relay {
         this.sessionPresent = sessionPresent;
         this.close = close;
         flagCleared = !greeting.asksAsBridge();
-        Echoes echoes = greeting.asksAsBridge() ? null : new Echoes();
+        EchoFilter echoFilter = greeting.asksAsBridge() ? null : new EchoFilter();
         traffic = new RetainedTraffic(context, link, flagCleared);
-        outgoing = new Outgoing(context, link, local, traffic, echoes);
-        incoming = new Incoming(
-                context, link, local, traffic, echoes, why -> close.accept(why, Rejections.Blame.NOT_A_MESSAGE));
+        outgoing = new OutgoingRelay(context, link, local, traffic, echoFilter);
+        incoming = new IncomingRelay(
+                context, link, local, traffic, echoFilter, why -> close.accept(why, Rejections.Blame.NOT_A_MESSAGE));
         subscriptions = new RemoteSubscriptions(context, link, sessionPresent, this::subscribed);
         second = new SecondConnection(context, link, address);
         repairs = new RetainedRepairs(context, local, outgoing);

@@ -11,12 +11,12 @@ final class RemoteLink {
     static final int FILTERS_PER_PACKET = 8;
 
     final RemoteOutput output;
-    final RemoteTerms terms;
+    final RemoteLimits terms;
     private final EventLoop loop;
     private final ArrayDeque<Runnable> pings = new ArrayDeque<>();
     private boolean ended;
 
-    RemoteLink(RemoteOutput output, RemoteTerms terms, EventLoop loop) {
+    RemoteLink(RemoteOutput output, RemoteLimits terms, EventLoop loop) {
         this.output = output;
         this.terms = terms;
         this.loop = loop;

@@ -22,7 +22,7 @@ final class RemoteSession implements RemoteInput {
 
     private final BridgeContext context;
     private final BridgeSettings settings;
-    private final Greeting greeting;
+    private final ConnectVariant greeting;
     private final LocalSession local;
     private final RemoteAddress address;
     private final Owner owner;
@@ -42,7 +42,7 @@ final class RemoteSession implements RemoteInput {
     enum End {
         /** No CONNECT was sent. */
         NOT_REACHED,
-        /** The remote broker closed the connection instead of sending CONNACK. It may understand another {@link Greeting}. */
+        /** The remote broker closed the connection instead of sending CONNACK. It may understand another {@link ConnectVariant}. */
         CLOSED,
         /** No CONNACK came in time, or something else came. */
         NO_CONNACK,
@@ -68,7 +68,8 @@ final class RemoteSession implements RemoteInput {
         void lost(RemoteSession session, Outcome outcome);
     }
 
-    RemoteSession(BridgeContext context, Greeting greeting, LocalSession local, RemoteAddress address, Owner owner) {
+    RemoteSession(
+            BridgeContext context, ConnectVariant greeting, LocalSession local, RemoteAddress address, Owner owner) {
         this.context = context;
         this.greeting = greeting;
         this.local = local;
@@ -77,7 +78,7 @@ final class RemoteSession implements RemoteInput {
         settings = context.settings;
     }
 
-    Greeting greeting() {
+    ConnectVariant greeting() {
         return greeting;
     }
 
@@ -87,7 +88,7 @@ final class RemoteSession implements RemoteInput {
     }
 
     /** The largest packet that this side decodes. Only MQTT 5.0 lets a client announce a limit. */
-    static int packetBytesMax(Greeting greeting, int ownMaximum) {
+    static int packetBytesMax(ConnectVariant greeting, int ownMaximum) {
         return greeting.version().isV5() ? ownMaximum : PACKET_BYTES_MAX_BEFORE_V5;
     }
 
@@ -147,7 +148,7 @@ final class RemoteSession implements RemoteInput {
         end = End.AFTER_CONNACK;
         pingedMillis = context.loop.monotonicMillis();
         link = new RemoteLink(
-                Objects.requireNonNull(output), RemoteTerms.of(answer, greeting.version(), settings), context.loop);
+                Objects.requireNonNull(output), RemoteLimits.of(answer, greeting.version(), settings), context.loop);
         relay = new Relay(context, link, local, greeting, address, answer.sessionPresent(), this::close);
         owner.greeted(this, answer);
         relay.start();

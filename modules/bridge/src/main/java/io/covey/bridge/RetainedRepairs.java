@@ -15,13 +15,13 @@ final class RetainedRepairs {
 
     private final BridgeContext context;
     private final LocalSession local;
-    private final Outgoing outgoing;
+    private final OutgoingRelay outgoing;
     private int sent;
     private int received;
     private int deletionsSent;
     private int deletedHere;
 
-    RetainedRepairs(BridgeContext context, LocalSession local, Outgoing outgoing) {
+    RetainedRepairs(BridgeContext context, LocalSession local, OutgoingRelay outgoing) {
         this.context = context;
         this.local = local;
         this.outgoing = outgoing;
@@ -36,7 +36,8 @@ final class RetainedRepairs {
                         own.payload(),
                         own.qos(),
                         true,
-                        Trail.withoutTrail(own.properties()), // it may have come from the broker that has lost it
+                        LoopDetector.withoutTrail(
+                                own.properties()), // it may have come from the broker that has lost it
                         own.publishedAtMillis(),
                         own.expiresAtMillis());
         if (context.suspects.isRetainedPoison(message)) {
@@ -58,7 +59,7 @@ final class RetainedRepairs {
                 ? Properties.EMPTY
                 : context.around
                         .trail()
-                        .restoredHere(context.names.renamed(Incoming.forwarded(theirs.properties()), false));
+                        .restoredHere(context.names.renamed(IncomingRelay.forwarded(theirs.properties()), false));
         if (theirs == null) {
             deletedHere++;
             logDeletion("in this cluster", mapping.topic(), "it was deleted at the remote broker");

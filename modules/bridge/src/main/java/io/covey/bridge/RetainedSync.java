@@ -40,7 +40,7 @@ final class RetainedSync {
     private final RetainedMessages here;
     private final RemoteLink link;
     private final RetainedTraffic traffic;
-    private final Outgoing outgoing;
+    private final OutgoingRelay outgoing;
     private final RetainedRepairs repairs;
     private final SecondConnection second;
     private final long begunClusterMillis;
@@ -65,7 +65,7 @@ final class RetainedSync {
             BridgeContext context,
             RemoteLink link,
             RetainedTraffic traffic,
-            Outgoing outgoing,
+            OutgoingRelay outgoing,
             RetainedRepairs repairs,
             SecondConnection second) {
         this.context = context;
@@ -175,7 +175,7 @@ final class RetainedSync {
         }
         long localDigest = Digests.of(own);
         long remoteDigest = remote.getOrDefault(mapping.remoteTopic(), Digests.NONE);
-        if (winner(mapping, own, remoteDigest) != Difference.Winner.NEITHER) {
+        if (winner(mapping, own, remoteDigest) != RetainedDifference.Winner.NEITHER) {
             candidates.add(new Candidate(mapping, localDigest, remoteDigest));
         } else if (localDigest == remoteDigest) {
             state.equal(topic, mapping.remoteTopic(), localDigest);
@@ -184,7 +184,7 @@ final class RetainedSync {
         }
     }
 
-    private Difference.Winner winner(TopicNames.Mapping mapping, @Nullable Message own, long remoteDigest) {
+    private RetainedDifference.Winner winner(TopicNames.Mapping mapping, @Nullable Message own, long remoteDigest) {
         String topic = mapping.topic();
         long localDigest = Digests.of(own);
         long last = own == null ? state.digest(topic) : state.digestOrLegacy(topic);
@@ -192,24 +192,27 @@ final class RetainedSync {
         boolean isReadable = readable.contains(mapping.inRule());
         boolean remoteWins = context.settings.retained().remoteWins();
         RetainedTraffic.Exchange exchange = traffic.exchange(topic);
-        Difference.Winner winner;
+        RetainedDifference.Winner winner;
         if (found && localDigest == remoteDigest) {
-            winner = Difference.Winner.NEITHER;
+            winner = RetainedDifference.Winner.NEITHER;
         } else if ((found || isReadable) && exchange != null && exchange.hasSwapped(localDigest, remoteDigest)) {
             // Each side has the other one's message, so the side that should have won now has the losing one.
-            winner = new Difference(mapping.direction(), remoteDigest, localDigest, exchange.last)
+            winner = new RetainedDifference(mapping.direction(), remoteDigest, localDigest, exchange.last)
                     .winner(remoteWins)
                     .opposite();
         } else if (own != null && localDigest != last && own.publishedAtMillis() >= begunClusterMillis) {
-            winner = Difference.Winner.NEITHER; // still on its way through the session's queue
+            winner = RetainedDifference.Winner.NEITHER; // still on its way through the session's queue
         } else {
             long common = found && state.isUnconfirmed(topic, remoteDigest) ? remoteDigest : last;
-            Difference difference = new Difference(mapping.direction(), localDigest, remoteDigest, common);
+            RetainedDifference difference =
+                    new RetainedDifference(mapping.direction(), localDigest, remoteDigest, common);
             winner = found
                     ? difference.winner(remoteWins)
                     : difference.winnerIfAbsent(state.evidence(topic, mapping.remoteTopic()), isReadable);
         }
-        return winner == Difference.Winner.LOCAL && !link.terms.retainSent() ? Difference.Winner.NEITHER : winner;
+        return winner == RetainedDifference.Winner.LOCAL && !link.terms.retainSent()
+                ? RetainedDifference.Winner.NEITHER
+                : winner;
     }
 
     // Repairing.

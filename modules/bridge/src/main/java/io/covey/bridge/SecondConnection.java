@@ -38,7 +38,7 @@ final class SecondConnection {
     private final BridgeContext context;
     private final RemoteLink main;
     private final RemoteAddress address;
-    private final Greeting greeting;
+    private final ConnectVariant greeting;
     private Consumer<@Nullable RetainedReader> opened = reader -> {};
     private @Nullable Attempt current;
 
@@ -46,7 +46,7 @@ final class SecondConnection {
         this.context = context;
         this.main = main;
         this.address = address;
-        greeting = new Greeting(main.terms.version(), false);
+        greeting = new ConnectVariant(main.terms.version(), false);
     }
 
     static String clientId(BridgeSettings settings) {
@@ -176,7 +176,7 @@ final class SecondConnection {
             }
             link = new RemoteLink(
                     Objects.requireNonNull(output),
-                    RemoteTerms.of(response, greeting.version(), context.settings),
+                    RemoteLimits.of(response, greeting.version(), context.settings),
                     context.loop);
             if (!probe) {
                 reader = new RetainedReader(context, link);

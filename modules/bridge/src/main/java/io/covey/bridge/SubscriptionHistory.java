@@ -7,7 +7,7 @@ import java.util.Map;
 
 /**
  * Finds a Topic Filter at which the remote broker closes the connection, as AWS IoT Core does if its policy denies the
- * subscription. Like {@link Suspects}, it has a filter sent alone after a failure. Owned by the event loop.
+ * subscription. Like {@link PoisonMessageDetector}, it has a filter sent alone after a failure. Owned by the event loop.
  */
 final class SubscriptionHistory {
     /** A connection that begins later tries a skipped filter again. */
@@ -21,7 +21,7 @@ final class SubscriptionHistory {
     void failed(List<String> filters, long nowMillis) {
         for (String filter : filters) {
             // The first failure only makes a suspect: the connection was not known to work.
-            if (failures.merge(filter, 1, Integer::sum) >= Suspects.FAILURES_MAX) {
+            if (failures.merge(filter, 1, Integer::sum) >= PoisonMessageDetector.FAILURES_MAX) {
                 skipUntilMillis.put(filter, nowMillis + SKIP_MILLIS);
             }
         }

@@ -85,7 +85,7 @@ final class BridgeModel implements BridgeEvents, AutoCloseable {
                         node.retained(0),
                         node::command,
                         1 << 20,
-                        new Trail(settings, List.of(settings)),
+                        new LoopDetector(settings, List.of(settings)),
                         this));
         bridge.start();
         for (int i = 0; !bridge.isSubscribed(); i++) {

@@ -91,7 +91,7 @@ class BridgeTest {
                 retained,
                 (clientId, command, response) -> response.accept(described(clientId)),
                 1 << 20,
-                new Trail(settings, List.of(settings)),
+                new LoopDetector(settings, List.of(settings)),
                 recorded);
         Bridge bridge = new Bridge(settings, new Credentials("$bridge/attic", "$bridge/attic", new byte[] {1}), around);
         bridge.start();
@@ -324,7 +324,7 @@ class BridgeTest {
         assertThat(cluster.received(Publish.class)).isEmpty();
         assertThat(remote.received(PubAck.class)).hasSize(1);
         assertThat(events).contains("in LOOP");
-        assertThat(Trail.left(List.of(settings(List.of(OUT, IN)))).test(passed))
+        assertThat(LoopDetector.left(List.of(settings(List.of(OUT, IN)))).test(passed))
                 .as("a client that is another broker's bridge may not bring it back either")
                 .isTrue();
     }

@@ -1,8 +1,8 @@
 package io.covey.bridge;
 
-import static io.covey.bridge.Difference.Winner.LOCAL;
-import static io.covey.bridge.Difference.Winner.NEITHER;
-import static io.covey.bridge.Difference.Winner.REMOTE;
+import static io.covey.bridge.RetainedDifference.Winner.LOCAL;
+import static io.covey.bridge.RetainedDifference.Winner.NEITHER;
+import static io.covey.bridge.RetainedDifference.Winner.REMOTE;
 import static io.covey.bridge.TopicRule.Direction.BOTH;
 import static io.covey.bridge.TopicRule.Direction.IN;
 import static io.covey.bridge.TopicRule.Direction.OUT;
@@ -15,33 +15,33 @@ class DifferenceTest {
 
     @Test
     void theSideThatHasChangedTheMessageWins() {
-        assertThat(new Difference(BOTH, 2, 1, 1).winner(true)).isEqualTo(LOCAL);
-        assertThat(new Difference(BOTH, 1, 2, 1).winner(false)).isEqualTo(REMOTE);
-        assertThat(new Difference(BOTH, 1, NONE, 1).winner(false))
+        assertThat(new RetainedDifference(BOTH, 2, 1, 1).winner(true)).isEqualTo(LOCAL);
+        assertThat(new RetainedDifference(BOTH, 1, 2, 1).winner(false)).isEqualTo(REMOTE);
+        assertThat(new RetainedDifference(BOTH, 1, NONE, 1).winner(false))
                 .as("deleted there")
                 .isEqualTo(REMOTE);
-        assertThat(new Difference(BOTH, NONE, 1, 1).winner(true))
+        assertThat(new RetainedDifference(BOTH, NONE, 1, 1).winner(true))
                 .as("deleted here")
                 .isEqualTo(LOCAL);
-        assertThat(new Difference(BOTH, NONE, 1, NONE).winner(false))
+        assertThat(new RetainedDifference(BOTH, NONE, 1, NONE).winner(false))
                 .as("new there")
                 .isEqualTo(REMOTE);
-        assertThat(new Difference(BOTH, 1, NONE, NONE).winner(true))
+        assertThat(new RetainedDifference(BOTH, 1, NONE, NONE).winner(true))
                 .as("new here")
                 .isEqualTo(LOCAL);
     }
 
     @Test
     void theOperatorDecidesWhereBothSidesHave() {
-        assertThat(new Difference(BOTH, 2, 3, 1).winner(true)).isEqualTo(REMOTE);
-        assertThat(new Difference(BOTH, 2, 3, 1).winner(false)).isEqualTo(LOCAL);
+        assertThat(new RetainedDifference(BOTH, 2, 3, 1).winner(true)).isEqualTo(REMOTE);
+        assertThat(new RetainedDifference(BOTH, 2, 3, 1).winner(false)).isEqualTo(LOCAL);
     }
 
     @Test
     void aSideFromWhichNothingIsCopiedKeepsItsChangesToItself() {
-        assertThat(new Difference(OUT, 1, 2, 1).winner(true)).isEqualTo(NEITHER);
-        assertThat(new Difference(OUT, 2, 3, 1).winner(true)).isEqualTo(LOCAL);
-        assertThat(new Difference(IN, 2, 1, 1).winner(false)).isEqualTo(NEITHER);
-        assertThat(new Difference(IN, 2, 3, 1).winner(false)).isEqualTo(REMOTE);
+        assertThat(new RetainedDifference(OUT, 1, 2, 1).winner(true)).isEqualTo(NEITHER);
+        assertThat(new RetainedDifference(OUT, 2, 3, 1).winner(true)).isEqualTo(LOCAL);
+        assertThat(new RetainedDifference(IN, 2, 1, 1).winner(false)).isEqualTo(NEITHER);
+        assertThat(new RetainedDifference(IN, 2, 3, 1).winner(false)).isEqualTo(REMOTE);
     }
 }

@@ -27,14 +27,14 @@ final class FakeRemote implements Bridge.Network, RemoteOutput {
     final List<ControlPacket> received = new ArrayList<>();
     final List<Sent> published = new ArrayList<>();
     final List<String> addresses = new ArrayList<>();
-    final List<Greeting> greetings = new ArrayList<>();
+    final List<ConnectVariant> greetings = new ArrayList<>();
     boolean reachable = true;
     boolean reads = true;
     boolean writable = true;
     private @Nullable RemoteInput input;
 
     @Override
-    public void connect(RemoteAddress address, Greeting greeting, RemoteInput asks) {
+    public void connect(RemoteAddress address, ConnectVariant greeting, RemoteInput asks) {
         addresses.add(address.toString());
         greetings.add(greeting);
         if (reachable) {

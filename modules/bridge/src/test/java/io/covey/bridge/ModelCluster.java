@@ -3,16 +3,16 @@ package io.covey.bridge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.BucketGateway;
+import io.covey.broker.NoOpEvents;
 import io.covey.broker.Node;
 import io.covey.broker.NodeSettings;
-import io.covey.broker.SilentEvents;
+import io.covey.bucket.ApplyContext;
 import io.covey.bucket.Batch;
 import io.covey.bucket.BatchOutcome;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketLimits;
+import io.covey.bucket.MaintenanceCommand;
 import io.covey.bucket.Result;
-import io.covey.bucket.Standing;
-import io.covey.bucket.UpkeepCommand;
 import io.covey.connection.AuthenticationStep;
 import io.covey.connection.Permissions;
 import io.covey.control.EventLoop;
@@ -82,7 +82,7 @@ final class ModelCluster {
                 shard -> new Gateway(loop),
                 (target, message) -> {},
                 (connect, peer, response) -> response.accept(AuthenticationStep.success(Permissions.ALL)),
-                new SilentEvents(),
+                new NoOpEvents(),
                 lifecycle);
         node.start(new MembershipView(incarnation, List.of(incarnation), List.copyOf(departed)));
         node.ownedPartitions(IntStream.range(0, PARTITIONS).toArray());
@@ -106,9 +106,10 @@ final class ModelCluster {
     /** Returns the messages in a session's queue. */
     List<Message> queue(String clientId) {
         List<Message> found = new ArrayList<>();
-        node.command(clientId, new UpkeepCommand.ReadQueue(clientId, false, 1_000), result -> ((Result.Queue) result)
-                .first()
-                .forEach(entry -> found.add(entry.message())));
+        node.command(
+                clientId,
+                new MaintenanceCommand.ReadQueue(clientId, false, 1_000),
+                result -> ((Result.Queue) result).first().forEach(entry -> found.add(entry.message())));
         time.passMillis(50);
         return found;
     }
@@ -129,8 +130,8 @@ final class ModelCluster {
         public void submit(int partition, Batch batch, Answer answer) {
             commands += batch.commands().size();
             owner.schedule(LATENCY_MICROS, () -> {
-                Standing standing =
-                        new Standing(1, Standing.ALONE, true, member -> member == incarnation, time.clusterMillis());
+                ApplyContext standing = new ApplyContext(
+                        1, ApplyContext.ALONE, true, member -> member == incarnation, time.clusterMillis());
                 BatchOutcome outcome = buckets.get(partition).apply(batch, standing);
                 owner.schedule(LATENCY_MICROS, () -> {
                     if (outcome instanceof BatchOutcome.Applied applied) {

@@ -23,10 +23,10 @@ class TrailTest {
     private static final Properties OF_PUBLISHER =
             Properties.builder().addUserProperty("unit", "metre").build();
 
-    private final Trail trail = new Trail(BRIDGE, List.of(BRIDGE));
+    private final LoopDetector trail = new LoopDetector(BRIDGE, List.of(BRIDGE));
 
     private static boolean hasLeft(Properties properties) {
-        return Trail.left(List.of(BRIDGE)).test(properties);
+        return LoopDetector.left(List.of(BRIDGE)).test(properties);
     }
 
     @Test
@@ -43,7 +43,7 @@ class TrailTest {
         assertThat(hasLeft(trail.restoredHere(left))).isFalse();
 
         Properties arrived = trail.arriving(OF_PUBLISHER);
-        assertThat(trail.leaving(Trail.withoutTrail(arrived))).isEqualTo(left);
+        assertThat(trail.leaving(LoopDetector.withoutTrail(arrived))).isEqualTo(left);
         assertThat(left.userProperties()).extracting(UserProperty::name).containsExactly("unit", "bridged-by");
     }
 }

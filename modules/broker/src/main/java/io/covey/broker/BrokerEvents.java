@@ -1,7 +1,7 @@
 package io.covey.broker;
 
 import io.covey.bucket.Drop;
-import io.covey.bucket.Shortage;
+import io.covey.bucket.QuotaReason;
 import io.covey.connection.ConnectionEvent;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
@@ -44,7 +44,7 @@ public interface BrokerEvents {
      *
      * @param shortage which limit it was, or null for another reason
      */
-    void publishRefused(ReasonCode reason, @Nullable Shortage shortage);
+    void publishRefused(ReasonCode reason, @Nullable QuotaReason shortage);
 
     /** Messages were dropped. */
     void dropped(DropReason reason, int count);

@@ -1,8 +1,8 @@
 package io.covey.broker;
 
 import io.covey.bucket.Batch;
+import io.covey.bucket.BatchRejection;
 import io.covey.bucket.BatchResult;
-import io.covey.bucket.Refusal;
 
 /** Ships batches to the owners of buckets. */
 public interface BucketGateway {
@@ -36,7 +36,7 @@ public interface BucketGateway {
         void confirmed(BatchResult result);
 
         /** The owner refused it; nothing changed. */
-        void refused(Refusal refusal);
+        void refused(BatchRejection refusal);
 
         /** Nobody knows: applied or not, confirmed or not. To be repeated as it is. */
         void unknown(String cause);

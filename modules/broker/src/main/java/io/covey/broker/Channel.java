@@ -17,7 +17,7 @@ import java.util.List;
  * receiver answers nothing. From a half on, messages of QoS 0 are dropped. When the channel is full, publishers at QoS 1 and 2 pause. All go on when
  * it has drained to a quarter.
  */
-final class Channel implements Congestion {
+final class Channel implements BackPressureSource {
     /** Messages that are not acknowledged. */
     static final int MESSAGES_MAX = 8_192;
 

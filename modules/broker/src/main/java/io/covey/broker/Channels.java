@@ -64,7 +64,7 @@ final class Channels {
      * @return the channel where a publisher of QoS 0 is to pause; or null
      */
     @Nullable
-    Congestion offer(ShardAddress target, ShardMessage.Publishes.Item item) {
+    BackPressureSource offer(ShardAddress target, ShardMessage.Publishes.Item item) {
         Channel channel = outgoing.get(target);
         if (channel == null) {
             // The newest view, not the last one this shard was told: a route may be seen before the message about its
@@ -134,7 +134,7 @@ final class Channels {
 
     /** The channel where it has no room, else null. */
     @Nullable
-    Congestion full(ShardAddress target) {
+    BackPressureSource full(ShardAddress target) {
         Channel channel = outgoing.get(target);
         return channel != null && channel.isFull() ? channel : null;
     }

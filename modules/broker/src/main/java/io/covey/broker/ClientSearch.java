@@ -1,9 +1,9 @@
 package io.covey.broker;
 
 import io.covey.bucket.Command;
+import io.covey.bucket.MaintenanceCommand;
 import io.covey.bucket.Result;
 import io.covey.bucket.SessionFilter;
-import io.covey.bucket.UpkeepCommand;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -31,7 +31,7 @@ final class ClientSearch {
     }
 
     /** Lists at most {@code max} sessions whose client ids come after this one, sorted by client id. */
-    void list(SessionFilter filter, String after, int max, ClientsAnswer answer) {
+    void list(SessionFilter filter, String after, int max, ClientsCallback answer) {
         if (shard.takesClients()) {
             begin(filter, after, max, answer);
         } else {
@@ -39,7 +39,7 @@ final class ClientSearch {
         }
     }
 
-    private void begin(SessionFilter filter, String after, int max, ClientsAnswer answer) {
+    private void begin(SessionFilter filter, String after, int max, ClientsCallback answer) {
         Map<Integer, List<String>> named = new HashMap<>();
         filter.only().forEach(clientId -> named.computeIfAbsent(
                         shard.lanes.partitionOfClient(clientId), first -> new ArrayList<>())
@@ -47,10 +47,11 @@ final class ClientSearch {
         Collection<Integer> partitions = filter.only().isEmpty()
                 ? IntStream.range(0, shard.lanes.count()).boxed().toList()
                 : named.keySet();
-        int slice = Math.min(UpkeepCommand.ListSessions.MAX, SLICE_MIN + 4 * max / shard.lanes.count());
+        int slice = Math.min(MaintenanceCommand.ListSessions.MAX, SLICE_MIN + 4 * max / shard.lanes.count());
         MergedListing.Reader<Result.SessionLine> reader = (partition, from, found) -> shard.lanes.ask(
                 partition,
-                new UpkeepCommand.FindSessions(filter.among(named.getOrDefault(partition, List.of())), from, slice),
+                new MaintenanceCommand.FindSessions(
+                        filter.among(named.getOrDefault(partition, List.of())), from, slice),
                 result -> found.accept(slice((Result.Sessions) result, from)));
         new MergedListing<>(shard, Comparator.naturalOrder(), Result.SessionLine::clientId, reader, max, answer::found)
                 .begin(partitions, after);
@@ -89,7 +90,7 @@ final class ClientSearch {
             return;
         }
         shard.loop.schedule(1_000L * MILLIS_MAX, () -> order.tell(null));
-        if (command instanceof UpkeepCommand asked) {
+        if (command instanceof MaintenanceCommand asked) {
             shard.lanes.ask(partition, asked, order::tell);
         } else {
             lane.submit(command, true, order::tell);

@@ -17,10 +17,10 @@ final class ConnectionSubscriptions {
     private final List<SubscribeFlow> flows = new ArrayList<>(0);
 
     /** Null while no SUBSCRIBE is under way. */
-    private @Nullable NewerValues newer;
+    private @Nullable StaleRetainedFilter newer;
 
     /** Null while no SUBSCRIBE is under way, and none was a while ago. */
-    private @Nullable RetainedCopies copies;
+    private @Nullable RetainedDeduplicator copies;
 
     ConnectionSubscriptions(ShardConnection connection, Shard shard, PublishPipeline pipeline) {
         this.connection = connection;
@@ -34,7 +34,7 @@ final class ConnectionSubscriptions {
             for (Subscription subscription : subscriptions) {
                 shard.subscriptions.add(connection, subscription);
             }
-            shard.announceRoutes(pipeline.holdBack(Precedence.MOVED_MILLIS_MAX));
+            shard.announceRoutes(pipeline.holdBack(OrderingBarrier.MOVED_MILLIS_MAX));
         }
     }
 
@@ -68,7 +68,7 @@ final class ConnectionSubscriptions {
         filters.forEach(connection.memberships()::leave);
         if (connection.persistent()) {
             Command unsubscribe = new Command.Unsubscribe(connection.clientId(), connection.epoch(), filters);
-            Runnable inForce = pipeline.holdBack(Precedence.BUCKETS_MILLIS_MAX);
+            Runnable inForce = pipeline.holdBack(OrderingBarrier.BUCKETS_MILLIS_MAX);
             connection.lane().submit(unsubscribe, true, result -> {
                 if (result instanceof Result.SubscriptionsChanged changed) {
                     filters.forEach(filter -> shard.subscriptions.remove(connection, filter));
@@ -120,12 +120,12 @@ final class ConnectionSubscriptions {
 
     /** The connection sends a retained message: older values of its topic are not sent after it. */
     void sent(Message message) {
-        newer = newer == null ? new NewerValues() : newer;
+        newer = newer == null ? new StaleRetainedFilter() : newer;
         newer.add(message, flows);
     }
 
-    private RetainedCopies copies() {
-        RetainedCopies present = copies == null ? new RetainedCopies(connection, shard) : copies;
+    private RetainedDeduplicator copies() {
+        RetainedDeduplicator present = copies == null ? new RetainedDeduplicator(connection, shard) : copies;
         copies = present;
         return present;
     }

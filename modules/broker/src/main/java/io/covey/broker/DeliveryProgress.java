@@ -10,7 +10,7 @@ final class DeliveryProgress {
     private final Shard shard;
     private long openedAtMillis;
     private long sentAtMillis;
-    private @Nullable StuckWatch stuck;
+    private @Nullable StuckSessionDetector stuck;
 
     DeliveryProgress(Shard shard) {
         this.shard = shard;
@@ -40,7 +40,7 @@ final class DeliveryProgress {
     /** The bucket holds messages for the session that have not arrived here. */
     void behind(boolean hasRoom, long nowMillis) {
         if (stuck == null) {
-            stuck = new StuckWatch(shard.settings.upkeep().stuckMillis(), shard.events, shard::countStuck);
+            stuck = new StuckSessionDetector(shard.settings.upkeep().stuckMillis(), shard.events, shard::countStuck);
         }
         stuck.behind(hasRoom, nowMillis);
     }
@@ -65,7 +65,7 @@ final class DeliveryProgress {
     }
 
     LiveConnection.Stuck stuck() {
-        StuckWatch watch = stuck;
+        StuckSessionDetector watch = stuck;
         return watch == null
                 ? LiveConnection.Stuck.NEVER
                 : new LiveConnection.Stuck(watch.isStuck(), watch.times(), watch.foundAtMillis());

@@ -30,13 +30,13 @@ final class DispatchedWills {
 
     private final Lanes lanes;
     private final Channels channels;
-    private final RecentOrigins recent;
+    private final PublishDeduplicator recent;
     private final Map<String, List<Dispatched>> byClient = new HashMap<>();
 
     /** @param informed the shards that have been sent the will or a marker */
     private record Dispatched(String topic, Origin origin, long atMillis, Set<ShardAddress> informed) {}
 
-    DispatchedWills(Lanes lanes, Channels channels, RecentOrigins recent) {
+    DispatchedWills(Lanes lanes, Channels channels, PublishDeduplicator recent) {
         this.lanes = lanes;
         this.channels = channels;
         this.recent = recent;
@@ -78,7 +78,7 @@ final class DispatchedWills {
                 if (lanes.loop.monotonicMillis() - will.atMillis < SLOW_MILLIS) {
                     forget(clientId, will);
                 } else {
-                    lanes.loop.schedule(1_000L * Opening.MILLIS_MAX, () -> forget(clientId, will));
+                    lanes.loop.schedule(1_000L * SessionOpener.MILLIS_MAX, () -> forget(clientId, will));
                 }
                 return;
             }

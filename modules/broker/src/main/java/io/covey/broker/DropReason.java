@@ -1,6 +1,6 @@
 package io.covey.broker;
 
-import io.covey.bucket.Shortage;
+import io.covey.bucket.QuotaReason;
 
 /** Why a message did not reach someone who was to have it, where nobody can be told. A closed set: the label of a metric. */
 public enum DropReason {
@@ -36,7 +36,7 @@ public enum DropReason {
     BRIDGE_LOOP;
 
     /** The reason where a bucket refused a message and there is nobody to tell. */
-    static DropReason of(Shortage shortage) {
+    static DropReason of(QuotaReason shortage) {
         return switch (shortage) {
             case QUEUE, SESSIONS -> QUEUE_FULL;
             case BUCKET -> BUCKET_FULL;

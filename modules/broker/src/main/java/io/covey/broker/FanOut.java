@@ -37,11 +37,11 @@ final class FanOut {
     private final SharedLoans loans;
     private final Matches scratch = new Matches();
     private final Collector collector = new Collector();
-    private final RecentOrigins recent = new RecentOrigins();
+    private final PublishDeduplicator recent = new PublishDeduplicator();
     private final DispatchedWills wills;
     private final LocalSink local = new LocalSink();
-    private final TopicMemory<Destinations> qos0 = new TopicMemory<>(REMEMBERED_TOPICS_MAX);
-    private final TopicMemory<Destinations> qosAbove0 = new TopicMemory<>(REMEMBERED_TOPICS_MAX);
+    private final TopicCache<Destinations> qos0 = new TopicCache<>(REMEMBERED_TOPICS_MAX);
+    private final TopicCache<Destinations> qosAbove0 = new TopicCache<>(REMEMBERED_TOPICS_MAX);
     private RouteTable table = RouteTable.EMPTY;
     /** When the newest publish from another shard was published, by the time of its node. */
     private long newestArrivedMillis;
@@ -164,14 +164,14 @@ final class FanOut {
      * @return the lane or channel that has too much to do, so that the publisher has to pause; or null
      */
     @Nullable
-    Congestion start(Publication publication, long nowMillis) {
+    BackPressureSource start(Publication publication, long nowMillis) {
         Message message = publication.message;
         boolean above0 = message.qos() != QoS.AT_MOST_ONCE;
         Destinations to = destinations(message.topic(), above0);
         if (!wills.isEmpty()) {
             wills.precede(publication, to.others);
         }
-        Congestion congested = null;
+        BackPressureSource congested = null;
         SharedAppends appends = publication.origin == null ? to.appends : to.numbered;
         int[] partitions = appends.partitions();
         publication.outstanding = partitions.length;
@@ -180,7 +180,7 @@ final class FanOut {
             for (int i = 0; i < partitions.length; i++) {
                 Lane lane = lanes.lane(partitions[i]);
                 lane.submit(appends.withShared(append, i), true, publication);
-                Congestion full = lane.congestion();
+                BackPressureSource full = lane.congestion();
                 congested = full == null ? congested : full;
             }
         }
@@ -191,14 +191,14 @@ final class FanOut {
         for (int i = 0; i < to.others.size(); i++) {
             publication.matched++;
             publication.channelled = true;
-            Congestion busy = channels.offer(
+            BackPressureSource busy = channels.offer(
                     to.others.get(i),
                     new ShardMessage.Publishes.Item(publication.publisher, message, publication.origin, null));
             congested = busy == null ? congested : busy;
         }
         for (int i = 0; i < to.shared.size(); i++) {
             if (!appends.isThroughBucket(i)) {
-                Congestion busy = shared.start(publication, to.shared.get(i));
+                BackPressureSource busy = shared.start(publication, to.shared.get(i));
                 congested = busy == null ? congested : busy;
             }
         }
@@ -233,7 +233,7 @@ final class FanOut {
     Set<String> publishedAlike(String topic) {
         Set<String> alike = new LinkedHashSet<>();
         String wanted = bare(topic);
-        for (TopicMemory<Destinations> memory : List.of(qos0, qosAbove0)) {
+        for (TopicCache<Destinations> memory : List.of(qos0, qosAbove0)) {
             for (String name : memory.names()) {
                 boolean maybe = Math.abs(name.length() - topic.length()) <= 2 && alike.size() < ALIKE_MAX;
                 if (maybe && !name.equals(topic) && bare(name).equalsIgnoreCase(wanted)) {
@@ -266,19 +266,19 @@ final class FanOut {
 
     /** The channel that has no room for this message; null when it may be sent. Messages of QoS 0 always may: a full channel drops them. */
     @Nullable
-    Congestion blocked(Message message) {
+    BackPressureSource blocked(Message message) {
         if (message.qos() == QoS.AT_MOST_ONCE) {
             return null;
         }
         Destinations to = destinations(message.topic(), true);
         for (int i = 0; i < to.others.size(); i++) {
-            Congestion full = channels.full(to.others.get(i));
+            BackPressureSource full = channels.full(to.others.get(i));
             if (full != null) {
                 return full;
             }
         }
         for (int i = 0; i < to.shared.size(); i++) {
-            Congestion full = to.appends.isThroughBucket(i) ? null : shared.blocked(to.shared.get(i));
+            BackPressureSource full = to.appends.isThroughBucket(i) ? null : shared.blocked(to.shared.get(i));
             if (full != null) {
                 return full;
             }
@@ -354,7 +354,7 @@ final class FanOut {
             qos0.clear();
             qosAbove0.clear();
         }
-        TopicMemory<Destinations> remembered = above0 ? qosAbove0 : qos0;
+        TopicCache<Destinations> remembered = above0 ? qosAbove0 : qos0;
         Destinations found = remembered.get(topic);
         if (found == null) {
             table.match(topic, above0, scratch, collector);

@@ -1,9 +1,9 @@
 package io.covey.broker;
 
 import io.covey.bucket.Batch;
+import io.covey.bucket.BatchRejection;
 import io.covey.bucket.BatchResult;
 import io.covey.bucket.Command;
-import io.covey.bucket.Refusal;
 import io.covey.bucket.Result;
 import io.covey.control.EventLoop;
 import java.util.ArrayDeque;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>backing off</td><td>the batch in flight failed and will be sent again</td></tr>
  * <tr><td>closed</td><td>the incarnation is over: the lane sends nothing and ignores answers</td></tr></table>
  */
-final class Lane implements BucketGateway.Answer, Congestion {
+final class Lane implements BucketGateway.Answer, BackPressureSource {
     /**
      * A lane repeats a batch after this part of the time for which it has tried already. So a bucket that is back is found soon, and one that is away for long is
      * seldom asked.
@@ -47,7 +47,7 @@ final class Lane implements BucketGateway.Answer, Congestion {
 
     private final ArrayDeque<Command> commands = new ArrayDeque<>();
     private final ArrayDeque<Consumer<? super Result>> handlers = new ArrayDeque<>();
-    private final ArrayDeque<Acknowledgements> acknowledgements = new ArrayDeque<>();
+    private final ArrayDeque<AckBatcher> acknowledgements = new ArrayDeque<>();
     private final ArrayList<ShardConnection> paused = new ArrayList<>();
     private long waitingBytes;
 
@@ -94,7 +94,7 @@ final class Lane implements BucketGateway.Answer, Congestion {
     }
 
     /** Puts a session's acknowledgements into the next batch. Must not be called again before that batch has taken them. */
-    void submit(Acknowledgements merged) {
+    void submit(AckBatcher merged) {
         if (!closed) {
             acknowledgements.add(merged);
             arrived(false);
@@ -102,7 +102,7 @@ final class Lane implements BucketGateway.Answer, Congestion {
     }
 
     /** Removes acknowledgements that the caller sends with another command. */
-    void withdraw(Acknowledgements merged) {
+    void withdraw(AckBatcher merged) {
         acknowledgements.remove(merged);
     }
 
@@ -274,8 +274,8 @@ final class Lane implements BucketGateway.Answer, Congestion {
     }
 
     @Override
-    public void refused(Refusal refusal) {
-        if (refusal == Refusal.SEQUENCE_GAP) {
+    public void refused(BatchRejection refusal) {
+        if (refusal == BatchRejection.SEQUENCE_GAP) {
             if (!closed) {
                 lanes.incarnationOver.accept("bucket " + partition + " has forgotten this incarnation");
             }
@@ -310,7 +310,7 @@ final class Lane implements BucketGateway.Answer, Congestion {
 
     /** Why publishers of messages for this lane have to pause: this lane or all lanes of the shard have too much to send. Null when they need not. */
     @Nullable
-    Congestion congestion() {
+    BackPressureSource congestion() {
         if (commands.size() >= lanes.settings.waiting().laneCommandsMax() / 2
                 || waitingBytes >= lanes.settings.waiting().laneBytesMax()) {
             return this;

@@ -2,11 +2,11 @@ package io.covey.broker;
 
 import io.covey.bucket.Batch;
 import io.covey.bucket.Command;
+import io.covey.bucket.MaintenanceCommand;
 import io.covey.bucket.OutboxEntry;
 import io.covey.bucket.Partitions;
 import io.covey.bucket.PayloadCounts;
 import io.covey.bucket.Result;
-import io.covey.bucket.UpkeepCommand;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeState;
 import io.covey.control.RouteAnnouncer;
@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 /**
  * All lanes of a shard, the beat at which they send in a crowd, and the bound of what may wait in all of them together. Owned by the shard's loop.
  */
-final class Lanes implements Congestion {
+final class Lanes implements BackPressureSource {
     final NodeSettings settings;
     final ShardAddress self;
     final EventLoop loop;
@@ -82,8 +82,8 @@ final class Lanes implements Congestion {
         return lanes[partition];
     }
 
-    /** Gives a bucket an {@link UpkeepCommand}. Buckets do not keep the answers, so where one was lost on the way, the command is given again. */
-    void ask(int partition, UpkeepCommand command, Consumer<Result> answer) {
+    /** Gives a bucket an {@link MaintenanceCommand}. Buckets do not keep the answers, so where one was lost on the way, the command is given again. */
+    void ask(int partition, MaintenanceCommand command, Consumer<Result> answer) {
         lane(partition).submit(command, true, result -> {
             if (result instanceof Result.OfUpkeep) {
                 answer.accept(result);

@@ -44,7 +44,7 @@ final class MergedListing<T> {
 
     /** Gets the page. */
     interface Answer<T> {
-        /** As {@link ClientsAnswer#found}. */
+        /** As {@link ClientsCallback#found}. */
         void found(List<T> page, @Nullable String next, int partitionsMissing);
     }
 

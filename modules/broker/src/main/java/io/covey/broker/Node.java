@@ -1,11 +1,11 @@
 package io.covey.broker;
 
 import io.covey.bucket.Command;
+import io.covey.bucket.MaintenanceCommand;
 import io.covey.bucket.Result;
 import io.covey.bucket.RouteDelta;
 import io.covey.bucket.SessionFilter;
 import io.covey.bucket.SessionSelection;
-import io.covey.bucket.UpkeepCommand;
 import io.covey.connection.SessionSettings;
 import io.covey.connection.SubscriptionChange;
 import io.covey.control.Control;
@@ -244,19 +244,20 @@ public final class Node {
     }
 
     /** Asks for the session of a client id, wherever in the cluster it is. From any thread. */
-    public void describe(String clientId, SessionAnswer answer) {
+    public void describe(String clientId, SessionCallback answer) {
         Shard shard = shards.get(Math.floorMod(clientId.hashCode(), shards.size()));
         shard.loop.submit(() -> shard.describe(clientId, answer));
     }
 
     /** Lists sessions of the whole cluster, at most {@code max}: the first ones in this order. From any thread. */
-    public void listSessions(SessionSelection selection, UpkeepCommand.Order order, int max, SessionsAnswer answer) {
+    public void listSessions(
+            SessionSelection selection, MaintenanceCommand.Order order, int max, SessionsCallback answer) {
         Shard shard = shards.get(0);
         shard.loop.submit(() -> shard.search.list(selection, order, max, answer));
     }
 
     /** Ends sessions of the whole cluster that have no connection. From any thread. */
-    public void endSessions(SessionSelection selection, SessionsAnswer answer) {
+    public void endSessions(SessionSelection selection, SessionsCallback answer) {
         Shard shard = shards.get(0);
         shard.loop.submit(() -> shard.search.end(selection, answer));
     }
@@ -272,7 +273,7 @@ public final class Node {
     }
 
     /** Lists sessions of the whole cluster whose client ids come after this one, at most {@code max}, sorted by client id. From any thread. */
-    public void findClients(SessionFilter filter, String after, int max, ClientsAnswer answer) {
+    public void findClients(SessionFilter filter, String after, int max, ClientsCallback answer) {
         Shard shard = shards.get(0);
         shard.loop.submit(() -> shard.clients.list(filter, after, max, answer));
     }
@@ -329,12 +330,12 @@ public final class Node {
      * @param all runs on a loop of this node; its own figures come first
      */
     public void exchangeFigures(long[] own, Consumer<List<long[]>> all) {
-        Shard shard = shards.get(FigureExchange.SHARD);
+        Shard shard = shards.get(StatisticsExchange.SHARD);
         shard.loop.submit(() -> shard.exchangeFigures(own, all));
     }
 
     /** Finds the durable sessions of the whole cluster that get publishes of a topic, at most {@code max} of each partition. From any thread. */
-    public void findReceivers(String topic, int max, ReceiversAnswer answer) {
+    public void findReceivers(String topic, int max, ReceiversCallback answer) {
         Shard shard = shards.get(0);
         shard.loop.submit(() -> shard.topics.receivers(topic, max, answer));
     }
@@ -362,20 +363,20 @@ public final class Node {
      *
      * @param answer called once for each shard, on that shard's loop
      */
-    public void findClues(String clientId, String topic, Consumer<TopicClue> answer) {
+    public void findClues(String clientId, String topic, Consumer<TopicDiagnostics> answer) {
         eachShard(shard -> shard.topics.clue(clientId, topic, answer));
     }
 
     /** Lists retained messages of the whole cluster in the order of their topics, as {@link TopicSearch#retained} tells. From any thread. */
-    public void listRetained(String filter, Predicate<Message> wanted, String after, int max, RetainedAnswer answer) {
+    public void listRetained(String filter, Predicate<Message> wanted, String after, int max, RetainedCallback answer) {
         Shard shard = shards.get(0);
         shard.loop.submit(() -> shard.topics.retained(filter, wanted, after, max, answer));
     }
 
     /** Has this node's answers to questions of operators given by {@code respondent}. From any thread. */
-    public void answerBy(Respondent respondent) {
-        Shard shard = shards.get(Polls.SHARD);
-        shard.loop.submit(() -> shard.polls.answerBy(respondent));
+    public void answerBy(RpcHandler rpcHandler) {
+        Shard shard = shards.get(ScatterGather.SHARD);
+        shard.loop.submit(() -> shard.scatterGather.answerBy(rpcHandler));
     }
 
     /**
@@ -385,9 +386,9 @@ public final class Node {
      * @param question not to be modified
      * @param done runs once on a loop of this node, when all have answered or {@code millisMax} is over
      */
-    public void ask(@Nullable Long node, byte[] question, int millisMax, Consumer<PollResult> done) {
-        Shard shard = shards.get(Polls.SHARD);
-        shard.loop.submit(() -> shard.polls.ask(node, question, millisMax, done));
+    public void ask(@Nullable Long node, byte[] question, int millisMax, Consumer<ScatterGatherResult> done) {
+        Shard shard = shards.get(ScatterGather.SHARD);
+        shard.loop.submit(() -> shard.scatterGather.ask(node, question, millisMax, done));
     }
 
     /** Has all shards tell {@code tracer} each step of messages and connections; null: nobody. From any thread. */

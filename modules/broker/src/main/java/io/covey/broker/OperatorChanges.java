@@ -30,7 +30,7 @@ final class OperatorChanges {
      * @param done gets null if the client has come back meanwhile, or the bucket is silent
      */
     void awaySubscription(String clientId, long epoch, SubscriptionChange change, Consumer<@Nullable ReasonCode> done) {
-        new AwaySubscription(shard, clientId, epoch, change, done).begin();
+        new OfflineSubscriptionChange(shard, clientId, epoch, change, done).begin();
     }
 
     /** Moves the messages that wait in a session's queue to another session. */

@@ -4,9 +4,9 @@ import io.covey.bucket.Command;
 import io.covey.bucket.Origin;
 import io.covey.bucket.OutboxEffect;
 import io.covey.bucket.OutboxEntry;
+import io.covey.bucket.QuotaReason;
 import io.covey.bucket.Result;
 import io.covey.bucket.SharedCommand;
-import io.covey.bucket.Shortage;
 import io.covey.protocol.Message;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -162,7 +162,7 @@ final class OutboxDelivery implements Publication.Owner {
 
     @Override
     public void finished(Publication publication) {
-        Shortage refused = publication.refused;
+        QuotaReason refused = publication.refused;
         if (refused != null) {
             // The client is gone and cannot be told. The operator sees the loss among the dropped messages.
             shard.events.dropped(DropReason.of(refused), 1);

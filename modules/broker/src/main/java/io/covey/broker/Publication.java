@@ -1,8 +1,8 @@
 package io.covey.broker;
 
 import io.covey.bucket.Origin;
+import io.covey.bucket.QuotaReason;
 import io.covey.bucket.Result;
-import io.covey.bucket.Shortage;
 import io.covey.protocol.Message;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>spread</td><td>every bucket with a matching session gets an append</td></tr>
  * <tr><td>finished</td><td>every bucket has confirmed its append</td></tr></table>
  */
-final class Publication implements Consumer<Result>, Turn {
+final class Publication implements Consumer<Result>, QueuedPacket {
     final Owner owner;
     final Message message;
     /** The publisher's client id, for No Local. */
@@ -32,7 +32,7 @@ final class Publication implements Consumer<Result>, Turn {
     @Nullable
     Origin origin;
 
-    /** The next one with this topic that waits in the same line; kept by {@link RetainedAhead} alone. */
+    /** The next one with this topic that waits in the same line; kept by {@link PipelinedRetainedWrites} alone. */
     @Nullable
     Publication nextOfTopic;
 
@@ -52,7 +52,7 @@ final class Publication implements Consumer<Result>, Turn {
     boolean channelled;
     /** Which limit made a bucket refuse the message; null when none did. */
     @Nullable
-    Shortage refused;
+    QuotaReason refused;
 
     /** Hears how the publication gets on. Every result that it is given is confirmed. */
     interface Owner {

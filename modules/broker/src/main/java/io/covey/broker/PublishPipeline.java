@@ -3,8 +3,8 @@ package io.covey.broker;
 import io.covey.bucket.Command;
 import io.covey.bucket.Drop;
 import io.covey.bucket.Origin;
+import io.covey.bucket.QuotaReason;
 import io.covey.bucket.Result;
-import io.covey.bucket.Shortage;
 import io.covey.connection.PublishHandler;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
@@ -28,17 +28,17 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
 
     private final ShardConnection connection;
     private final Shard shard;
-    private final ArrayDeque<Turn> waiting = new ArrayDeque<>(0);
+    private final ArrayDeque<QueuedPacket> waiting = new ArrayDeque<>(0);
     /** Null unless a retained message waits behind other packets, or has done so since packets last began to wait. */
-    private @Nullable RetainedAhead ahead;
+    private @Nullable PipelinedRetainedWrites ahead;
 
     /** Null before the first publish of QoS 2 is released. */
     private TimerWheel.@Nullable Timer floors;
 
-    private @Nullable SourceNumbers numbers;
+    private @Nullable DeduplicationWatermarks numbers;
     private int inWork;
     /** The steps that publishes wait for; null when there are none. */
-    private @Nullable Precedence before;
+    private @Nullable OrderingBarrier before;
 
     /** Whether SUBSCRIBEs and UNSUBSCRIBEs wait for these steps, too. */
     private boolean alone;
@@ -62,7 +62,7 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
             begin.run();
         } else {
             inWork++;
-            add(new Turn.Request(begin));
+            add(new QueuedPacket.Request(begin));
         }
     }
 
@@ -73,14 +73,14 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
      * @return to be run when the step is complete, never from inside a call of the connection
      */
     Runnable holdBack(int millisMax) {
-        Precedence present = before == null ? new Precedence(shard, this::allInForce) : before;
+        OrderingBarrier present = before == null ? new OrderingBarrier(shard, this::allInForce) : before;
         before = present;
         return present.begin(millisMax);
     }
 
     /** Like {@link #holdBack}, and holds back SUBSCRIBEs and UNSUBSCRIBEs, too. */
     Runnable holdBackAll() {
-        Runnable step = holdBack(Precedence.BUCKETS_MILLIS_MAX);
+        Runnable step = holdBack(OrderingBarrier.BUCKETS_MILLIS_MAX);
         alone = true;
         inWork++;
         return () -> {
@@ -92,12 +92,12 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
     }
 
     /**
-     * Holds back publishes until the wills of the client's earlier connections are published. After {@link Precedence#WILLS_MILLIS_MAX}
+     * Holds back publishes until the wills of the client's earlier connections are published. After {@link OrderingBarrier#WILLS_MILLIS_MAX}
      * a publish waits only for a will of its own topic that is not dispatched yet [order is kept].
      */
     void holdBackForWills() {
         behindWills = true;
-        Runnable step = holdBack(Precedence.WILLS_MILLIS_MAX);
+        Runnable step = holdBack(OrderingBarrier.WILLS_MILLIS_MAX);
         shard.wills.precede(connection.clientId(), () -> {
             behindWills = false;
             step.run();
@@ -138,7 +138,7 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
             }
         }
         if (answered && shard.lanes.state.storageFull()) {
-            publication.refused = Shortage.STORAGE;
+            publication.refused = QuotaReason.STORAGE;
             return;
         }
         if (packetId != 0) {
@@ -161,9 +161,11 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
             return;
         }
         starting = true;
-        Turn next = waiting.peek();
+        QueuedPacket next = waiting.peek();
         while (next != null
-                && (next instanceof Publication publication ? start(publication) : begin((Turn.Request) next))) {
+                && (next instanceof Publication publication
+                        ? start(publication)
+                        : begin((QueuedPacket.Request) next))) {
             next = waiting.peek();
         }
         starting = false;
@@ -172,12 +174,12 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
         }
     }
 
-    private void add(Turn turn) {
+    private void add(QueuedPacket turn) {
         if (ahead == null
                 && !waiting.isEmpty()
                 && turn instanceof Publication publication
                 && publication.message.retain()) {
-            ahead = new RetainedAhead(this::retain, waiting);
+            ahead = new PipelinedRetainedWrites(this::retain, waiting);
         }
         waiting.add(turn);
         if (ahead != null) {
@@ -185,7 +187,7 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
         }
     }
 
-    private void remove(Turn first) {
+    private void remove(QueuedPacket first) {
         waiting.remove();
         if (waiting.isEmpty()) {
             ahead = null;
@@ -194,7 +196,7 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
         }
     }
 
-    private boolean begin(Turn.Request request) {
+    private boolean begin(QueuedPacket.Request request) {
         if (alone) {
             return false;
         }
@@ -221,7 +223,7 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
             return false;
         }
         boolean forNobody = publication.refused != null || publication.returned;
-        Congestion blocked = forNobody ? null : shard.fanOut.blocked(publication.message);
+        BackPressureSource blocked = forNobody ? null : shard.fanOut.blocked(publication.message);
         if (blocked != null) {
             connection.pause(blocked);
             return false;
@@ -232,7 +234,7 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
             return true;
         }
         noteNumber(publication);
-        Congestion congested = shard.fanOut.start(publication, shard.lastMillis());
+        BackPressureSource congested = shard.fanOut.start(publication, shard.lastMillis());
         channelled |= publication.channelled;
         if (congested != null) {
             connection.pause(congested);
@@ -253,9 +255,9 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
         if (origin == null) {
             return;
         }
-        SourceNumbers known = numbers;
+        DeduplicationWatermarks known = numbers;
         if (known == null) {
-            known = new SourceNumbers(shard.lanes, connection.clientId(), connection.incarnation());
+            known = new DeduplicationWatermarks(shard.lanes, connection.clientId(), connection.incarnation());
             numbers = known;
         }
         known.sent(origin.number(), shard.fanOut.partitions(publication.message.topic()));
@@ -318,7 +320,7 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
     }
 
     private void answer(Publication publication, ReasonCode reason) {
-        Shortage refused = publication.refused;
+        QuotaReason refused = publication.refused;
         if (publication.message.qos() == QoS.AT_MOST_ONCE) {
             if (refused != null) {
                 connection.events().dropped(DropReason.of(refused), 1);
@@ -383,7 +385,7 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
 
     /** Drops all publishes that wait: they must not overtake the one that a bucket has refused [order is kept]. The client gets no answer to them. */
     private void dropWaiting() {
-        for (Turn turn : waiting) {
+        for (QueuedPacket turn : waiting) {
             if (turn instanceof Publication publication) {
                 connection.countInFlight(publication.message, false);
             }

@@ -1,10 +1,10 @@
 package io.covey.broker;
 
 import io.covey.bucket.Command;
+import io.covey.bucket.MaintenanceCommand;
 import io.covey.bucket.QueueEntry;
 import io.covey.bucket.Result;
 import io.covey.bucket.Result.SessionDescription;
-import io.covey.bucket.UpkeepCommand;
 import io.covey.routing.ShardAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,7 +65,7 @@ public final class QueueMove {
             tellFull();
             return;
         }
-        ask(from, new UpkeepCommand.ReadQueue(from, true, Math.min(PART_MAX, room)), result -> {
+        ask(from, new MaintenanceCommand.ReadQueue(from, true, Math.min(PART_MAX, room)), result -> {
             Result.Queue queue = (Result.Queue) result;
             left = left < 0 ? queue.messages() : left; // what comes from now on stays
             if (!queue.present()) {
@@ -154,9 +154,9 @@ public final class QueueMove {
 
     private void remove(SessionDescription target, List<QueueEntry> entries) {
         List<Long> fingerprints = entries.stream()
-                .map(entry -> UpkeepCommand.RemoveWaiting.fingerprint(entry.message()))
+                .map(entry -> MaintenanceCommand.RemoveWaiting.fingerprint(entry.message()))
                 .toList();
-        ask(from, new UpkeepCommand.RemoveWaiting(from, fingerprints), removed -> {
+        ask(from, new MaintenanceCommand.RemoveWaiting(from, fingerprints), removed -> {
             moved += entries.size();
             left -= entries.size();
             read(target);

@@ -1,8 +1,8 @@
 package io.covey.broker;
 
 import io.covey.bucket.Command;
+import io.covey.bucket.MaintenanceCommand;
 import io.covey.bucket.Result;
-import io.covey.bucket.UpkeepCommand;
 import io.covey.protocol.TopicFilters;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -87,7 +87,7 @@ final class RetainedReads {
 
     private void ask(Line line) {
         List<Read> reads = new ArrayList<>();
-        while (!line.waiting.isEmpty() && reads.size() < UpkeepCommand.FindRetained.MAX) {
+        while (!line.waiting.isEmpty() && reads.size() < MaintenanceCommand.FindRetained.MAX) {
             Read next = line.waiting.remove();
             if (next.reader.begins()) {
                 reads.add(next);
@@ -98,7 +98,7 @@ final class RetainedReads {
         } else {
             lanes.ask(
                     line.partition,
-                    new UpkeepCommand.FindRetained(
+                    new MaintenanceCommand.FindRetained(
                             reads.stream().map(Read::question).toList()),
                     result -> answered(line, reads, ((Result.RetainedPages) result).pages()));
         }

@@ -17,7 +17,7 @@ final class SessionQueue {
     private final Connection connection;
     private final DeliveryProgress progress;
     /** Null before the first, and so for every transient session. */
-    private @Nullable Acknowledgements acknowledgements;
+    private @Nullable AckBatcher acknowledgements;
 
     /** @param client a connection whose session is open */
     SessionQueue(ShardConnection client, Shard shard, Connection connection, DeliveryProgress progress) {
@@ -27,10 +27,10 @@ final class SessionQueue {
         this.progress = progress;
     }
 
-    Acknowledgements acknowledgements() {
-        Acknowledgements present = acknowledgements;
+    AckBatcher acknowledgements() {
+        AckBatcher present = acknowledgements;
         if (present == null) {
-            present = new Acknowledgements(client.lane(), client.clientId(), client.epoch(), this::acknowledged);
+            present = new AckBatcher(client.lane(), client.clientId(), client.epoch(), this::acknowledged);
             acknowledgements = present;
         }
         return present;

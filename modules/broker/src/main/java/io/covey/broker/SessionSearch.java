@@ -1,8 +1,8 @@
 package io.covey.broker;
 
+import io.covey.bucket.MaintenanceCommand;
 import io.covey.bucket.Result;
 import io.covey.bucket.SessionSelection;
-import io.covey.bucket.UpkeepCommand;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,16 +19,16 @@ final class SessionSearch {
 
     /** One question, and the part of its answer that has come. */
     private final class Question {
-        private final UpkeepCommand command;
-        private final UpkeepCommand.Order order;
+        private final MaintenanceCommand command;
+        private final MaintenanceCommand.Order order;
         private final int max;
-        private final SessionsAnswer answer;
+        private final SessionsCallback answer;
         private final List<Result.SessionLine> sessions = new ArrayList<>();
         private int selected;
         private int missing = shard.lanes.count();
         private boolean answered;
 
-        Question(UpkeepCommand command, UpkeepCommand.Order order, int max, SessionsAnswer answer) {
+        Question(MaintenanceCommand command, MaintenanceCommand.Order order, int max, SessionsCallback answer) {
             this.command = command;
             this.order = order;
             this.max = max;
@@ -76,12 +76,12 @@ final class SessionSearch {
     }
 
     /** Lists at most {@code max} sessions, the first ones in this order. */
-    void list(SessionSelection selection, UpkeepCommand.Order order, int max, SessionsAnswer answer) {
-        new Question(new UpkeepCommand.ListSessions(selection, order, max), order, max, answer).ask();
+    void list(SessionSelection selection, MaintenanceCommand.Order order, int max, SessionsCallback answer) {
+        new Question(new MaintenanceCommand.ListSessions(selection, order, max), order, max, answer).ask();
     }
 
     /** Ends sessions that have no connection. Goes on after {@link #MILLIS_MAX}, when the answer has told how far it is. */
-    void end(SessionSelection selection, SessionsAnswer answer) {
-        new Question(new UpkeepCommand.EndSessions(selection), UpkeepCommand.Order.ABSENT, 0, answer).ask();
+    void end(SessionSelection selection, SessionsCallback answer) {
+        new Question(new MaintenanceCommand.EndSessions(selection), MaintenanceCommand.Order.ABSENT, 0, answer).ask();
     }
 }

@@ -54,22 +54,22 @@ final class Shard implements BucketCommands {
     final Channels channels;
     final FanOut fanOut;
     final SharedLoans loans;
-    final Registry registry;
-    final Vacancies vacancies;
+    final ConnectionRegistry registry;
+    final PendingTakeovers pendingTakeovers;
     final Takeovers takeovers;
-    final Wills wills;
+    final WillPublisher wills;
     final WillQueues willQueues;
-    final Kicks kicks;
+    final TakeoverRequests takeoverRequests;
     final RetainedReads retainedReads;
-    final UnreadMessages unread;
+    final UnreadMemoryBudget unread;
     final SystemTopics systemTopics;
     private final Hints hints;
     private final Reconciler reconciler;
     private final OutboxDelivery outbox;
-    private final Inquiries inquiries;
-    private final FigureExchange figures;
+    private final SessionLookup sessionLookup;
+    private final StatisticsExchange figures;
     final SessionSearch search;
-    final Polls polls;
+    final ScatterGather scatterGather;
     final TopicSearch topics;
     final ClientSearch clients;
     final OperatorChanges changes;
@@ -107,7 +107,7 @@ final class Shard implements BucketCommands {
         this.authenticator = ports.authenticator;
         this.events = ports.events;
         this.announcer = ports.announcer;
-        this.wills = new Wills(this);
+        this.wills = new WillPublisher(this);
         this.lanes = new Lanes(
                 ports.settings,
                 self,
@@ -123,23 +123,23 @@ final class Shard implements BucketCommands {
                 });
         this.wheel = new TimerWheel(loop);
         this.channels = new Channels(self, loop, link, ports.state, events, this::arrived);
-        this.registry = new Registry(lanes);
+        this.registry = new ConnectionRegistry(lanes);
         this.loans = new SharedLoans(lanes, registry, subscriptions);
         this.fanOut = new FanOut(lanes, channels, subscriptions, loans);
         this.systemTopics = new SystemTopics(fanOut);
-        this.figures = new FigureExchange(link, ports.state);
-        this.vacancies = new Vacancies(this);
+        this.figures = new StatisticsExchange(link, ports.state);
+        this.pendingTakeovers = new PendingTakeovers(this);
         this.takeovers = new Takeovers(this);
-        this.kicks = new Kicks(this);
+        this.takeoverRequests = new TakeoverRequests(this);
         this.retainedReads = new RetainedReads(lanes);
-        this.unread = new UnreadMessages(settings.waiting().unreadBytesMax());
+        this.unread = new UnreadMemoryBudget(settings.waiting().unreadBytesMax());
         this.hints = new Hints(loop, link);
         this.reconciler = new Reconciler(this);
         this.outbox = new OutboxDelivery(this);
         this.willQueues = new WillQueues(this, outbox::leave);
-        this.inquiries = new Inquiries(this);
+        this.sessionLookup = new SessionLookup(this);
         this.search = new SessionSearch(this);
-        this.polls = new Polls(this);
+        this.scatterGather = new ScatterGather(this);
         this.topics = new TopicSearch(this);
         this.clients = new ClientSearch(this);
         this.changes = new OperatorChanges(this);
@@ -235,19 +235,19 @@ final class Shard implements BucketCommands {
         } else if (message instanceof ShardMessage.PublishesReceived received) {
             channels.received(received);
         } else if (message instanceof ShardMessage.Kick kick) {
-            kicks.take(kick);
+            takeoverRequests.take(kick);
         } else if (message instanceof ShardMessage.Kicked kicked) {
             fanOut.heardOf(kicked.clusterMillis());
-            vacancies.vacated(kicked.clientId(), kicked.epoch());
+            pendingTakeovers.vacated(kicked.clientId(), kicked.epoch());
             takeovers.kicked(kicked);
         } else if (message instanceof ShardMessage.ConnectionQuery query) {
-            inquiries.answer(query);
+            sessionLookup.answer(query);
         } else if (message instanceof ShardMessage.ConnectionAnswer answer) {
-            inquiries.answered(answer);
+            sessionLookup.answered(answer);
         } else if (message instanceof ShardMessage.Question question) {
-            polls.answer(question);
+            scatterGather.answer(question);
         } else if (message instanceof ShardMessage.Reply reply) {
-            polls.answered(reply);
+            scatterGather.answered(reply);
         } else if (message instanceof ShardMessage.Figures told) {
             figures.told(told);
         } else {
@@ -305,8 +305,8 @@ final class Shard implements BucketCommands {
     }
 
     /** Asks for the session of a client id, in whichever bucket and shard it is. */
-    void describe(String clientId, SessionAnswer answer) {
-        inquiries.ask(clientId, answer);
+    void describe(String clientId, SessionCallback answer) {
+        sessionLookup.ask(clientId, answer);
     }
 
     /**
@@ -350,7 +350,7 @@ final class Shard implements BucketCommands {
     void members(MembershipView view) {
         if (!over) {
             channels.members();
-            vacancies.resend();
+            pendingTakeovers.resend();
             takeovers.resend();
             reconciler.reconcileAll();
         }
@@ -482,8 +482,8 @@ final class Shard implements BucketCommands {
         outbox.close();
         wills.close();
         willQueues.close();
-        inquiries.close();
-        polls.close();
+        sessionLookup.close();
+        scatterGather.close();
         wheel.close();
         events.subscriptions(0, 0);
         for (ShardConnection connection : List.copyOf(connections)) {

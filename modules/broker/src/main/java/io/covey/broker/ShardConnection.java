@@ -46,7 +46,7 @@ final class ShardConnection implements ClientInput, Subscriber {
     private final TimerWheel.Timer tick = new TimerWheel.Timer(this::tick);
     private final ConnectionSubscriptions subscriptions;
     private final SharedMemberships memberships;
-    private final Opening opening;
+    private final SessionOpener opening;
     private final DeliveryProgress progress;
 
     private Phase phase = Phase.NEW;
@@ -63,7 +63,7 @@ final class ShardConnection implements ClientInput, Subscriber {
     private long continuedMillis = Long.MIN_VALUE;
 
     private @Nullable SessionQueue queue;
-    private @Nullable Departure departure;
+    private @Nullable ConnectionTeardown departure;
 
     private enum Phase {
         NEW,
@@ -81,7 +81,7 @@ final class ShardConnection implements ClientInput, Subscriber {
 
     ShardConnection(Shard shard, ClientConnection wire) {
         this.shard = shard;
-        this.events = wire.isOwn() ? new SilentEvents() : shard.events;
+        this.events = wire.isOwn() ? new NoOpEvents() : shard.events;
         this.progress = new DeliveryProgress(shard);
         this.output = new WireOutput(this, wire, events, progress);
         this.pipeline = new PublishPipeline(this, shard);
@@ -97,7 +97,7 @@ final class ShardConnection implements ClientInput, Subscriber {
                 wire.isOfCluster() ? settings.ofCluster() : settings,
                 shard.loop::uniqueLong,
                 now);
-        this.opening = new Opening(this, shard, output, connection);
+        this.opening = new SessionOpener(this, shard, output, connection);
         wakeAt(connection.nextDeadlineMillis());
     }
 
@@ -125,7 +125,7 @@ final class ShardConnection implements ClientInput, Subscriber {
         return epoch;
     }
 
-    Opening opening() {
+    SessionOpener opening() {
         return opening;
     }
 
@@ -239,7 +239,7 @@ final class ShardConnection implements ClientInput, Subscriber {
         output.lost();
         if (shard.mayServe()) {
             connection.lost(shard.nowMillis());
-            if (!connection.wantsSession() && shard.vacancies.withdraw(this)) {
+            if (!connection.wantsSession() && shard.pendingTakeovers.withdraw(this)) {
                 overtaken();
             }
             settle();
@@ -382,7 +382,7 @@ final class ShardConnection implements ClientInput, Subscriber {
     }
 
     /** Stops reading from the client, because a lane or channel has too much to do. */
-    void pause(Congestion congestion) {
+    void pause(BackPressureSource congestion) {
         if (output.pause()) {
             congestion.resumeLater(this);
         }
@@ -500,8 +500,8 @@ final class ShardConnection implements ClientInput, Subscriber {
         }
     }
 
-    private Departure leave() {
-        Departure leaving = new Departure(this, shard, pipeline);
+    private ConnectionTeardown leave() {
+        ConnectionTeardown leaving = new ConnectionTeardown(this, shard, pipeline);
         departure = leaving;
         phase = Phase.DRAINING;
         progress.moved();
@@ -516,7 +516,7 @@ final class ShardConnection implements ClientInput, Subscriber {
 
     /** Reports the end once all publishes are complete. */
     void drain() {
-        Departure leaving = departure;
+        ConnectionTeardown leaving = departure;
         if (leaving == null || phase != Phase.DRAINING || !leaving.isComplete()) {
             return;
         }
@@ -526,7 +526,7 @@ final class ShardConnection implements ClientInput, Subscriber {
 
     /** Closes the connection for this reason. */
     void shutDown(ReasonCode reason) {
-        if (shard.vacancies.withdraw(this)) {
+        if (shard.pendingTakeovers.withdraw(this)) {
             phase = Phase.OVER;
         }
         connection.shutDown(reason, shard.nowMillis());

@@ -67,7 +67,7 @@ public sealed interface ShardMessage extends NodeMessage {
     /** What was asked for by the query of this number; null where there is no such connection, or its session is not open yet. */
     record ConnectionAnswer(long number, @Nullable LiveConnection live) implements ShardMessage {}
 
-    /** A question of an operator ({@link Polls}); not to be modified. */
+    /** A question of an operator ({@link ScatterGather}); not to be modified. */
     record Question(ShardAddress replyTo, long number, byte[] text) implements ShardMessage {}
 
     /** What a node has answered to the question of this number; not to be modified. */

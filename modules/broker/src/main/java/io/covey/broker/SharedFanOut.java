@@ -32,8 +32,8 @@ final class SharedFanOut {
     private final Channels channels;
     private final LocalSubscriptions<ShardConnection> subscriptions;
     private final Routes routes;
-    private final RecentOrigins recent = new RecentOrigins();
-    private final TopicMemory<Turn> turns = new TopicMemory<>(TURNS_MAX);
+    private final PublishDeduplicator recent = new PublishDeduplicator();
+    private final TopicCache<Turn> turns = new TopicCache<>(TURNS_MAX);
     private @Nullable Tracer tracer;
 
     /** The newest routes. */
@@ -85,8 +85,8 @@ final class SharedFanOut {
 
     /** The channel that has no room, where a publish of QoS above 0 to this group has no other way; else null. */
     @Nullable
-    Congestion blocked(SharedRoute route) {
-        Congestion full = null;
+    BackPressureSource blocked(SharedRoute route) {
+        BackPressureSource full = null;
         for (ShardAddress shard : route.shards()) {
             full = shard.equals(lanes.self) ? null : channels.full(shard);
             if (full == null) {
@@ -102,7 +102,7 @@ final class SharedFanOut {
      * @return the channel where its publisher is to pause; or null
      */
     @Nullable
-    Congestion start(Publication publication, SharedRoute route) {
+    BackPressureSource start(Publication publication, SharedRoute route) {
         if (route.shards().isEmpty()) {
             return null;
         }
@@ -118,7 +118,7 @@ final class SharedFanOut {
         return send(chosen, new Passed(route.filter(), publication.publisher, publication.message, 0), origin);
     }
 
-    private @Nullable Congestion send(ShardAddress shard, Passed passed, @Nullable Origin origin) {
+    private @Nullable BackPressureSource send(ShardAddress shard, Passed passed, @Nullable Origin origin) {
         return channels.offer(
                 shard,
                 new ShardMessage.Publishes.Item(

@@ -20,9 +20,9 @@ import java.util.Map;
  */
 final class SharedLoans {
     private final Lanes lanes;
-    private final Registry registry;
+    private final ConnectionRegistry registry;
     private final LocalSubscriptions<ShardConnection> subscriptions;
-    private final RecentOrigins seen = new RecentOrigins();
+    private final PublishDeduplicator seen = new PublishDeduplicator();
     private final Map<Borrower, Settled> unsettled = new LinkedHashMap<>();
     private boolean flushing;
 
@@ -33,7 +33,7 @@ final class SharedLoans {
         private final List<Long> returned = new ArrayList<>();
     }
 
-    SharedLoans(Lanes lanes, Registry registry, LocalSubscriptions<ShardConnection> subscriptions) {
+    SharedLoans(Lanes lanes, ConnectionRegistry registry, LocalSubscriptions<ShardConnection> subscriptions) {
         this.lanes = lanes;
         this.registry = registry;
         this.subscriptions = subscriptions;

@@ -176,7 +176,7 @@ final class SubscribeFlow {
             joinGroups(); // a client that has left joins with its next connection
         }
         if (connection.persistent()) {
-            inForce = pipeline.holdBack(Precedence.BUCKETS_MILLIS_MAX);
+            inForce = pipeline.holdBack(OrderingBarrier.BUCKETS_MILLIS_MAX);
             connection
                     .lane()
                     .submit(
@@ -189,7 +189,7 @@ final class SubscribeFlow {
                 existed.add(shard.subscriptions.add(connection, subscription));
             }
             planReads(existed);
-            inForce = pipeline.holdBack(Precedence.ROUTES_MILLIS_MAX);
+            inForce = pipeline.holdBack(OrderingBarrier.ROUTES_MILLIS_MAX);
             shard.announceRoutes(this::routesLive);
         }
     }
@@ -215,7 +215,7 @@ final class SubscribeFlow {
     private void stored(Result result) {
         Runnable atBucket = inForce;
         if (result instanceof Result.SubscriptionsChanged) {
-            inForce = pipeline.holdBack(Precedence.ROUTES_MILLIS_MAX);
+            inForce = pipeline.holdBack(OrderingBarrier.ROUTES_MILLIS_MAX);
         }
         atBucket.run();
         if (!connection.isOpen()) {

@@ -21,7 +21,7 @@ final class Takeovers { // [MQTT311-3.1.4-2]
 
     private final Shard shard;
     private final Map<String, List<Takeover>> pending = new LinkedHashMap<>();
-    private final Repetition resending;
+    private final RepeatingTimer resending;
 
     /** A connection that waits. */
     private static final class Takeover {
@@ -41,7 +41,7 @@ final class Takeovers { // [MQTT311-3.1.4-2]
 
     Takeovers(Shard shard) {
         this.shard = shard;
-        this.resending = new Repetition(shard, () -> !pending.isEmpty(), this::resend);
+        this.resending = new RepeatingTimer(shard, () -> !pending.isEmpty(), this::resend);
     }
 
     /** Lets the connection go on once it is the only one of its client id. */
@@ -120,7 +120,7 @@ final class Takeovers { // [MQTT311-3.1.4-2]
         if (!isPending(clientId) && !shard.registry.isDraining(clientId, Long.MAX_VALUE)) {
             shard.wills.release(clientId);
         }
-        shard.kicks.reconsider(clientId);
+        shard.takeoverRequests.reconsider(clientId);
     }
 
     private void proceedInOrder(String clientId) {

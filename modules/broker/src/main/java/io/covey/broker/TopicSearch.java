@@ -1,8 +1,8 @@
 package io.covey.broker;
 
+import io.covey.bucket.MaintenanceCommand;
 import io.covey.bucket.Result;
 import io.covey.bucket.TopicOrder;
-import io.covey.bucket.UpkeepCommand;
 import io.covey.connection.Permissions;
 import io.covey.protocol.Message;
 import io.covey.protocol.TopicFilters;
@@ -29,23 +29,23 @@ final class TopicSearch {
     }
 
     /** Finds the durable sessions that get publishes of a topic, at most {@code max} of each partition. */
-    void receivers(String topic, int max, ReceiversAnswer answer) {
+    void receivers(String topic, int max, ReceiversCallback answer) {
         if (!shard.takesClients()) {
             answer.unavailable(NOT_SERVING);
         } else {
-            new Receivers(new UpkeepCommand.FindReceivers(topic, max), answer).ask();
+            new Receivers(new MaintenanceCommand.FindReceivers(topic, max), answer).ask();
         }
     }
 
     private final class Receivers {
-        private final UpkeepCommand.FindReceivers command;
-        private final ReceiversAnswer answer;
+        private final MaintenanceCommand.FindReceivers command;
+        private final ReceiversCallback answer;
         private final List<Result.Receiver> first = new ArrayList<>();
         private int selected;
         private int missing = shard.lanes.count();
         private boolean answered;
 
-        Receivers(UpkeepCommand.FindReceivers command, ReceiversAnswer answer) {
+        Receivers(MaintenanceCommand.FindReceivers command, ReceiversCallback answer) {
             this.command = command;
             this.answer = answer;
         }
@@ -102,10 +102,10 @@ final class TopicSearch {
     }
 
     /** Hands over what this shard knows of a client and a topic. */
-    void clue(String clientId, String topic, Consumer<TopicClue> answer) {
+    void clue(String clientId, String topic, Consumer<TopicDiagnostics> answer) {
         ShardConnection connection = shard.registry.current(clientId);
         Permissions permissions = connection == null ? null : connection.permissions();
-        answer.accept(new TopicClue(
+        answer.accept(new TopicDiagnostics(
                 permissions != null,
                 permissions == null ? null : permissions.whyNotSubscribe(topic),
                 permissions == null ? null : permissions.whyNotReceive(topic),
@@ -120,7 +120,7 @@ final class TopicSearch {
      * @param after the topic after which the page begins, or the empty string
      * @param max how many messages to list, at least 1
      */
-    void retained(String filter, Predicate<Message> wanted, String after, int max, RetainedAnswer answer) {
+    void retained(String filter, Predicate<Message> wanted, String after, int max, RetainedCallback answer) {
         if (!shard.takesClients()) {
             answer.unavailable(NOT_SERVING);
             return;

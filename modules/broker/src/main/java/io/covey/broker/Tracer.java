@@ -1,7 +1,7 @@
 package io.covey.broker;
 
-import io.covey.bucket.QueueWatch;
-import io.covey.bucket.Shortage;
+import io.covey.bucket.QueueObserver;
+import io.covey.bucket.QuotaReason;
 import io.covey.connection.ConnectionEvent;
 import io.covey.protocol.ControlPacket;
 import io.covey.protocol.Delivery;
@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Hears each step of messages and connections at one node. Shards have one only while an operator follows something, so that all others pay for one look at a
- * field. Called on shards' loops and, for {@link QueueWatch}, on partitions' threads; must not block.
+ * field. Called on shards' loops and, for {@link QueueObserver}, on partitions' threads; must not block.
  */
-public interface Tracer extends QueueWatch {
+public interface Tracer extends QueueObserver {
     /** Something happened to a connection, or to one of its messages. */
     void connection(ClientName client, ConnectionEvent event, ReasonCode reason, String detail);
 
@@ -37,10 +37,10 @@ public interface Tracer extends QueueWatch {
     void will(String clientId, Message message);
 
     /** The bucket of the topic, with its backups, has stored the retained message, or refused it. */
-    void retained(String publisher, Message message, @Nullable Shortage refused);
+    void retained(String publisher, Message message, @Nullable QuotaReason refused);
 
     /** The bucket of some matching sessions, with its backups, has stored the message, or refused it. */
-    void stored(String publisher, Message message, int receivers, @Nullable Shortage refused);
+    void stored(String publisher, Message message, int receivers, @Nullable QuotaReason refused);
 
     /** A message was dropped on its way to other shards and to members of Shared Subscriptions. */
     void dropped(String publisher, Message message, DropReason reason);

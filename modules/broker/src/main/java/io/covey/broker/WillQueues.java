@@ -28,7 +28,7 @@ final class WillQueues {
      * From this age on, a will is not left to another shard. That shard has published it by then, or the bucket's response to the
      * CONNECT was too large to list the will.
      */
-    private static final int LEFT_MILLIS_MAX = Opening.MILLIS_MAX;
+    private static final int LEFT_MILLIS_MAX = SessionOpener.MILLIS_MAX;
 
     private final Shard shard;
     private final Consumer<Publication> left;

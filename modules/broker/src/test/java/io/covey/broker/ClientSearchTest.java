@@ -18,7 +18,7 @@ class ClientSearchTest {
     private final TestCluster cluster = new TestCluster();
     private final TestCluster.TestNode node = cluster.start(1, 1);
 
-    private static final class Page implements ClientsAnswer {
+    private static final class Page implements ClientsCallback {
         private final List<String> clientIds = new ArrayList<>();
         private @Nullable String next;
         private int answers;

@@ -19,7 +19,7 @@ class InquiriesTest {
     private final TestCluster.TestNode two = cluster.start(2, 2);
     private final Answers answers = new Answers();
 
-    private static final class Answers implements SessionAnswer {
+    private static final class Answers implements SessionCallback {
         private final List<Object> all = new ArrayList<>();
 
         @Override
@@ -154,7 +154,7 @@ class InquiriesTest {
         cluster.lost = message -> message instanceof ShardMessage.ConnectionQuery;
 
         one.node.describe("s", answers);
-        cluster.time.pass(Inquiries.OWNER_MILLIS_MAX + 20);
+        cluster.time.pass(SessionLookup.OWNER_MILLIS_MAX + 20);
 
         assertThat(((SessionReport) answers.all.get(0)).state()).isEqualTo(SendState.CONNECTION_UNKNOWN);
         cluster.time.pass(3_000);
@@ -166,7 +166,7 @@ class InquiriesTest {
         cluster.buckets.script = submission -> Fault.REFUSED;
 
         one.node.describe("s", answers);
-        cluster.time.pass(Inquiries.MILLIS_MAX + 20);
+        cluster.time.pass(SessionLookup.MILLIS_MAX + 20);
 
         assertThat(answers.all).containsExactly("bucket unavailable: it did not answer in time");
     }
@@ -187,7 +187,7 @@ class InquiriesTest {
     @Test
     void moreQuestionsThanMayWaitAreRefused() {
         cluster.buckets.script = submission -> Fault.REFUSED;
-        for (int i = 0; i <= Inquiries.PENDING_MAX; i++) {
+        for (int i = 0; i <= SessionLookup.PENDING_MAX; i++) {
             one.node.describe("s", answers);
         }
         cluster.time.pass(1);

@@ -218,7 +218,7 @@ class LaneTest {
     @Test
     void acknowledgementsOfASessionAreMergedAndGoFirst() {
         List<long[]> received = new ArrayList<>();
-        Acknowledgements of = new Acknowledgements(lane, "c", 7, (sequences, result) -> {
+        AckBatcher of = new AckBatcher(lane, "c", 7, (sequences, result) -> {
             received.add(sequences);
             assertThat(result).isInstanceOf(Result.Fenced.class);
         });
@@ -242,7 +242,7 @@ class LaneTest {
 
     @Test
     void flushedAcknowledgementsStayBeforeWhatFollows() {
-        Acknowledgements of = new Acknowledgements(lane, "c", 7, (sequences, result) -> {});
+        AckBatcher of = new AckBatcher(lane, "c", 7, (sequences, result) -> {});
         time.turn(() -> {
             lane.submit(tick(), true, result -> {});
             of.released(1);
@@ -261,7 +261,7 @@ class LaneTest {
     void manyAcknowledgingSessionsDoNotStarveOtherCommands() {
         time.turn(() -> {
             for (int i = 0; i < 500; i++) {
-                new Acknowledgements(lane, "c" + i, 7, (sequences, result) -> {}).released(1);
+                new AckBatcher(lane, "c" + i, 7, (sequences, result) -> {}).released(1);
             }
         });
         submit(lane, 100, true);

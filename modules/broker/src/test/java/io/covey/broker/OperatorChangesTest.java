@@ -26,7 +26,7 @@ class OperatorChangesTest {
 
     private long epochOf(String clientId) {
         List<Long> epochs = new ArrayList<>();
-        node.node.describe(clientId, new SessionAnswer() {
+        node.node.describe(clientId, new SessionCallback() {
             @Override
             public void found(SessionReport report) {
                 epochs.add(report.session().epoch());

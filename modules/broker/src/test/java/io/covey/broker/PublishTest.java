@@ -7,7 +7,7 @@ import io.covey.bucket.Batch;
 import io.covey.bucket.BucketLimits;
 import io.covey.bucket.Command;
 import io.covey.bucket.Partitions;
-import io.covey.bucket.Shortage;
+import io.covey.bucket.QuotaReason;
 import io.covey.protocol.PubAck;
 import io.covey.protocol.PubComp;
 import io.covey.protocol.PubRec;
@@ -237,7 +237,7 @@ class PublishTest {
         assertThat(publisher.all(PubRec.class))
                 .extracting(PubRec::reason)
                 .containsExactly(ReasonCode.QUOTA_EXCEEDED, ReasonCode.SUCCESS);
-        assertThat(smallNode.events.shortages).containsExactly(Shortage.BUCKET, Shortage.BUCKET);
+        assertThat(smallNode.events.shortages).containsExactly(QuotaReason.BUCKET, QuotaReason.BUCKET);
         TestClient back = smallNode.client().connect("spacious", false, 60);
         small.time.pass(50);
         assertThat(back.payloads())

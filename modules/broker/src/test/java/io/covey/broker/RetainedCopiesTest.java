@@ -132,7 +132,7 @@ class RetainedCopiesTest {
         for (int i = 1; i <= 15; i++) {
             client.subscribe("a", QoS.AT_LEAST_ONCE);
             client.unsubscribe("a");
-            pass(RetainedCopies.UNDER_WAY_MILLIS / 10);
+            pass(RetainedDeduplicator.UNDER_WAY_MILLIS / 10);
             assertThat(client.payloads()).hasSize(i);
         }
     }

@@ -6,7 +6,7 @@ import io.covey.broker.TestBuckets.Fault;
 import io.covey.broker.TestClient.Got;
 import io.covey.bucket.BucketLimits;
 import io.covey.bucket.Command;
-import io.covey.bucket.UpkeepCommand;
+import io.covey.bucket.MaintenanceCommand;
 import io.covey.protocol.Properties;
 import io.covey.protocol.PubAck;
 import io.covey.protocol.PubComp;
@@ -82,7 +82,7 @@ class RetainedTest {
         pass(100);
 
         assertThat(client.payloads()).containsExactly("1");
-        List<UpkeepCommand.FindRetained> asked = cluster.buckets.commands(UpkeepCommand.FindRetained.class);
+        List<MaintenanceCommand.FindRetained> asked = cluster.buckets.commands(MaintenanceCommand.FindRetained.class);
         assertThat(asked.stream().mapToInt(each -> each.reads().size()).sum()).isEqualTo(100 * TestCluster.PARTITIONS);
         assertThat(asked.size()).isLessThan(10 * TestCluster.PARTITIONS);
     }
@@ -380,7 +380,7 @@ class RetainedTest {
         }
         pass(50);
         cluster.buckets.script =
-                submission -> submission.has(UpkeepCommand.FindRetained.class) ? Fault.ANSWER_HELD : Fault.NONE;
+                submission -> submission.has(MaintenanceCommand.FindRetained.class) ? Fault.ANSWER_HELD : Fault.NONE;
         client.packet(new Subscribe(
                 9, Properties.EMPTY, List.of(new SubscriptionRequest("a", QoS.AT_LEAST_ONCE, false, true, 0))));
         pass(50);
@@ -406,7 +406,7 @@ class RetainedTest {
         TestClient client = node.client().connect("c", true, 0);
         TestClient publisher = node.client().connect("p", true, 0);
         cluster.buckets.script =
-                submission -> submission.has(UpkeepCommand.FindRetained.class) ? Fault.ANSWER_HELD : Fault.NONE;
+                submission -> submission.has(MaintenanceCommand.FindRetained.class) ? Fault.ANSWER_HELD : Fault.NONE;
         client.packet(new Subscribe(
                 1, Properties.EMPTY, List.of(new SubscriptionRequest("a", QoS.AT_LEAST_ONCE, false, true, 0))));
         pass(50);

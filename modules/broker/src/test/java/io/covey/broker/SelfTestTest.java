@@ -2,7 +2,7 @@ package io.covey.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.covey.bucket.BucketFigures;
+import io.covey.bucket.BucketStatistics;
 import io.covey.bucket.Command;
 import io.covey.connection.AuthenticationStep;
 import io.covey.protocol.ReasonCode;
@@ -19,7 +19,7 @@ class SelfTestTest {
         assertThat(node.events.connections).as("events of connections").isEmpty();
         assertThat(node.events.acknowledged + node.events.refused).isZero();
         for (int partition = 0; partition < TestCluster.PARTITIONS; partition++) {
-            BucketFigures figures = cluster.buckets.figures(partition);
+            BucketStatistics figures = cluster.buckets.figures(partition);
             assertThat(figures.sessions().all()
                             + figures.sessions().connected()
                             + figures.retained().messages())

@@ -35,7 +35,7 @@ class StuckSessionTest {
 
     private LiveConnection live() {
         List<SessionReport> reports = new ArrayList<>();
-        one.node.describe("s", new SessionAnswer() {
+        one.node.describe("s", new SessionCallback() {
             @Override
             public void found(SessionReport report) {
                 reports.add(report);
@@ -129,7 +129,7 @@ class StuckSessionTest {
     @Test
     void whoStaysBehindAlthoughAskedForIsStuckUntilItMoves() {
         List<Integer> counted = new ArrayList<>();
-        StuckWatch watch = new StuckWatch(STUCK_MILLIS, two.events, counted::add);
+        StuckSessionDetector watch = new StuckSessionDetector(STUCK_MILLIS, two.events, counted::add);
 
         watch.behind(true, 1_000);
         watch.behind(true, 1_000 + STUCK_MILLIS - 1);

@@ -222,7 +222,7 @@ class SuccessionTest {
                 connect("c", 0, null),
                 subscribe("answer", QoS.AT_LEAST_ONCE),
                 publish("device/request", "?", QoS.AT_LEAST_ONCE, false));
-        pass(Precedence.ROUTES_MILLIS_MAX + 100);
+        pass(OrderingBarrier.ROUTES_MILLIS_MAX + 100);
 
         assertThat(transientWatcher.payloads()).containsExactly("?");
         assertThat(client.subAck()).isNull();
@@ -239,7 +239,7 @@ class SuccessionTest {
                 connect("c", 600, null),
                 subscribe("answer", QoS.AT_LEAST_ONCE),
                 publish("device/request", "?", QoS.AT_LEAST_ONCE, false));
-        pass(Precedence.ROUTES_MILLIS_MAX - 100);
+        pass(OrderingBarrier.ROUTES_MILLIS_MAX - 100);
         assertThat(transientWatcher.payloads()).isEmpty();
         pass(200);
 

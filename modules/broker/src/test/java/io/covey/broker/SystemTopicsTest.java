@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.TestClient.Got;
 import io.covey.bucket.Command;
-import io.covey.bucket.UpkeepCommand;
+import io.covey.bucket.MaintenanceCommand;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -104,7 +104,7 @@ class SystemTopicsTest {
                 .noneMatch(command -> command instanceof Command.Append
                         || command instanceof Command.Retain
                         || command instanceof Command.Enqueue
-                        || command instanceof UpkeepCommand.FindRetained);
+                        || command instanceof MaintenanceCommand.FindRetained);
         assertThat(cluster.sent).isEmpty();
         assertThat(sent).as("sent messages").isEmpty();
     }

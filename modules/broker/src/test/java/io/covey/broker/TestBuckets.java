@@ -1,14 +1,14 @@
 package io.covey.broker;
 
+import io.covey.bucket.ApplyContext;
 import io.covey.bucket.Batch;
 import io.covey.bucket.BatchOutcome;
+import io.covey.bucket.BatchRejection;
 import io.covey.bucket.BatchResult;
 import io.covey.bucket.Bucket;
-import io.covey.bucket.BucketFigures;
 import io.covey.bucket.BucketLimits;
+import io.covey.bucket.BucketStatistics;
 import io.covey.bucket.Command;
-import io.covey.bucket.Refusal;
-import io.covey.bucket.Standing;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -82,8 +82,8 @@ final class TestBuckets {
     private void arrive(Submission submission, Fault fault, BucketGateway.Answer answer) {
         switch (fault) {
             case REQUEST_LOST -> answer(() -> answer.unknown("request lost"));
-            case REFUSED -> answer(() -> answer.refused(Refusal.REPLICAS_MISSING));
-            case GAP -> answer(() -> answer.refused(Refusal.SEQUENCE_GAP));
+            case REFUSED -> answer(() -> answer.refused(BatchRejection.REPLICAS_MISSING));
+            case GAP -> answer(() -> answer.refused(BatchRejection.SEQUENCE_GAP));
             case ANSWER_LOST -> {
                 apply(submission);
                 answer(() -> answer.unknown("answer lost"));
@@ -112,8 +112,8 @@ final class TestBuckets {
     }
 
     private BatchOutcome apply(Submission submission) {
-        Standing standing = new Standing(
-                1, Standing.ALONE, true, members::contains, time.loop().clusterMillis());
+        ApplyContext standing = new ApplyContext(
+                1, ApplyContext.ALONE, true, members::contains, time.loop().clusterMillis());
         BatchOutcome outcome = owners.get(submission.partition).apply(submission.batch, standing);
         if (outcome instanceof BatchOutcome.Applied applied
                 && !backups.get(submission.partition).replicate(submission.batch, applied.step())) {
@@ -130,7 +130,7 @@ final class TestBuckets {
     }
 
     /** What a partition's owner shows. */
-    BucketFigures figures(int partition) {
+    BucketStatistics figures(int partition) {
         return owners.get(partition).figures();
     }
 

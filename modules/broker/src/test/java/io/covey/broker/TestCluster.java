@@ -3,9 +3,9 @@ package io.covey.broker;
 import io.covey.bucket.BucketLimits;
 import io.covey.bucket.Command;
 import io.covey.bucket.Drop;
+import io.covey.bucket.QuotaReason;
 import io.covey.bucket.Result;
 import io.covey.bucket.RouteDelta;
-import io.covey.bucket.Shortage;
 import io.covey.connection.AuthenticationStep;
 import io.covey.connection.ConnectionEvent;
 import io.covey.control.BucketCommands;
@@ -124,10 +124,10 @@ final class TestCluster {
     }
 
     /** Counts what is reported. */
-    static final class Events extends SilentEvents {
+    static final class Events extends NoOpEvents {
         final Map<DropReason, Integer> dropped = new EnumMap<>(DropReason.class);
         final List<Drop> lost = new ArrayList<>();
-        final List<Shortage> shortages = new ArrayList<>();
+        final List<QuotaReason> shortages = new ArrayList<>();
         final List<ConnectionEvent> connections = new ArrayList<>();
         IntConsumer sent = payloadBytes -> {};
         int acknowledged;
@@ -153,7 +153,7 @@ final class TestCluster {
         }
 
         @Override
-        public void publishRefused(ReasonCode reason, Shortage shortage) {
+        public void publishRefused(ReasonCode reason, QuotaReason shortage) {
             refused++;
             if (shortage != null) {
                 shortages.add(shortage);

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class TopicMemoryTest {
     @Test
     void whatWasPutIsFoundUntilItIsForgotten() {
-        TopicMemory<Integer> memory = new TopicMemory<>(10);
+        TopicCache<Integer> memory = new TopicCache<>(10);
         memory.put("a", 1);
 
         assertThat(memory.get("a")).isEqualTo(1);
@@ -20,7 +20,7 @@ class TopicMemoryTest {
 
     @Test
     void beyondSoManyNamesAllAreForgottenButTheNewest() {
-        TopicMemory<Integer> memory = new TopicMemory<>(10);
+        TopicCache<Integer> memory = new TopicCache<>(10);
         for (int i = 0; i < 10; i++) {
             memory.put("t" + i, i);
         }
@@ -34,7 +34,7 @@ class TopicMemoryTest {
 
     @Test
     void longNamesAreBoundedTogether() {
-        TopicMemory<Integer> memory = new TopicMemory<>(1_000_000);
+        TopicCache<Integer> memory = new TopicCache<>(1_000_000);
         String longest = "x".repeat(65_530);
         int most = 0;
         for (int i = 0; i < 1_000; i++) {
@@ -42,7 +42,7 @@ class TopicMemoryTest {
             most = Math.max(most, memory.size());
         }
 
-        assertThat(most).isEqualTo(TopicMemory.CHARACTERS_MAX / 65_532);
+        assertThat(most).isEqualTo(TopicCache.CHARACTERS_MAX / 65_532);
         assertThat(memory.get(longest + 999)).isEqualTo(999);
     }
 }

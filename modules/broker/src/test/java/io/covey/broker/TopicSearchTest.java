@@ -2,8 +2,8 @@ package io.covey.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.bucket.MaintenanceCommand;
 import io.covey.bucket.Result;
-import io.covey.bucket.UpkeepCommand;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ class TopicSearchTest {
     private final TestCluster.TestNode node = cluster.start(1, 1);
 
     /** A page of retained messages, when it has come. */
-    private static final class Page implements RetainedAnswer {
+    private static final class Page implements RetainedCallback {
         private @Nullable List<String> topics;
         private @Nullable String next;
         private int missing;
@@ -89,7 +89,7 @@ class TopicSearchTest {
     void partitionsThatDoNotAnswerAreCountedAndTheOthersListed() {
         retain(IntStream.range(0, 70).mapToObj(i -> "t/" + (100 + i)).toList());
         cluster.buckets.script = submission ->
-                submission.has(UpkeepCommand.FindRetained.class) && submission.partition() == 2
+                submission.has(MaintenanceCommand.FindRetained.class) && submission.partition() == 2
                         ? TestBuckets.Fault.ANSWER_HELD
                         : TestBuckets.Fault.NONE;
 
@@ -115,7 +115,7 @@ class TopicSearchTest {
         cluster.time.pass(100);
 
         List<Result.Receiver> found = new ArrayList<>();
-        node.node.findReceivers("a/b", 10, new ReceiversAnswer() {
+        node.node.findReceivers("a/b", 10, new ReceiversCallback() {
             @Override
             public void found(int selected, List<Result.Receiver> first, int partitionsMissing) {
                 assertThat(selected).isEqualTo(3);
@@ -145,7 +145,7 @@ class TopicSearchTest {
         TestCluster.TestNode second = cluster.start(2, 1);
         cluster.time.pass(100);
         second.node.answerBy((question, answer) -> answer.accept(new byte[] {(byte) (question[0] + 1)}));
-        List<PollResult> results = new ArrayList<>();
+        List<ScatterGatherResult> results = new ArrayList<>();
 
         node.node.ask(null, new byte[] {7}, 1_000, results::add);
         cluster.time.pass(500);

@@ -2,7 +2,7 @@ package io.covey.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.covey.bucket.Shortage;
+import io.covey.bucket.QuotaReason;
 import io.covey.connection.ConnectionEvent;
 import io.covey.protocol.Connect;
 import io.covey.protocol.ControlPacket;
@@ -63,12 +63,12 @@ class TracerTest {
         }
 
         @Override
-        public void retained(String publisher, Message message, @Nullable Shortage refused) {
+        public void retained(String publisher, Message message, @Nullable QuotaReason refused) {
             all.add(message.topic() + " retained " + refused);
         }
 
         @Override
-        public void stored(String publisher, Message message, int receivers, @Nullable Shortage refused) {
+        public void stored(String publisher, Message message, int receivers, @Nullable QuotaReason refused) {
             all.add(message.topic() + " stored for " + receivers + " " + refused);
         }
 

@@ -16,7 +16,7 @@ class UnreadMessagesTest {
     void aMessageTakesRoomOnceHoweverManyClientsItWaitsFor() {
         Message first = message();
         Message second = message();
-        UnreadMessages unread = new UnreadMessages(first.sizeBytes() + second.sizeBytes() - 1);
+        UnreadMemoryBudget unread = new UnreadMemoryBudget(first.sizeBytes() + second.sizeBytes() - 1);
 
         for (int client = 0; client < 10; client++) {
             assertThat(unread.hold(first)).isTrue();

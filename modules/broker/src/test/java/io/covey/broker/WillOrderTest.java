@@ -26,7 +26,7 @@ class WillOrderTest {
     private static final String STATE = "device/state";
     private static final int DEVICE_PARTITION = Partitions.ofClient(DEVICE, TestCluster.PARTITIONS);
     private static final int STATE_PARTITION = Partitions.ofTopic(STATE, TestCluster.PARTITIONS);
-    private static final int PAST_THE_WAIT_MILLIS = Precedence.WILLS_MILLIS_MAX + 1_000;
+    private static final int PAST_THE_WAIT_MILLIS = OrderingBarrier.WILLS_MILLIS_MAX + 1_000;
 
     private final TestCluster cluster = new TestCluster();
     private final TestCluster.TestNode node = cluster.start(1, 2);
@@ -214,7 +214,7 @@ class WillOrderTest {
         second.publish(STATE, "online", QoS.AT_LEAST_ONCE);
         pass(100);
 
-        pass(Opening.MILLIS_MAX); // from this age on, a will is not left to the shard that has its client
+        pass(SessionOpener.MILLIS_MAX); // from this age on, a will is not left to the shard that has its client
         cluster.deliverOutboxes();
 
         assertThat(late.payloads()).containsExactly("online");

@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param sender the shard that sends the batch; it has one batch in flight per partition
  * @param sequence counts the sender's batches to this partition from 1, without gaps. A repeat has the same number and the same commands
- * @param timeMillis the cluster's time at the sender; in a log, the time at which the owner applied the batch ({@link Step#timeOf})
+ * @param timeMillis the cluster's time at the sender; in a log, the time at which the owner applied the batch ({@link ReplicationStep#timeOf})
  * @param commands at least one; immutable
  */
 public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Command> commands) {
@@ -73,6 +73,6 @@ public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Co
 
     /** Whether the command is one of a later release that changes nothing. */
     static boolean isQuestion(Command command) {
-        return command instanceof UpkeepCommand asked && asked.isQuestion();
+        return command instanceof MaintenanceCommand asked && asked.isQuestion();
     }
 }

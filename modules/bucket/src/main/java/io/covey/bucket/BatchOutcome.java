@@ -8,8 +8,8 @@ public sealed interface BatchOutcome {
      * @param result the answer for the sender, who may get it only after the backups have confirmed
      * @param step how the owner applied the batch the first time
      */
-    record Applied(BatchResult result, Step step) implements BatchOutcome {}
+    record Applied(BatchResult result, ReplicationStep step) implements BatchOutcome {}
 
     /** The owner did not apply the batch, and nothing changed. */
-    record Refused(Refusal refusal) implements BatchOutcome {}
+    record Refused(BatchRejection refusal) implements BatchOutcome {}
 }

@@ -16,7 +16,7 @@ public record BatchResult(List<Result> results, RouteDelta routes, List<OutboxEn
 
     /**
      * What the bucket remembers for the case that the sender repeats the batch. That becomes a part of the bucket, which members of earlier releases get when an
-     * upgrade is taken back. They do not know the answers to {@link UpkeepCommand}s, so these are replaced.
+     * upgrade is taken back. They do not know the answers to {@link MaintenanceCommand}s, so these are replaced.
      */
     BatchResult remembered() {
         for (Result result : results) {
@@ -35,6 +35,6 @@ public record BatchResult(List<Result> results, RouteDelta routes, List<OutboxEn
                 || result instanceof Result.RetainedPages) {
             return NO_SESSION;
         }
-        return result instanceof Result.OfUpkeep ? Answers.DONE : result;
+        return result instanceof Result.OfUpkeep ? EmptyResults.DONE : result;
     }
 }

@@ -67,9 +67,9 @@ public final class Bucket {
      *
      * @throws IllegalStateException when an earlier batch failed half-way: this replica is lost, and its node must halt
      */
-    public BatchOutcome apply(Batch batch, Standing standing) {
+    public BatchOutcome apply(Batch batch, ApplyContext applyContext) {
         checkWhole();
-        Refusal refusal = refusal(batch, standing);
+        BatchRejection refusal = refusal(batch, applyContext);
         if (refusal != null) {
             return new BatchOutcome.Refused(refusal);
         }
@@ -79,28 +79,29 @@ public final class Bucket {
         }
         // A node that was declared gone must come back as a new incarnation, even if the members list it again.
         if (!isNext(batch, last) || senders.isGone(batch.sender().node())) {
-            return new BatchOutcome.Refused(Refusal.SEQUENCE_GAP);
+            return new BatchOutcome.Refused(BatchRejection.SEQUENCE_GAP);
         }
-        BucketVersion after = version.next(standing.self() == owner, standing.term());
+        BucketVersion after = version.next(applyContext.self() == owner, applyContext.term());
         // The owner's time counts, not the sender's: a sender with a fast clock would expire messages too early.
-        long now = Math.max(timeMillis, standing.timeMillis());
-        now += now == Step.TIME_OF_BATCH ? 1 : 0;
-        Step step = new Step(standing.self(), owner, version, after, limitsFor(batch), now, standing.room());
-        state.ledger().watchBy(standing.watch());
-        state.ledger().drops().start();
+        long now = Math.max(timeMillis, applyContext.timeMillis());
+        now += now == ReplicationStep.TIME_OF_BATCH ? 1 : 0;
+        ReplicationStep step = new ReplicationStep(
+                applyContext.self(), owner, version, after, limitsFor(batch), now, applyContext.room());
+        state.memoryAccount().watchBy(applyContext.watch());
+        state.memoryAccount().drops().start();
         BatchResult result = mutate(batch, step);
-        state.ledger().drops().stop();
-        state.ledger().watchBy(null); // a backup tells nothing
+        state.memoryAccount().drops().stop();
+        state.memoryAccount().watchBy(null); // a backup tells nothing
         return new BatchOutcome.Applied(result, step);
     }
 
     /**
      * Returns the limits under which the owner applies a batch. The ledger counts a large payload once for each message that has it, such as a retained message
-     * queued for many subscribers, although memory and snapshots hold it once. The limit grows by that difference. It travels in the {@link Step}, so all
+     * queued for many subscribers, although memory and snapshots hold it once. The limit grows by that difference. It travels in the {@link ReplicationStep}, so all
      * replicas decide alike however they share their payloads.
      */
     private BucketLimits limitsFor(Batch batch) {
-        PayloadCounts held = state.ledger().payloads();
+        PayloadCounts held = state.memoryAccount().payloads();
         if (held.totalBytes() == 0) {
             return limits;
         }
@@ -129,15 +130,15 @@ public final class Bucket {
         return results == null ? remembered : new BatchResult(results, remembered.routes(), remembered.outbox());
     }
 
-    private @Nullable Refusal refusal(Batch batch, Standing standing) {
+    private @Nullable BatchRejection refusal(Batch batch, ApplyContext applyContext) {
         long sender = batch.sender().node();
-        if (!standing.isMember().test(sender)) {
-            return Refusal.SENDER_NOT_MEMBER;
+        if (!applyContext.isMember().test(sender)) {
+            return BatchRejection.SENDER_NOT_MEMBER;
         }
-        if (!standing.leaseHeld()) { // [serves while it belongs]
-            return Refusal.LEASE_LOST;
+        if (!applyContext.leaseHeld()) { // [serves while it belongs]
+            return BatchRejection.LEASE_LOST;
         }
-        return standing.replicasPresent() ? null : Refusal.REPLICAS_MISSING; // [acknowledged means kept]
+        return applyContext.replicasPresent() ? null : BatchRejection.REPLICAS_MISSING; // [acknowledged means kept]
     }
 
     /**
@@ -147,7 +148,7 @@ public final class Bucket {
      *     batch from another owner: it must not confirm the batch, and needs the owner's whole bucket ({@link #restore})
      * @throws IllegalStateException when an earlier batch failed half-way: this replica is lost, and its node must halt
      */
-    public boolean replicate(Batch batch, Step step) {
+    public boolean replicate(Batch batch, ReplicationStep step) {
         checkWhole();
         SenderTable.Last last = senders.last(batch.sender());
         if (last != null && last.sequence() >= batch.sequence()) {
@@ -178,7 +179,7 @@ public final class Bucket {
         }
     }
 
-    private BatchResult mutate(Batch batch, Step step) {
+    private BatchResult mutate(Batch batch, ReplicationStep step) {
         mutating = true;
         timeMillis = Math.max(timeMillis, step.timeOf(batch));
         state.boundBy(step.limits(), step.room());
@@ -230,7 +231,7 @@ public final class Bucket {
 
     /** Like {@link #snapshot()}, but the given references decide which payloads are written. */
     public SplicedBytes snapshot(PayloadReferences references) {
-        long estimate = Math.min(state.ledger().bytes() - largePayloadBytes(), Integer.MAX_VALUE / 2);
+        long estimate = Math.min(state.memoryAccount().bytes() - largePayloadBytes(), Integer.MAX_VALUE / 2);
         SplicedBytes bytes = new SplicedBytes((int) Math.max(WRITTEN_BYTES_MIN, estimate), references);
         write(bytes.writer());
         if (references.isUsed()) {
@@ -239,24 +240,24 @@ public final class Bucket {
         return bytes;
     }
 
-    /** Returns how many of {@link BucketFigures#bytes} are large payloads. */
+    /** Returns how many of {@link BucketStatistics#bytes} are large payloads. */
     public long largePayloadBytes() {
-        return state.ledger().payloads().totalBytes();
+        return state.memoryAccount().payloads().totalBytes();
     }
 
-    /** Returns how many of {@link BucketFigures#bytes} are large payloads that this bucket counts more than once. */
+    /** Returns how many of {@link BucketStatistics#bytes} are large payloads that this bucket counts more than once. */
     public long duplicateBytes() {
-        return largePayloadBytes() - state.ledger().payloads().distinctBytes();
+        return largePayloadBytes() - state.memoryAccount().payloads().distinctBytes();
     }
 
     /** Reports this bucket's large payloads to the account, now and whenever they change. Replaces an earlier account. */
     public void accountTo(PayloadAccount account) {
-        state.ledger().accountTo(account);
+        state.memoryAccount().accountTo(account);
     }
 
     /** Returns whether this bucket reports to the account. */
     public boolean isAccountedTo(PayloadAccount account) {
-        return state.ledger().isAccountedTo(account);
+        return state.memoryAccount().isAccountedTo(account);
     }
 
     /**
@@ -273,7 +274,7 @@ public final class Bucket {
         bucket.version = BucketVersion.read(in);
         bucket.owner = in.i64();
         bucket.timeMillis = in.i64();
-        new SnapshotReader(in, format).read(bucket.senders, bucket.state, bucket.state.ledger());
+        new SnapshotReader(in, format).read(bucket.senders, bucket.state, bucket.state.memoryAccount());
         return bucket;
     }
 
@@ -291,7 +292,7 @@ public final class Bucket {
     }
 
     /** What this replica holds and has dropped, for metrics. The figures are kept up to date, so that reading them is cheap. */
-    public BucketFigures figures() {
+    public BucketStatistics figures() {
         return state.figures();
     }
 
@@ -301,7 +302,7 @@ public final class Bucket {
     }
 
     /**
-     * Whether some session holds more than this node's limits allow, because an operator has lowered them. {@link UpkeepCommand.KeepToLimits}
+     * Whether some session holds more than this node's limits allow, because an operator has lowered them. {@link MaintenanceCommand.KeepToLimits}
      * drops the rest. Looks at every session.
      */
     public boolean isBeyondLimits(long expirySecondsMax) {
@@ -309,13 +310,13 @@ public final class Bucket {
     }
 
     /** The messages that were dropped from queues of clients without a connection since the last call, for want of room or by lowered limits. */
-    public AbsentLosses takeLosses() {
+    public OfflineDropCounts takeLosses() {
         return state.takeLosses();
     }
 
     /** Returns what the last batch that this replica applied as the owner has dropped. A second call returns nothing. */
     public List<Drop> takeDrops() {
-        return state.ledger().drops().take();
+        return state.memoryAccount().drops().take();
     }
 
     /** A hash of the whole state, by which tests compare replicas. */

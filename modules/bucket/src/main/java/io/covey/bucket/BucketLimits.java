@@ -4,7 +4,7 @@ import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 
 /**
- * Bounds of a bucket and of each session in it. The owner sends its own limits to the backups with each batch ({@link Step}), so that all replicas
+ * Bounds of a bucket and of each session in it. The owner sends its own limits to the backups with each batch ({@link ReplicationStep}), so that all replicas
  * decide alike even if nodes are configured differently.
  *
  * @param queueMessagesMax messages in one session's queue

@@ -14,7 +14,7 @@ final class BucketState {
     /** Holds the place of ReadRoutes' answer until all commands of the batch are applied. */
     private static final Result ROUTES_PLACEHOLDER = new Result.Routes(0, List.of());
 
-    private final Ledger ledger;
+    private final MemoryAccount memoryAccount;
     private final SenderTable senders;
     private final SubscriptionIndex index = new SubscriptionIndex();
     private final Outbox outbox;
@@ -26,32 +26,32 @@ final class BucketState {
     private final RetainedStore retained;
     private final SharedGroups groups;
     private final SharedHandOvers handOvers;
-    private final AbsentQueues absent;
-    private final SessionUpkeep upkeep;
+    private final OfflineQueueEviction absent;
+    private final SessionMaintenance upkeep;
     private boolean routesRequested;
     private long snapshotPasses;
 
     BucketState(BucketLimits limits, SenderTable senders) {
         this.senders = senders;
-        ledger = new Ledger(limits);
-        outbox = new Outbox(ledger);
+        memoryAccount = new MemoryAccount(limits);
+        outbox = new Outbox(memoryAccount);
         // A publish with RETAIN comes as a Retain and as an Append with the same origin, so each needs its own table.
-        appendOrigins = new OriginTable(ledger);
-        retainOrigins = new OriginTable(ledger);
-        sessions = new SessionTable(ledger, index, outbox);
-        groups = new SharedGroups(ledger, index.routes(), outbox, appendOrigins);
-        handOvers = new SharedHandOvers(ledger, sessions, appendOrigins);
-        queues = new MessageQueues(ledger, index, sessions, appendOrigins, groups);
-        connections = new SessionCommands(ledger, index, sessions);
-        retained = new RetainedStore(ledger, retainOrigins);
-        absent = new AbsentQueues(ledger, sessions, groups);
-        ledger.makeRoomFrom(absent);
-        upkeep = new SessionUpkeep(ledger, sessions, absent, new ReceiverSearch(index, groups));
+        appendOrigins = new OriginTable(memoryAccount);
+        retainOrigins = new OriginTable(memoryAccount);
+        sessions = new SessionTable(memoryAccount, index, outbox);
+        groups = new SharedGroups(memoryAccount, index.routes(), outbox, appendOrigins);
+        handOvers = new SharedHandOvers(memoryAccount, sessions, appendOrigins);
+        queues = new MessageQueues(memoryAccount, index, sessions, appendOrigins, groups);
+        connections = new SessionCommands(memoryAccount, index, sessions);
+        retained = new RetainedStore(memoryAccount, retainOrigins);
+        absent = new OfflineQueueEviction(memoryAccount, sessions, groups);
+        memoryAccount.makeRoomFrom(absent);
+        upkeep = new SessionMaintenance(memoryAccount, sessions, absent, new ReceiverSearch(index, groups));
     }
 
     /** Applies the next batch by these bounds of the owner, so that all replicas decide alike. */
-    void boundBy(BucketLimits limits, NodeRoom room) {
-        ledger.boundBy(limits, room);
+    void boundBy(BucketLimits limits, NodeCapacity room) {
+        memoryAccount.boundBy(limits, room);
     }
 
     /** Applies one command. The most frequent commands are compared first. */
@@ -71,7 +71,7 @@ final class BucketState {
         if (command instanceof Command.RaiseFloor raise) {
             appendOrigins.raiseFloor(raise, nowMillis);
             retainOrigins.raiseFloor(raise, nowMillis);
-            return Answers.DONE;
+            return EmptyResults.DONE;
         }
         if (command instanceof Command.Retain retain) {
             return retained.retain(retain, nowMillis);
@@ -130,7 +130,7 @@ final class BucketState {
         if (command instanceof Command.FinishOutbox finish) {
             outbox.finish(finish.numbers());
             groups.resume(nowMillis);
-            return Answers.DONE;
+            return EmptyResults.DONE;
         }
         if (command instanceof Command.NodeGone gone) {
             if (!senders.isGone(gone.node())) {
@@ -138,12 +138,12 @@ final class BucketState {
                 groups.removeNode(gone.node(), nowMillis);
                 senders.markGone(gone.node());
             }
-            return Answers.DONE;
+            return EmptyResults.DONE;
         }
-        if (command instanceof UpkeepCommand.FindRetained find) {
+        if (command instanceof MaintenanceCommand.FindRetained find) {
             return retained.read(find, nowMillis);
         }
-        if (command instanceof UpkeepCommand forSessions) {
+        if (command instanceof MaintenanceCommand forSessions) {
             return upkeep.apply(forSessions, nowMillis);
         }
         return connections.describe((Command.Describe) command);
@@ -191,27 +191,27 @@ final class BucketState {
         return upkeep.isBeyond(limits, expirySecondsMax);
     }
 
-    AbsentLosses takeLosses() {
+    OfflineDropCounts takeLosses() {
         return absent.takeLosses();
     }
 
-    BucketFigures figures() {
-        return new BucketFigures(
-                new BucketFigures.Sessions(
+    BucketStatistics figures() {
+        return new BucketStatistics(
+                new BucketStatistics.Sessions(
                         sessions.sessions().size() - sessions.selfTests(),
                         sessions.connected() - sessions.selfTests(),
-                        ledger.expiredSessions()),
-                new BucketFigures.Subscriptions(index.size(), index.sharedSize()),
-                new BucketFigures.Queues(ledger.queuedMessages(), ledger.queuedBytes()),
-                new BucketFigures.Retained(retained.size(), retained.bytes()),
-                new BucketFigures.Losses(
-                        ledger.droppedByQueueLimit(),
-                        ledger.droppedByExpiry(),
+                        memoryAccount.expiredSessions()),
+                new BucketStatistics.Subscriptions(index.size(), index.sharedSize()),
+                new BucketStatistics.Queues(memoryAccount.queuedMessages(), memoryAccount.queuedBytes()),
+                new BucketStatistics.Retained(retained.size(), retained.bytes()),
+                new BucketStatistics.Losses(
+                        memoryAccount.droppedByQueueLimit(),
+                        memoryAccount.droppedByExpiry(),
                         outbox.dropped(),
-                        ledger.refused(),
+                        memoryAccount.refused(),
                         appendOrigins.forgotten() + retainOrigins.forgotten()),
                 outbox.entries().size(),
-                ledger.bytes());
+                memoryAccount.bytes());
     }
 
     /** Numbers the next snapshot, so that a {@link HeldMessage} knows whether that snapshot contains it. Not part of the state. */
@@ -219,8 +219,8 @@ final class BucketState {
         return ++snapshotPasses;
     }
 
-    Ledger ledger() {
-        return ledger;
+    MemoryAccount memoryAccount() {
+        return memoryAccount;
     }
 
     SubscriptionIndex index() {

@@ -127,7 +127,7 @@ public sealed interface Command {
     /** The parent of {@link SharedCommand}, which is in a file of its own. */
     non-sealed interface OfShared extends Command {}
 
-    /** The parent of {@link UpkeepCommand}. */
+    /** The parent of {@link MaintenanceCommand}. */
     non-sealed interface OfUpkeep extends Command {}
 
     /** Adds or replaces subscriptions of a persistent session, also Shared Subscriptions. */

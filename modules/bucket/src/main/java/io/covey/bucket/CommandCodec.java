@@ -59,8 +59,8 @@ final class CommandCodec {
             writeHead(RAISE_FLOOR, raise.source(), raise.incarnation(), out).varLong(raise.floor());
         } else if (command instanceof SharedCommand shared) {
             SharedCommandCodec.write(out, shared);
-        } else if (command instanceof UpkeepCommand upkeep) {
-            UpkeepCommandCodec.write(out, upkeep);
+        } else if (command instanceof MaintenanceCommand upkeep) {
+            MaintenanceCommandCodec.write(out, upkeep);
         } else {
             writeForConnection(out, command);
         }
@@ -173,9 +173,9 @@ final class CommandCodec {
             case DESCRIBE -> new Command.Describe(in.string());
             case SETTLE -> new Command.Settle(in.string(), in.varLong());
             default ->
-                tag < UpkeepCommandCodec.TAGS_FROM
+                tag < MaintenanceCommandCodec.TAGS_FROM
                         ? SharedCommandCodec.read(tag, in)
-                        : UpkeepCommandCodec.read(tag, in);
+                        : MaintenanceCommandCodec.read(tag, in);
         };
     }
 

@@ -25,7 +25,7 @@ final class DeliveryQueue {
     /** The number of Packet Identifiers. So many sequences in a row have different ones. */
     static final int PACKET_IDS = 65_535;
 
-    private final Ledger ledger;
+    private final MemoryAccount memoryAccount;
     private final String clientId;
     /** Handed entries by sequence, from {@link #lowestSequence} on; null where an entry was released before an earlier one. */
     private final EntryRing handed = new EntryRing();
@@ -50,8 +50,8 @@ final class DeliveryQueue {
     private long droppedByExpiry;
 
     /** @param clientId whose queue it is */
-    DeliveryQueue(Ledger ledger, String clientId) {
-        this.ledger = ledger;
+    DeliveryQueue(MemoryAccount memoryAccount, String clientId) {
+        this.memoryAccount = memoryAccount;
         this.clientId = clientId;
     }
 
@@ -107,13 +107,13 @@ final class DeliveryQueue {
     }
 
     /** Counts and reports a message that is dropped because the bucket or the node is full. */
-    void reportShortage(Message message, Shortage shortage) {
+    void reportShortage(Message message, QuotaReason shortage) {
         report(
-                shortage == Shortage.BUCKET
+                shortage == QuotaReason.BUCKET
                         ? Drop.of(
                                 clientId,
                                 Drop.Cause.BUCKET_FULL,
-                                ledger.limits().bucketBytesMax(),
+                                memoryAccount.limits().bucketBytesMax(),
                                 message)
                         : Drop.of(clientId, Drop.Cause.NODE_FULL, 0, message),
                 message);
@@ -121,18 +121,18 @@ final class DeliveryQueue {
 
     private void report(Drop overflow, Message message) {
         droppedByLimit++;
-        ledger.countDroppedByQueueLimit();
-        report(overflow, message, QueueWatch.Loss.QUEUE_FULL);
+        memoryAccount.countDroppedByQueueLimit();
+        report(overflow, message, QueueObserver.Loss.QUEUE_FULL);
     }
 
     /** Counts and reports a message that is dropped because it has expired. */
     void reportExpired(Message message) {
         droppedByExpiry++;
-        ledger.countDroppedByExpiry();
+        memoryAccount.countDroppedByExpiry();
         Drop drop = own.expiresAtMillis(message) < message.expiresAtMillis()
                 ? Drop.of(clientId, Drop.Cause.QUEUE_EXPIRED, own.secondsMax(), message)
                 : Drop.expired(clientId, message);
-        report(drop, message, QueueWatch.Loss.EXPIRED);
+        report(drop, message, QueueObserver.Loss.EXPIRED);
     }
 
     private Drop overflow(Message message, boolean byCount, BucketLimits limits) {
@@ -190,7 +190,7 @@ final class DeliveryQueue {
         }
         QueuedMessage oldest = Objects.requireNonNull(waiting.removeFirst());
         Message message = oldest.held().message();
-        report(Drop.of(clientId, cause, limit, message), message, QueueWatch.Loss.ROOM_NEEDED);
+        report(Drop.of(clientId, cause, limit, message), message, QueueObserver.Loss.ROOM_NEEDED);
         drop(oldest);
         droppedByLimit++;
         return true;
@@ -220,7 +220,7 @@ final class DeliveryQueue {
             boolean byCount = messages() > own.messagesMax(limits);
             QueuedMessage gone = Objects.requireNonNull(oldest ? waiting.removeFirst() : waiting.removeLast());
             Message message = gone.held().message();
-            report(overflow(message, byCount, limits), message, QueueWatch.Loss.ROOM_NEEDED);
+            report(overflow(message, byCount, limits), message, QueueObserver.Loss.ROOM_NEEDED);
             drop(gone);
             droppedByLimit++;
             dropped++;
@@ -402,12 +402,12 @@ final class DeliveryQueue {
                 }
             }
         }
-        ledger.drops().record(new Drop(clientId, cause, limit, topic, count));
+        memoryAccount.drops().record(new Drop(clientId, cause, limit, topic, count));
     }
 
     /** Reports that an operator has purged this many messages. */
     void reportPurged(int count) {
-        ledger.drops().record(new Drop(clientId, Drop.Cause.DELETED, 0, "", count));
+        memoryAccount.drops().record(new Drop(clientId, Drop.Cause.DELETED, 0, "", count));
     }
 
     /** Removes all entries, because the session ends. */
@@ -508,9 +508,9 @@ final class DeliveryQueue {
         if (share != null) {
             share.countEntryAdded();
         }
-        entry.held().hold(ledger);
-        ledger.add(entry.ownBytes());
-        ledger.countQueued(entry.queueBytes());
+        entry.held().hold(memoryAccount);
+        memoryAccount.add(entry.ownBytes());
+        memoryAccount.countQueued(entry.queueBytes());
         bytes += entry.queueBytes();
     }
 
@@ -534,9 +534,9 @@ final class DeliveryQueue {
         return sequence;
     }
 
-    private void report(Drop drop, Message message, QueueWatch.Loss loss) {
-        ledger.drops().record(drop);
-        QueueWatch watch = ledger.watch();
+    private void report(Drop drop, Message message, QueueObserver.Loss loss) {
+        memoryAccount.drops().record(drop);
+        QueueObserver watch = memoryAccount.watch();
         if (watch != null) {
             watch.dropped(clientId, message, loss);
         }
@@ -544,7 +544,7 @@ final class DeliveryQueue {
 
     /** Tells who follows messages that this one has joined the queue. */
     void tellQueued(Message message, boolean handed) {
-        QueueWatch watch = ledger.watch();
+        QueueObserver watch = memoryAccount.watch();
         if (watch != null) {
             watch.queued(clientId, message, handed);
         }
@@ -556,9 +556,9 @@ final class DeliveryQueue {
             share.countEntryRemoved();
         }
         bytes -= entry.queueBytes();
-        ledger.add(-entry.ownBytes());
-        ledger.countUnqueued(entry.queueBytes());
-        entry.held().letGo(ledger);
+        memoryAccount.add(-entry.ownBytes());
+        memoryAccount.countUnqueued(entry.queueBytes());
+        entry.held().letGo(memoryAccount);
     }
 
     private boolean isExpired(QueuedMessage entry, long nowMillis) {

@@ -24,9 +24,9 @@ final class DurableState {
 
     private long subscriptionBytes;
 
-    DurableState(SessionState session, Ledger ledger) {
+    DurableState(SessionState session, MemoryAccount memoryAccount) {
         this.session = session;
-        this.queue = new DeliveryQueue(ledger, session.clientId());
+        this.queue = new DeliveryQueue(memoryAccount, session.clientId());
     }
 
     SessionState session() {

@@ -27,18 +27,18 @@ final class HeldMessage {
     }
 
     /** Counts one more entry with this message. The first one adds the message's bytes to the ledger. */
-    void hold(Ledger ledger) {
+    void hold(MemoryAccount memoryAccount) {
         if (holders++ == 0) {
-            ledger.add(sizeBytes);
-            ledger.holdPayload(message);
+            memoryAccount.add(sizeBytes);
+            memoryAccount.holdPayload(message);
         }
     }
 
     /** Counts one entry less. The last one takes the message's bytes out of the ledger. */
-    void letGo(Ledger ledger) {
+    void letGo(MemoryAccount memoryAccount) {
         if (--holders == 0) {
-            ledger.add(-sizeBytes);
-            ledger.releasePayload(message);
+            memoryAccount.add(-sizeBytes);
+            memoryAccount.releasePayload(message);
         }
     }
 

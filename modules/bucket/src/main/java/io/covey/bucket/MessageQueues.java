@@ -13,16 +13,20 @@ import org.jspecify.annotations.Nullable;
 final class MessageQueues {
     private static final Result NOT_MATCHED = new Result.Appended(List.of(), 0, 0, null);
 
-    private final Ledger ledger;
+    private final MemoryAccount memoryAccount;
     private final SubscriptionIndex index;
     private final SessionTable sessions;
     private final OriginTable origins;
     private final SharedGroups groups;
 
     MessageQueues(
-            Ledger ledger, SubscriptionIndex index, SessionTable sessions, OriginTable origins, SharedGroups groups) {
+            MemoryAccount memoryAccount,
+            SubscriptionIndex index,
+            SessionTable sessions,
+            OriginTable origins,
+            SharedGroups groups) {
         this.groups = groups;
-        this.ledger = ledger;
+        this.memoryAccount = memoryAccount;
         this.index = index;
         this.sessions = sessions;
         this.origins = origins;
@@ -41,9 +45,9 @@ final class MessageQueues {
         if (count == 0) {
             return NOT_MATCHED;
         }
-        Shortage shortage = shortage(message, matched, shared, nowMillis);
+        QuotaReason shortage = shortage(message, matched, shared, nowMillis);
         if (shortage != null) {
-            ledger.countRefused();
+            memoryAccount.countRefused();
             return new Result.Appended(List.of(), count, 0, shortage);
         }
         if (origin != null) {
@@ -53,10 +57,10 @@ final class MessageQueues {
     }
 
     /** Why the bucket refuses the message, or null. All matching sessions and groups of the bucket get a message, or none does. */
-    private @Nullable Shortage shortage(
+    private @Nullable QuotaReason shortage(
             Message message, List<DurableState> matched, List<SharedGroup> shared, long nowMillis) {
-        Shortage shortage = ledger.shortageForMessages(bytesFor(message, matched, shared.size()));
-        BucketLimits limits = ledger.limits();
+        QuotaReason shortage = memoryAccount.shortageForMessages(bytesFor(message, matched, shared.size()));
+        BucketLimits limits = memoryAccount.limits();
         if (shortage != null || limits.queueOverflow() != QueueOverflow.REFUSE || message.isExpired(nowMillis)) {
             return shortage;
         }
@@ -64,12 +68,12 @@ final class MessageQueues {
             DurableState durable = matched.get(i);
             long entryBytes = QueuedMessage.queueBytes(message, durable.match().ids().length);
             if (!durable.queue().admits(entryBytes, limits)) {
-                return Shortage.QUEUE;
+                return QuotaReason.QUEUE;
             }
         }
         for (int i = 0; i < shared.size(); i++) {
             if (!shared.get(i).admits(QueuedMessage.queueBytes(message, 0), limits)) {
-                return Shortage.QUEUE;
+                return QuotaReason.QUEUE;
             }
         }
         return null;
@@ -91,8 +95,8 @@ final class MessageQueues {
             long droppedBefore = queue.droppedByLimit();
             if (expired) { // [MQTT-3.3.2-5]
                 queue.reportExpired(message);
-            } else if (!queue.makeRoom(entry.queueBytes(), ledger.limits())) {
-                queue.reportFull(message, ledger.limits());
+            } else if (!queue.makeRoom(entry.queueBytes(), memoryAccount.limits())) {
+                queue.reportFull(message, memoryAccount.limits());
             } else {
                 SessionState session = durable.session();
                 long sequence = queue.add(entry, session.window());
@@ -120,7 +124,7 @@ final class MessageQueues {
     Result enqueue(Command.Enqueue enqueue, long nowMillis) {
         DurableState durable = sessions.findDurable(enqueue.clientId(), enqueue.epoch());
         if (durable == null) {
-            return Answers.FENCED;
+            return EmptyResults.FENCED;
         }
         DeliveryQueue queue = durable.queue();
         Map<String, Long> newest = newestQueued(enqueue.items(), queue);
@@ -135,11 +139,11 @@ final class MessageQueues {
                 queue.reportExpired(message);
                 continue;
             }
-            Shortage shortage = ledger.shortageForMessages(entry.queueBytes());
+            QuotaReason shortage = memoryAccount.shortageForMessages(entry.queueBytes());
             if (shortage != null) {
                 queue.reportShortage(message, shortage);
-            } else if (!queue.makeRoom(entry.queueBytes(), ledger.limits())) {
-                queue.reportFull(message, ledger.limits());
+            } else if (!queue.makeRoom(entry.queueBytes(), memoryAccount.limits())) {
+                queue.reportFull(message, memoryAccount.limits());
             } else {
                 queue.tellQueued(message, false);
                 // With a window of 0 the entry waits at first, so that handOut below lists it in order with the others.
@@ -166,7 +170,7 @@ final class MessageQueues {
     Result acknowledge(Command.Acknowledge acknowledge, long nowMillis) {
         DurableState durable = sessions.findDurable(acknowledge.clientId(), acknowledge.epoch());
         if (durable == null) {
-            return Answers.FENCED;
+            return EmptyResults.FENCED;
         }
         DeliveryQueue queue = durable.queue();
         for (long sequence : acknowledge.received()) {
@@ -184,7 +188,7 @@ final class MessageQueues {
     Result fetch(Command.Fetch fetch, long nowMillis) {
         DurableState durable = sessions.findDurable(fetch.clientId(), fetch.epoch());
         if (durable == null) {
-            return Answers.FENCED;
+            return EmptyResults.FENCED;
         }
         List<QueueEntry> entries = new ArrayList<>();
         durable.queue().listHanded(fetch.fromSequence(), entries);

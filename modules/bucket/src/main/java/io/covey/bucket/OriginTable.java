@@ -24,7 +24,7 @@ final class OriginTable {
 
     private static final int RECORD_BYTES = 192;
 
-    private final Ledger ledger;
+    private final MemoryAccount memoryAccount;
 
     /** Records with numbers, the longest unused first. */
     private final Map<String, Seen> unfinished = new LinkedHashMap<>();
@@ -35,8 +35,8 @@ final class OriginTable {
     private long unfinishedBytes;
     private long forgotten;
 
-    OriginTable(Ledger ledger) {
-        this.ledger = ledger;
+    OriginTable(MemoryAccount memoryAccount) {
+        this.memoryAccount = memoryAccount;
     }
 
     /** The floor and the numbers of one source. */
@@ -154,7 +154,7 @@ final class OriginTable {
     }
 
     private boolean isUnfinishedTooMuch() {
-        return unfinishedBytes > ledger.limits().bucketBytesMax() / UNFINISHED_SHARE;
+        return unfinishedBytes > memoryAccount.limits().bucketBytesMax() / UNFINISHED_SHARE;
     }
 
     /** When {@link #drop} has something to do, or {@link Message#NEVER}. */
@@ -203,14 +203,14 @@ final class OriginTable {
             seen = idle.remove(source);
         }
         if (seen != null) {
-            ledger.add(-bytes(source, seen));
+            memoryAccount.add(-bytes(source, seen));
         }
         return seen;
     }
 
     private void put(String source, Seen seen, long nowMillis) {
         seen.usedAtMillis = nowMillis;
-        ledger.add(bytes(source, seen));
+        memoryAccount.add(bytes(source, seen));
         if (seen.size > 0) {
             unfinished.put(source, seen);
             unfinishedBytes += bytes(source, seen);

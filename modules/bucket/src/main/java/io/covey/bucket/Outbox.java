@@ -33,7 +33,7 @@ final class Outbox {
     private static final int ENTRY_BYTES = 128;
     private static final TreeSet<Long> NO_WILLS = new TreeSet<>();
 
-    private final Ledger ledger;
+    private final MemoryAccount memoryAccount;
     private final TreeMap<Long, OutboxEffect> entries = new TreeMap<>();
     /** The numbers of unfinished wills by client id, ascending. */
     private final Map<String, TreeSet<Long>> wills = new HashMap<>();
@@ -45,8 +45,8 @@ final class Outbox {
     private long lastNumber;
     private long dropped;
 
-    Outbox(Ledger ledger) {
-        this.ledger = ledger;
+    Outbox(MemoryAccount memoryAccount) {
+        this.memoryAccount = memoryAccount;
     }
 
     /** Adds a will to be published. Its expiry counts from now. */
@@ -76,7 +76,7 @@ final class Outbox {
             dropped++;
             if (effect instanceof OutboxEffect.GiveBack back) {
                 int count = back.messages().size();
-                ledger.drops().record(new Drop(back.filter(), Drop.Cause.OUTBOX_FULL, ENTRIES_MAX, "", count));
+                memoryAccount.drops().record(new Drop(back.filter(), Drop.Cause.OUTBOX_FULL, ENTRIES_MAX, "", count));
             }
             return 0;
         }
@@ -131,8 +131,8 @@ final class Outbox {
         for (long number : numbers) {
             OutboxEffect effect = entries.remove(number);
             if (effect != null) {
-                ledger.add(-bytes(effect));
-                effect.messages().forEach(ledger::releasePayload);
+                memoryAccount.add(-bytes(effect));
+                effect.messages().forEach(memoryAccount::releasePayload);
                 forgetWill(number, effect);
             }
         }
@@ -181,8 +181,8 @@ final class Outbox {
     /** Adds an entry under this number, also from a snapshot. */
     void add(long number, OutboxEffect effect) {
         entries.put(number, effect);
-        ledger.add(bytes(effect));
-        effect.messages().forEach(ledger::holdPayload);
+        memoryAccount.add(bytes(effect));
+        effect.messages().forEach(memoryAccount::holdPayload);
         if (effect instanceof OutboxEffect.Publish will) {
             wills.computeIfAbsent(will.clientId(), id -> new TreeSet<>()).add(number);
         }

@@ -17,11 +17,11 @@ final class Predecessors {
     private static final int CLIENT_BYTES = 64;
     private static final int ENTRY_BYTES = 48;
 
-    private final Ledger ledger;
+    private final MemoryAccount memoryAccount;
     private final TreeMap<String, List<Result.Predecessor>> byClient = new TreeMap<>();
 
-    Predecessors(Ledger ledger) {
-        this.ledger = ledger;
+    Predecessors(MemoryAccount memoryAccount) {
+        this.memoryAccount = memoryAccount;
     }
 
     /** The earlier connections of a client id, the earliest first. */
@@ -63,11 +63,11 @@ final class Predecessors {
     void put(String clientId, List<Result.Predecessor> all) {
         List<Result.Predecessor> before = byClient.remove(clientId);
         if (before != null) {
-            ledger.add(-bytes(clientId, before));
+            memoryAccount.add(-bytes(clientId, before));
         }
         if (!all.isEmpty()) {
             byClient.put(clientId, List.copyOf(all));
-            ledger.add(bytes(clientId, all));
+            memoryAccount.add(bytes(clientId, all));
         }
     }
 

@@ -33,7 +33,7 @@ final class ReceiverSearch {
         this.groups = groups;
     }
 
-    Result find(UpkeepCommand.FindReceivers search) {
+    Result find(MaintenanceCommand.FindReceivers search) {
         Found found = new Found(search.max());
         index.match(search.topic(), subscriber -> {
             SessionState session = subscriber.session().session();

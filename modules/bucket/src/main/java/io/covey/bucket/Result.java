@@ -29,7 +29,7 @@ public sealed interface Result {
     /**
      * The bucket has no room for a new session or subscription, and changed nothing. The client gets 0x97 in CONNACK or SUBACK.
      */
-    record Refused(Shortage shortage) implements Result {}
+    record Refused(QuotaReason shortage) implements Result {}
 
     /**
      * Answers {@link Command.OpenSession}.
@@ -130,7 +130,7 @@ public sealed interface Result {
      * @param dropped how many messages were dropped because queues were full: this one, or older ones to make room for it
      * @param refused null, or why the bucket queued the message for nobody. Then the publisher gets 0x97
      */
-    record Appended(List<Recipient> recipients, int matched, int dropped, @Nullable Shortage refused)
+    record Appended(List<Recipient> recipients, int matched, int dropped, @Nullable QuotaReason refused)
             implements Result {}
 
     /** A connection that is to send the message of this command now, and the message's place in the queue of its session. */
@@ -171,7 +171,7 @@ public sealed interface Result {
     record Released(boolean found, long number, long floor) implements Result {}
 
     /** Answers {@link Command.Retain}: the version of the retained message, and null or why the bucket refused it. */
-    record RetainedStored(long version, @Nullable Shortage refused) implements Result {}
+    record RetainedStored(long version, @Nullable QuotaReason refused) implements Result {}
 
     /**
      * Answers {@link Command.ReadRetained} with a page of at most 256 messages and 256 KiB, or one larger message, sorted by topic level. A page can be
@@ -183,7 +183,7 @@ public sealed interface Result {
     record RetainedPage(List<Message> messages, boolean more, String after) implements Result {}
 
     /**
-     * Answers {@link UpkeepCommand.FindRetained}.
+     * Answers {@link MaintenanceCommand.FindRetained}.
      *
      * @param pages one for each of the first reads; the other reads are to be sent again. Together they are about as large as one page may be
      */
@@ -202,16 +202,16 @@ public sealed interface Result {
     record Ticked(List<OutboxEntry> outbox) implements Result {}
 
     /**
-     * The answer to an {@link UpkeepCommand}. Where the command changes something, a repeated batch gets another answer ({@link BatchResult#remembered}), and the sender
+     * The answer to an {@link MaintenanceCommand}. Where the command changes something, a repeated batch gets another answer ({@link BatchResult#remembered}), and the sender
      * may ask again.
      */
     sealed interface OfUpkeep extends Result {}
 
-    /** Answers {@link UpkeepCommand.MakeRoom} and {@link UpkeepCommand.KeepToLimits}: how many messages the bucket dropped. */
+    /** Answers {@link MaintenanceCommand.MakeRoom} and {@link MaintenanceCommand.KeepToLimits}: how many messages the bucket dropped. */
     record RoomMade(int messages) implements OfUpkeep {}
 
     /**
-     * Answers {@link UpkeepCommand.ListSessions}.
+     * Answers {@link MaintenanceCommand.ListSessions}.
      *
      * @param selected how many sessions match the selection; the list may have fewer
      */
@@ -232,11 +232,11 @@ public sealed interface Result {
             long queueBytes,
             long droppedByQueueLimit) {}
 
-    /** Answers {@link UpkeepCommand.EndSessions}: how many sessions have ended, and whether others may be left. */
+    /** Answers {@link MaintenanceCommand.EndSessions}: how many sessions have ended, and whether others may be left. */
     record SessionsEnded(int sessions, boolean more) implements OfUpkeep {}
 
     /**
-     * Answers {@link UpkeepCommand.FindReceivers}.
+     * Answers {@link MaintenanceCommand.FindReceivers}.
      *
      * @param selected how many subscriptions match the topic; the list may have fewer
      */
@@ -246,7 +246,7 @@ public sealed interface Result {
     record Receiver(String clientId, boolean connected, String filter, int qos) {}
 
     /**
-     * Answers {@link UpkeepCommand.ReadQueue}.
+     * Answers {@link MaintenanceCommand.ReadQueue}.
      *
      * @param present whether there is such a session
      * @param messages how many messages the whole queue has

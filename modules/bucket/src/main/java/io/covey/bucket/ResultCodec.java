@@ -50,7 +50,7 @@ final class ResultCodec {
             out.u8(APPENDED);
             Lists.write(appended.recipients(), ResultCodec::writeRecipient, out);
             out.varInt(appended.matched()).varInt(appended.dropped());
-            Shortage.write(appended.refused(), out);
+            QuotaReason.write(appended.refused(), out);
         } else if (result instanceof Result.Handed handed) {
             out.u8(HANDED);
             Lists.write(handed.entries(), ResultCodec::writeEntry, out);
@@ -64,7 +64,7 @@ final class ResultCodec {
         } else if (result instanceof Result.Fenced) {
             out.u8(FENCED);
         } else if (result instanceof Result.Refused refused) {
-            Shortage.write(refused.shortage(), out.u8(REFUSED));
+            QuotaReason.write(refused.shortage(), out.u8(REFUSED));
         } else if (result instanceof Result.Numbered numbered) {
             out.u8(NUMBERED)
                     .varLong(numbered.number())
@@ -73,7 +73,7 @@ final class ResultCodec {
         } else if (result instanceof Result.Released released) {
             out.u8(RELEASED).bool(released.found()).varLong(released.number()).varLong(released.floor());
         } else if (result instanceof Result.RetainedStored stored) {
-            Shortage.write(stored.refused(), out.u8(RETAINED_STORED).varLong(stored.version()));
+            QuotaReason.write(stored.refused(), out.u8(RETAINED_STORED).varLong(stored.version()));
         } else {
             writeForConnection(out, result);
         }
@@ -168,9 +168,9 @@ final class ResultCodec {
     static Result read(ByteReader in, int format) {
         int tag = in.u8();
         return switch (tag) {
-            case DONE -> Answers.DONE;
-            case FENCED -> Answers.FENCED;
-            case REFUSED -> new Result.Refused(Objects.requireNonNull(Shortage.read(in)));
+            case DONE -> EmptyResults.DONE;
+            case FENCED -> EmptyResults.FENCED;
+            case REFUSED -> new Result.Refused(Objects.requireNonNull(QuotaReason.read(in)));
             case OPENED -> readOpened(in, format);
             case OCCUPIED -> new Result.Occupied(ShardAddress.read(in), in.varLong(), in.varLong());
             case BOUND_TO_OTHER_USER -> new Result.BoundToOtherUser();
@@ -178,7 +178,7 @@ final class ResultCodec {
             case SUBSCRIPTIONS_CHANGED -> new Result.SubscriptionsChanged(Lists.read(in, ByteReader::bool));
             case APPENDED ->
                 new Result.Appended(
-                        Lists.read(in, ResultCodec::readRecipient), in.varInt(), in.varInt(), Shortage.read(in));
+                        Lists.read(in, ResultCodec::readRecipient), in.varInt(), in.varInt(), QuotaReason.read(in));
             case HANDED ->
                 new Result.Handed(
                         Lists.read(in, ResultCodec::readEntry),
@@ -189,7 +189,7 @@ final class ResultCodec {
                 new Result.HandedOver(in.bool(), in.bool(), in.i64(), Lists.read(in, ResultCodec::readRecipient));
             case NUMBERED -> new Result.Numbered(in.varLong(), in.varLong(), in.bool());
             case RELEASED -> new Result.Released(in.bool(), in.varLong(), in.varLong());
-            case RETAINED_STORED -> new Result.RetainedStored(in.varLong(), Shortage.read(in));
+            case RETAINED_STORED -> new Result.RetainedStored(in.varLong(), QuotaReason.read(in));
             case RETAINED_PAGE -> readPage(in);
             case RETAINED_PAGES -> new Result.RetainedPages(Lists.read(in, ResultCodec::readPage));
             case ROUTES -> new Result.Routes(in.varLong(), Lists.read(in, ByteReader::string));

@@ -26,7 +26,7 @@ final class RetainedStore {
 
     private static final Result.RetainedPage NOTHING = new Result.RetainedPage(List.of(), false, "");
 
-    private final Ledger ledger;
+    private final MemoryAccount memoryAccount;
     private final OriginTable origins;
     private final Map<String, RetainedValue> values = new HashMap<>();
     private final RetainedIndex index = new RetainedIndex();
@@ -39,8 +39,8 @@ final class RetainedStore {
     private long version;
     private long bytes;
 
-    RetainedStore(Ledger ledger, OriginTable origins) {
-        this.ledger = ledger;
+    RetainedStore(MemoryAccount memoryAccount, OriginTable origins) {
+        this.memoryAccount = memoryAccount;
         this.origins = origins;
     }
 
@@ -53,9 +53,9 @@ final class RetainedStore {
         }
         boolean stores = message.payload().length > 0;
         long added = stores ? RetainedValue.bytesOf(message) - (present == null ? 0 : present.bytes()) : 0;
-        Shortage shortage = added > 0 ? shortage(present == null, added) : null;
+        QuotaReason shortage = added > 0 ? shortage(present == null, added) : null;
         if (shortage != null) {
-            ledger.countRefused();
+            memoryAccount.countRefused();
             return new Result.RetainedStored(version, shortage);
         }
         if (origin != null) {
@@ -77,12 +77,14 @@ final class RetainedStore {
     }
 
     /** The limit that forbids this many more bytes of retained messages, or null. */
-    private @Nullable Shortage shortage(boolean newTopic, long added) {
-        BucketLimits limits = ledger.limits();
+    private @Nullable QuotaReason shortage(boolean newTopic, long added) {
+        BucketLimits limits = memoryAccount.limits();
         if (newTopic && values.size() >= limits.retainedMessagesMax()) {
-            return Shortage.RETAINED_MESSAGES;
+            return QuotaReason.RETAINED_MESSAGES;
         }
-        return bytes + added > limits.retainedBytesMax() ? Shortage.RETAINED_BYTES : ledger.shortageForMessages(added);
+        return bytes + added > limits.retainedBytesMax()
+                ? QuotaReason.RETAINED_BYTES
+                : memoryAccount.shortageForMessages(added);
     }
 
     Result read(Command.ReadRetained read, long nowMillis) {
@@ -90,7 +92,7 @@ final class RetainedStore {
     }
 
     /** Answers as many of the reads as one page may take. */
-    Result read(UpkeepCommand.FindRetained find, long nowMillis) {
+    Result read(MaintenanceCommand.FindRetained find, long nowMillis) {
         List<Result.RetainedPage> pages = new ArrayList<>(find.reads().size());
         Effort effort = new Effort();
         for (Command.ReadRetained read : find.reads()) {
@@ -222,8 +224,8 @@ final class RetainedStore {
     }
 
     private void count(RetainedValue value) {
-        ledger.add(value.bytes());
-        ledger.holdPayload(value.message());
+        memoryAccount.add(value.bytes());
+        memoryAccount.holdPayload(value.message());
         bytes += value.bytes();
         if (value.message().expiresAtMillis() != Message.NEVER) {
             expiring.add(value);
@@ -231,8 +233,8 @@ final class RetainedStore {
     }
 
     private void uncount(RetainedValue value) {
-        ledger.add(-value.bytes());
-        ledger.releasePayload(value.message());
+        memoryAccount.add(-value.bytes());
+        memoryAccount.releasePayload(value.message());
         bytes -= value.bytes();
         if (value.message().expiresAtMillis() != Message.NEVER) {
             expiring.remove(value);

@@ -18,7 +18,7 @@ final class SenderTable {
     static final int GONE_MAX = 256;
 
     /** The last batch of one sender. */
-    record Last(long sequence, Step step, BatchResult result) {}
+    record Last(long sequence, ReplicationStep step, BatchResult result) {}
 
     private final Map<ShardAddress, Last> senders = new LinkedHashMap<>();
     private final Set<Long> gone = new LinkedHashSet<>();

@@ -8,12 +8,12 @@ import java.util.Set;
 
 /** Applies commands about a session that do not concern its queue: subscriptions, incoming QoS 2 messages, and questions. */
 final class SessionCommands {
-    private final Ledger ledger;
+    private final MemoryAccount memoryAccount;
     private final SubscriptionIndex index;
     private final SessionTable sessions;
 
-    SessionCommands(Ledger ledger, SubscriptionIndex index, SessionTable sessions) {
-        this.ledger = ledger;
+    SessionCommands(MemoryAccount memoryAccount, SubscriptionIndex index, SessionTable sessions) {
+        this.memoryAccount = memoryAccount;
         this.index = index;
         this.sessions = sessions;
     }
@@ -21,11 +21,11 @@ final class SessionCommands {
     Result subscribe(Command.Subscribe subscribe) {
         DurableState durable = sessions.findDurable(subscribe.clientId(), subscribe.epoch());
         if (durable == null) {
-            return Answers.FENCED;
+            return EmptyResults.FENCED;
         }
-        Shortage shortage = ledger.shortageForSessions(bytesAdded(durable, subscribe.subscriptions()));
+        QuotaReason shortage = memoryAccount.shortageForSessions(bytesAdded(durable, subscribe.subscriptions()));
         if (shortage != null) {
-            ledger.countRefused();
+            memoryAccount.countRefused();
             return new Result.Refused(shortage);
         }
         List<Boolean> existed = new ArrayList<>(subscribe.subscriptions().size());
@@ -51,7 +51,7 @@ final class SessionCommands {
     Result unsubscribe(Command.Unsubscribe unsubscribe) {
         DurableState durable = sessions.findDurable(unsubscribe.clientId(), unsubscribe.epoch());
         if (durable == null) {
-            return Answers.FENCED;
+            return EmptyResults.FENCED;
         }
         List<Boolean> existed = new ArrayList<>(unsubscribe.filters().size());
         for (String filter : unsubscribe.filters()) {
@@ -64,7 +64,7 @@ final class SessionCommands {
     Result receive(Command.Receive receive) {
         DurableState durable = sessions.findDurable(receive.clientId(), receive.epoch());
         if (durable == null) {
-            return Answers.FENCED;
+            return EmptyResults.FENCED;
         }
         Receipts receipts = durable.receipts();
         long known = receipts.numberOf(receive.packetId());
@@ -79,7 +79,7 @@ final class SessionCommands {
     Result release(Command.Release release) {
         DurableState durable = sessions.findDurable(release.clientId(), release.epoch());
         if (durable == null) {
-            return Answers.FENCED;
+            return EmptyResults.FENCED;
         }
         Receipts receipts = durable.receipts();
         long number = receipts.numberOf(release.packetId());

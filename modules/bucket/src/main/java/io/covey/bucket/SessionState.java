@@ -40,10 +40,10 @@ final class SessionState {
     /** The bytes that the bucket's ledger counts for this session. */
     private long accountedBytes;
 
-    SessionState(String clientId, long incarnation, boolean durable, Ledger ledger) {
+    SessionState(String clientId, long incarnation, boolean durable, MemoryAccount memoryAccount) {
         this.clientId = clientId;
         this.incarnation = incarnation;
-        this.durable = durable ? new DurableState(this, ledger) : null;
+        this.durable = durable ? new DurableState(this, memoryAccount) : null;
     }
 
     String clientId() {
@@ -187,15 +187,15 @@ final class SessionState {
     }
 
     /** Tells the ledger the present bytes of this session, without its queue. */
-    void account(Ledger ledger) {
+    void account(MemoryAccount memoryAccount) {
         long bytes = baseBytes(clientId, will, user) + (durable == null ? 0 : durable.bytes());
-        ledger.add(bytes - accountedBytes);
+        memoryAccount.add(bytes - accountedBytes);
         accountedBytes = bytes;
     }
 
     /** Takes this session's bytes out of the ledger, because the session ends. */
-    void unaccount(Ledger ledger) {
-        ledger.add(-accountedBytes);
+    void unaccount(MemoryAccount memoryAccount) {
+        memoryAccount.add(-accountedBytes);
         accountedBytes = 0;
     }
 

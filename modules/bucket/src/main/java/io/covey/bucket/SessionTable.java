@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * incarnations. The ledger's bytes bound their number.
  */
 final class SessionTable {
-    private final Ledger ledger;
+    private final MemoryAccount memoryAccount;
     private final SubscriptionIndex index;
     private final Outbox outbox;
     private final Predecessors predecessors;
@@ -33,11 +33,11 @@ final class SessionTable {
     /** How many sessions belong to a {@link SelfTestClient}; all of them have a connection. */
     private int selfTests;
 
-    SessionTable(Ledger ledger, SubscriptionIndex index, Outbox outbox) {
-        this.ledger = ledger;
+    SessionTable(MemoryAccount memoryAccount, SubscriptionIndex index, Outbox outbox) {
+        this.memoryAccount = memoryAccount;
         this.index = index;
         this.outbox = outbox;
-        this.predecessors = new Predecessors(ledger);
+        this.predecessors = new Predecessors(memoryAccount);
     }
 
     /** The session of this client id, or null. */
@@ -91,10 +91,10 @@ final class SessionTable {
         long epoch = ++lastEpoch;
         SessionState session = continued;
         if (session == null) {
-            session = new SessionState(open.clientId(), epoch, open.expirySeconds() > 0, ledger);
+            session = new SessionState(open.clientId(), epoch, open.expirySeconds() > 0, memoryAccount);
             put(session);
         }
-        session.connect(epoch, open, ledger.limits().window(open.receiveMaximum()));
+        session.connect(epoch, open, memoryAccount.limits().window(open.receiveMaximum()));
         connected++;
         List<QueueEntry> entries = new ArrayList<>();
         DurableState durable = session.durable();
@@ -119,13 +119,13 @@ final class SessionTable {
 
     /** Refuses a new session for which there is no room; returns null where there is room. */
     private @Nullable Result refuse(Command.OpenSession open) {
-        Shortage shortage = sessions.size() >= ledger.limits().sessionsMax()
-                ? Shortage.SESSIONS
-                : ledger.shortageForSessions(SessionState.baseBytes(open.clientId(), open.will(), open.user()));
+        QuotaReason shortage = sessions.size() >= memoryAccount.limits().sessionsMax()
+                ? QuotaReason.SESSIONS
+                : memoryAccount.shortageForSessions(SessionState.baseBytes(open.clientId(), open.will(), open.user()));
         if (shortage == null) {
             return null;
         }
-        ledger.countRefused();
+        memoryAccount.countRefused();
         return new Result.Refused(shortage);
     }
 
@@ -139,7 +139,7 @@ final class SessionTable {
             return new Result.Occupied(owner, present.epoch(), ++lastEpoch);
         }
         return open.ticket() > Command.OpenSession.NO_TICKET && open.ticket() < present.ticket()
-                ? Answers.FENCED
+                ? EmptyResults.FENCED
                 : null;
     }
 
@@ -170,7 +170,7 @@ final class SessionTable {
     Result close(Command.CloseSession close, long nowMillis) {
         SessionState session = find(close.clientId(), close.epoch());
         if (session == null) {
-            return Answers.FENCED;
+            return EmptyResults.FENCED;
         }
         if (session.owner() == null) {
             return new Result.Closed(false);
@@ -214,10 +214,10 @@ final class SessionTable {
     /** Forgets the connections before this one, since they are closed. */
     Result settle(Command.Settle settle) {
         if (find(settle.clientId(), settle.epoch()) == null) {
-            return Answers.FENCED;
+            return EmptyResults.FENCED;
         }
         predecessors.forget(settle.clientId());
-        return Answers.DONE;
+        return EmptyResults.DONE;
     }
 
     Predecessors predecessors() {
@@ -254,7 +254,7 @@ final class SessionTable {
 
     /** Counts the session's bytes anew and schedules it anew. To be called after each change of a session. */
     void update(SessionState session) {
-        session.account(ledger);
+        session.account(memoryAccount);
         reschedule(session);
     }
 
@@ -341,7 +341,7 @@ final class SessionTable {
      */
     private boolean finishIfDue(SessionState session, long nowMillis) {
         if (session.endsAtMillis() <= nowMillis) {
-            ledger.countExpiredSession();
+            memoryAccount.countExpiredSession();
             end(session, Drop.Cause.SESSION_EXPIRED, nowMillis);
             return false;
         }
@@ -369,7 +369,7 @@ final class SessionTable {
             durable.queue().reportEnd(cause, cause == Drop.Cause.SESSION_EXPIRED ? session.expirySeconds() : 0);
             durable.clear(index);
         }
-        session.unaccount(ledger);
+        session.unaccount(memoryAccount);
     }
 
     private void publishWill(SessionState session, long nowMillis) {

@@ -26,7 +26,7 @@ final class SharedGroup {
     private static final int[] NO_IDS = {};
 
     private final String filter;
-    private final Ledger ledger;
+    private final MemoryAccount memoryAccount;
     private final Outbox outbox;
     private final EntryRing waiting = new EntryRing();
     private final Map<String, SharedMember> members = new LinkedHashMap<>();
@@ -46,11 +46,11 @@ final class SharedGroup {
     /** A message that a connection has, with the QoS at which it sends the message. */
     record Loan(String clientId, long epoch, ShardAddress shard, QoS qos, QueuedMessage entry) {}
 
-    SharedGroup(String filter, Ledger ledger, Outbox outbox) {
+    SharedGroup(String filter, MemoryAccount memoryAccount, Outbox outbox) {
         this.filter = filter;
-        this.ledger = ledger;
+        this.memoryAccount = memoryAccount;
         this.outbox = outbox;
-        ledger.add(baseBytes(filter));
+        memoryAccount.add(baseBytes(filter));
     }
 
     static long baseBytes(String filter) {
@@ -124,7 +124,7 @@ final class SharedGroup {
     /** Adds a member, also from a snapshot. */
     void add(SharedMember member) {
         members.put(member.clientId, member);
-        ledger.add(member.bytes());
+        memoryAccount.add(member.bytes());
         queuedMembers += member.isQueued() ? 1 : 0;
         updateReady(member);
     }
@@ -132,7 +132,7 @@ final class SharedGroup {
     void remove(SharedMember member) {
         members.remove(member.clientId);
         ready.remove(member);
-        ledger.add(-member.bytes());
+        memoryAccount.add(-member.bytes());
         queuedMembers -= member.isQueued() ? 1 : 0;
         if (!isServed()) {
             clearWaiting();
@@ -219,17 +219,17 @@ final class SharedGroup {
 
     /** Counts and reports a message that is dropped because the queue is full. */
     void reportFull(Message message, BucketLimits limits) {
-        ledger.countDroppedByQueueLimit();
+        memoryAccount.countDroppedByQueueLimit();
         Drop drop = waiting.size() >= limits.queueMessagesMax()
                 ? Drop.of(filter, Drop.Cause.QUEUE_MESSAGES, limits.queueMessagesMax(), message)
                 : Drop.of(filter, Drop.Cause.QUEUE_BYTES, limits.queueBytesMax(), message);
-        ledger.drops().record(drop);
+        memoryAccount.drops().record(drop);
     }
 
     /** Counts and reports a message that is dropped because it has expired. */
     void reportExpired(Message message) {
-        ledger.countDroppedByExpiry();
-        ledger.drops().record(Drop.expired(filter, message));
+        memoryAccount.countDroppedByExpiry();
+        memoryAccount.drops().record(Drop.expired(filter, message));
     }
 
     /** Whether no member has a connection. */
@@ -273,20 +273,20 @@ final class SharedGroup {
     }
 
     private void charge(QueuedMessage entry) {
-        entry.held().hold(ledger);
-        ledger.add(entry.ownBytes());
-        ledger.countQueued(entry.queueBytes());
+        entry.held().hold(memoryAccount);
+        memoryAccount.add(entry.ownBytes());
+        memoryAccount.countQueued(entry.queueBytes());
         bytes += entry.queueBytes();
     }
 
     private void drop(QueuedMessage entry) {
-        ledger.add(-entry.ownBytes());
-        ledger.countUnqueued(entry.queueBytes());
-        entry.held().letGo(ledger);
+        memoryAccount.add(-entry.ownBytes());
+        memoryAccount.countUnqueued(entry.queueBytes());
+        entry.held().letGo(memoryAccount);
     }
 
     private void lose(QueuedMessage entry, Drop.Cause cause, long limit) {
-        ledger.drops().record(Drop.of(filter, cause, limit, entry.held().message()));
+        memoryAccount.drops().record(Drop.of(filter, cause, limit, entry.held().message()));
         drop(entry);
     }
 
@@ -398,9 +398,9 @@ final class SharedGroup {
 
     /** Adds a loan from a snapshot. */
     void add(long number, Loan loan) {
-        loan.entry.held().hold(ledger);
-        ledger.add(loan.entry.ownBytes());
-        ledger.countQueued(loan.entry.queueBytes());
+        loan.entry.held().hold(memoryAccount);
+        memoryAccount.add(loan.entry.ownBytes());
+        memoryAccount.countQueued(loan.entry.queueBytes());
         lent.put(number, loan);
     }
 
@@ -418,6 +418,6 @@ final class SharedGroup {
         // Connections still deliver lent messages. Those that they return are reported then.
         lent.values().forEach(loan -> drop(loan.entry));
         lent.clear();
-        ledger.add(-baseBytes(filter));
+        memoryAccount.add(-baseBytes(filter));
     }
 }

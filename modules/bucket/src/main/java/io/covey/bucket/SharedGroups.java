@@ -11,7 +11,7 @@ import java.util.Map;
 final class SharedGroups {
     private static final int[] NO_IDS = {};
 
-    private final Ledger ledger;
+    private final MemoryAccount memoryAccount;
     private final RouteCounts routes;
     private final Outbox outbox;
     private final OriginTable origins;
@@ -23,8 +23,8 @@ final class SharedGroups {
     /** Whether some member may be {@link SharedMember#stalled}. */
     private boolean stalled;
 
-    SharedGroups(Ledger ledger, RouteCounts routes, Outbox outbox, OriginTable origins) {
-        this.ledger = ledger;
+    SharedGroups(MemoryAccount memoryAccount, RouteCounts routes, Outbox outbox, OriginTable origins) {
+        this.memoryAccount = memoryAccount;
         this.routes = routes;
         this.outbox = outbox;
         this.origins = origins;
@@ -42,43 +42,43 @@ final class SharedGroups {
             } else {
                 reportEnded(settle.filter(), settle.returned().length);
             }
-            return Answers.DONE;
+            return EmptyResults.DONE;
         } else if (command instanceof SharedCommand.Join join) {
             return join(join, nowMillis);
         } else if (command instanceof SharedCommand.Leave leave) {
             leave(leave);
-            return Answers.DONE;
+            return EmptyResults.DONE;
         } else if (command instanceof SharedCommand.Away away) {
             SharedGroup group = groups.get(away.filter());
             SharedMember member = group == null ? null : group.member(away.clientId());
             if (group != null && member != null && member.epoch == away.epoch()) {
                 group.markAway(member);
             }
-            return Answers.DONE;
+            return EmptyResults.DONE;
         } else if (command instanceof SharedCommand.Decline decline) {
             decline(decline, nowMillis);
-            return Answers.DONE;
+            return EmptyResults.DONE;
         }
         giveBack((SharedCommand.GiveBack) command, nowMillis);
-        return Answers.DONE;
+        return EmptyResults.DONE;
     }
 
     private Result join(SharedCommand.Join join, long nowMillis) {
         SharedGroup group = groups.get(join.filter());
         boolean isNew = group == null || group.member(join.clientId()) == null;
         long bytes = SharedGroup.baseBytes(join.filter()) + 2L * join.clientId().length();
-        Shortage shortage = isNew ? ledger.shortageForSessions(bytes) : null;
+        QuotaReason shortage = isNew ? memoryAccount.shortageForSessions(bytes) : null;
         if (shortage != null) {
-            ledger.countRefused();
+            memoryAccount.countRefused();
             return new Result.Refused(shortage);
         }
-        SharedGroup joined = group == null ? new SharedGroup(join.filter(), ledger, outbox) : group;
+        SharedGroup joined = group == null ? new SharedGroup(join.filter(), memoryAccount, outbox) : group;
         groups.put(join.filter(), joined);
         boolean routed = joined.isRouted();
         joined.join(join);
         updateRouteOrEnd(joined, routed);
         assign(joined, nowMillis);
-        return Answers.DONE;
+        return EmptyResults.DONE;
     }
 
     private void leave(SharedCommand.Leave leave) {
@@ -120,7 +120,7 @@ final class SharedGroups {
             group.updateReady(member);
             assign(group, nowMillis);
         }
-        return Answers.DONE;
+        return EmptyResults.DONE;
     }
 
     private void decline(SharedCommand.Decline decline, long nowMillis) {
@@ -189,7 +189,7 @@ final class SharedGroups {
 
     /** Reports messages that return to a group which has no member left to receive them. */
     private void reportEnded(String filter, int count) {
-        ledger.drops().record(new Drop(filter, Drop.Cause.GROUP_ENDED, 0, "", count));
+        memoryAccount.drops().record(new Drop(filter, Drop.Cause.GROUP_ENDED, 0, "", count));
     }
 
     private void assign(SharedGroup group, long nowMillis) {
@@ -229,19 +229,19 @@ final class SharedGroups {
      * @return how many messages were dropped because queues were full
      */
     int append(List<SharedGroup> to, HeldMessage held, long nowMillis) {
-        long droppedBefore = ledger.droppedByQueueLimit();
+        long droppedBefore = memoryAccount.droppedByQueueLimit();
         for (int i = 0; i < to.size(); i++) {
             SharedGroup group = to.get(i);
             Message message = held.message();
             QueuedMessage entry = new QueuedMessage(held, message.qos(), message.retain(), NO_IDS);
             if (message.isExpired(nowMillis)) { // [MQTT-3.3.2-5]
                 group.reportExpired(message);
-                tellDropped(group, message, QueueWatch.Loss.EXPIRED);
-            } else if (!group.makeRoom(entry.queueBytes(), ledger.limits())) {
-                group.reportFull(message, ledger.limits());
-                tellDropped(group, message, QueueWatch.Loss.QUEUE_FULL);
+                tellDropped(group, message, QueueObserver.Loss.EXPIRED);
+            } else if (!group.makeRoom(entry.queueBytes(), memoryAccount.limits())) {
+                group.reportFull(message, memoryAccount.limits());
+                tellDropped(group, message, QueueObserver.Loss.QUEUE_FULL);
             } else {
-                QueueWatch watch = ledger.watch();
+                QueueObserver watch = memoryAccount.watch();
                 if (watch != null) {
                     watch.shared(group.filter(), message);
                 }
@@ -249,11 +249,11 @@ final class SharedGroups {
                 assign(group, nowMillis);
             }
         }
-        return (int) (ledger.droppedByQueueLimit() - droppedBefore);
+        return (int) (memoryAccount.droppedByQueueLimit() - droppedBefore);
     }
 
-    private void tellDropped(SharedGroup group, Message message, QueueWatch.Loss loss) {
-        QueueWatch watch = ledger.watch();
+    private void tellDropped(SharedGroup group, Message message, QueueObserver.Loss loss) {
+        QueueObserver watch = memoryAccount.watch();
         if (watch != null) {
             watch.dropped(group.filter(), message, loss);
         }
@@ -291,7 +291,7 @@ final class SharedGroups {
 
     /** Adds an empty group for a snapshot. The caller fills the group and then calls {@link #finishRestore}. */
     SharedGroup restore(String filter) {
-        SharedGroup group = new SharedGroup(filter, ledger, outbox);
+        SharedGroup group = new SharedGroup(filter, memoryAccount, outbox);
         groups.put(filter, group);
         return group;
     }

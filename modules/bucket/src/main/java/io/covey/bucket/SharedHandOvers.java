@@ -15,12 +15,12 @@ final class SharedHandOvers {
     /** How many bytes of messages one outbox entry gives back at most; a larger message goes alone. */
     private static final long GIVE_BACK_BYTES_MAX = 256 << 10;
 
-    private final Ledger ledger;
+    private final MemoryAccount memoryAccount;
     private final SessionTable sessions;
     private final OriginTable origins;
 
-    SharedHandOvers(Ledger ledger, SessionTable sessions, OriginTable origins) {
-        this.ledger = ledger;
+    SharedHandOvers(MemoryAccount memoryAccount, SessionTable sessions, OriginTable origins) {
+        this.memoryAccount = memoryAccount;
         this.sessions = sessions;
         this.origins = origins;
     }
@@ -45,7 +45,7 @@ final class SharedHandOvers {
             return refused(refusal, false, session.epoch(), nowMillis); // another member may have a connection
         }
         if (origins.isRepeat(refusal)
-                || ledger.shortageForSessions(over.message().sizeBytes()) != null) {
+                || memoryAccount.shortageForSessions(over.message().sizeBytes()) != null) {
             return refused(refusal, false, -1, nowMillis);
         }
         origins.record(origin, nowMillis);

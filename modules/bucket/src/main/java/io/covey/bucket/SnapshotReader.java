@@ -34,11 +34,11 @@ final class SnapshotReader {
     }
 
     /** Reads the part of a snapshot that follows the bucket's version, owner and time. */
-    void read(SenderTable senders, BucketState state, Ledger ledger) {
+    void read(SenderTable senders, BucketState state, MemoryAccount memoryAccount) {
         SessionTable sessions = state.sessions();
         sessions.restoreLastEpoch(in.varLong());
         for (int i = Lists.count(in); i > 0; i--) {
-            sessions.add(session(state.index(), ledger));
+            sessions.add(session(state.index(), memoryAccount));
         }
         groups(state.groups());
         for (int i = format == 1 ? 0 : Lists.count(in); i > 0; i--) {
@@ -50,16 +50,16 @@ final class SnapshotReader {
         origins(state.appendOrigins());
         origins(state.retainOrigins());
         senders(senders);
-        ledger.read(in);
+        memoryAccount.read(in);
     }
 
-    private SessionState session(SubscriptionIndex index, Ledger ledger) {
+    private SessionState session(SubscriptionIndex index, MemoryAccount memoryAccount) {
         String clientId = in.string();
         long incarnation = in.varLong();
         long epoch = in.varLong();
         long ticket = format < 3 ? epoch : epoch - in.varLong();
         int flags = in.u8();
-        SessionState session = new SessionState(clientId, incarnation, (flags & 1) != 0, ledger);
+        SessionState session = new SessionState(clientId, incarnation, (flags & 1) != 0, memoryAccount);
         session.bindTo((flags & 16) != 0 ? in.string() : null);
         ShardAddress owner = (flags & 2) != 0 ? ShardAddress.read(in) : null;
         Will will = (flags & 4) != 0 ? Will.read(in) : null;
@@ -178,7 +178,7 @@ final class SnapshotReader {
         for (int i = Lists.count(in); i > 0; i--) {
             ShardAddress sender = ShardAddress.read(in);
             long sequence = in.varLong();
-            Step step = Step.read(in);
+            ReplicationStep step = ReplicationStep.read(in);
             senders.remember(sender, new SenderTable.Last(sequence, step, BatchCodec.readResult(in)));
         }
         Lists.read(in, ByteReader::i64).forEach(senders::markGone);

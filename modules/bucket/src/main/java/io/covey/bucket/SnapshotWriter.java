@@ -54,7 +54,7 @@ final class SnapshotWriter {
         origins(state.appendOrigins());
         origins(state.retainOrigins());
         senders(senders);
-        state.ledger().write(out);
+        state.memoryAccount().write(out);
     }
 
     private static int oldestSufficientFormat(BucketState state) {

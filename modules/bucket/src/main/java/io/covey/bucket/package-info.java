@@ -12,7 +12,7 @@
  *   <li>{@code Outbox} keeps what this bucket owes to other buckets; {@code OriginTable} recognises what comes a second time.
  * </ul>
  *
- * <p>All of them count their bytes in one {@code Ledger}. {@code SnapshotWriter} and {@code BatchCodec} write the forms for disk and network.
+ * <p>All of them count their bytes in one {@code MemoryAccount}. {@code SnapshotWriter} and {@code BatchCodec} write the forms for disk and network.
  */
 @NullMarked
 package io.covey.bucket;

@@ -52,11 +52,11 @@ class BatchCodecTest {
             if (!(command instanceof Command.ReadRoutes)
                     && !(command instanceof Command.Reconcile)
                     && !(command instanceof SharedCommand)
-                    && !(command instanceof UpkeepCommand)) {
+                    && !(command instanceof MaintenanceCommand)) {
                 model.apply(command);
             }
             Batch batch = new Batch(new ShardAddress(Long.MAX_VALUE - 5, 3), i, i, List.of(command));
-            BatchOutcome.Applied applied = (BatchOutcome.Applied) bucket.owner.apply(batch, bucket.standing());
+            BatchOutcome.Applied applied = (BatchOutcome.Applied) bucket.owner.apply(batch, bucket.applyContext());
 
             byte[] written = bytes(batch);
             Batch read = BatchCodec.readBatch(new ByteReader(written));
@@ -76,7 +76,7 @@ class BatchCodecTest {
         all.remove(Command.OfShared.class);
         all.addAll(List.of(SharedCommand.class.getPermittedSubclasses()));
         all.remove(Command.OfUpkeep.class);
-        all.addAll(List.of(UpkeepCommand.class.getPermittedSubclasses()));
+        all.addAll(List.of(MaintenanceCommand.class.getPermittedSubclasses()));
         assertThat(commands).isEqualTo(all);
         results.add(Result.Refused.class); // needs a full bucket; written below
         Set<Class<?>> answers = new HashSet<>(List.of(Result.class.getPermittedSubclasses()));
@@ -110,7 +110,7 @@ class BatchCodecTest {
                 .isEqualTo(batch);
 
         BatchResult result = result(
-                new Result.Refused(Shortage.BUCKET),
+                new Result.Refused(QuotaReason.BUCKET),
                 new Result.Described(new Result.SessionDescription(
                         "c",
                         1,
@@ -192,18 +192,18 @@ class BatchCodecTest {
 
     @Test
     void stepsAndVersionsAreReadAsTheyWereWritten() {
-        Step step = new Step(
+        ReplicationStep step = new ReplicationStep(
                 Long.MAX_VALUE,
                 7,
                 new BucketVersion(3, 1L << 40),
                 new BucketVersion(4, (1L << 40) + 1),
                 BucketLimits.DEFAULT.withQueueOverflow(QueueOverflow.REFUSE).withCounts(1, 2, 3),
                 1_700_000_000_000L,
-                NodeRoom.SESSIONS);
+                NodeCapacity.SESSIONS);
         ByteWriter out = new ByteWriter(16);
         step.write(out);
 
-        assertThat(Step.read(new ByteReader(out.toByteArray()))).isEqualTo(step);
+        assertThat(ReplicationStep.read(new ByteReader(out.toByteArray()))).isEqualTo(step);
         assertThat(step.after()).isGreaterThan(step.before());
         assertThat(new BucketVersion(2, 1)).isGreaterThan(new BucketVersion(1, 9));
     }

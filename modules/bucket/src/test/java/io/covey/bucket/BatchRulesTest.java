@@ -17,9 +17,9 @@ import org.junit.jupiter.api.Test;
 /** When a replica applies a batch, when it recognises a repeat, and when it refuses. */
 class BatchRulesTest {
     private static final long TIME = TestBucket.START_MILLIS;
-    private static final Standing FIT = new Standing(1, Standing.ALONE, true, node -> true, TIME);
-    private static final Standing FIT_2 = new Standing(2, Standing.ALONE, true, node -> true, TIME);
-    private static final Standing FIT_3 = new Standing(3, Standing.ALONE, true, node -> true, TIME);
+    private static final ApplyContext FIT = new ApplyContext(1, ApplyContext.ALONE, true, node -> true, TIME);
+    private static final ApplyContext FIT_2 = new ApplyContext(2, ApplyContext.ALONE, true, node -> true, TIME);
+    private static final ApplyContext FIT_3 = new ApplyContext(3, ApplyContext.ALONE, true, node -> true, TIME);
 
     private final Bucket owner = new Bucket(BucketLimits.DEFAULT);
     private final Bucket backup = new Bucket(BucketLimits.DEFAULT);
@@ -32,21 +32,21 @@ class BatchRulesTest {
                 List.of(new Command.OpenSession(clientId, sender, false, 60, 10, null, Command.OpenSession.AT_ONCE)));
     }
 
-    private static Step step(long owner, long ownerBefore, BucketVersion before, BucketVersion after) {
-        return new Step(owner, ownerBefore, before, after, BucketLimits.DEFAULT, TIME, NodeRoom.ALL);
+    private static ReplicationStep step(long owner, long ownerBefore, BucketVersion before, BucketVersion after) {
+        return new ReplicationStep(owner, ownerBefore, before, after, BucketLimits.DEFAULT, TIME, NodeCapacity.ALL);
     }
 
     private static BatchOutcome.Applied applied(BatchOutcome outcome) {
         return (BatchOutcome.Applied) outcome;
     }
 
-    private static Refusal refused(BatchOutcome outcome) {
+    private static BatchRejection refused(BatchOutcome outcome) {
         return ((BatchOutcome.Refused) outcome).refusal();
     }
 
     @Test
     void theFirstBatchRaisesGenerationAndNumber() {
-        Step step = applied(owner.apply(open(SHARD_A, 1, "a"), FIT)).step();
+        ReplicationStep step = applied(owner.apply(open(SHARD_A, 1, "a"), FIT)).step();
 
         assertThat(step).isEqualTo(step(1, 0, BucketVersion.ZERO, new BucketVersion(1, 1)));
         assertThat(owner.version()).isEqualTo(new BucketVersion(1, 1));
@@ -56,7 +56,7 @@ class BatchRulesTest {
     void eachBatchRaisesTheNumberByOneWhateverItsSender() {
         owner.apply(open(SHARD_A, 1, "a"), FIT);
         owner.apply(open(SHARD_B, 1, "b"), FIT);
-        Step step = applied(owner.apply(open(SHARD_A, 2, "c"), FIT)).step();
+        ReplicationStep step = applied(owner.apply(open(SHARD_A, 2, "c"), FIT)).step();
 
         assertThat(step).isEqualTo(step(1, 1, new BucketVersion(1, 2), new BucketVersion(1, 3)));
     }
@@ -64,28 +64,30 @@ class BatchRulesTest {
     @Test
     void aNewOwnerRaisesTheGenerationWithItsFirstBatch() {
         owner.apply(open(SHARD_A, 1, "a"), FIT);
-        Step first = applied(owner.apply(open(SHARD_A, 2, "b"), FIT_2)).step();
-        Step second = applied(owner.apply(open(SHARD_A, 3, "c"), FIT_2)).step();
+        ReplicationStep first =
+                applied(owner.apply(open(SHARD_A, 2, "b"), FIT_2)).step();
+        ReplicationStep second =
+                applied(owner.apply(open(SHARD_A, 3, "c"), FIT_2)).step();
 
         assertThat(first).isEqualTo(step(2, 1, new BucketVersion(1, 1), new BucketVersion(2, 2)));
         assertThat(second.after()).isEqualTo(new BucketVersion(2, 3));
     }
 
-    private static Standing standing(long node, long term) {
-        return new Standing(node, term, true, member -> true, TIME);
+    private static ApplyContext applyContext(long node, long term) {
+        return new ApplyContext(node, term, true, member -> true, TIME);
     }
 
     @Test // [acknowledged means kept]
     void theGenerationFollowsTheTermAlsoWhereTheOwnerStays() {
-        owner.apply(open(SHARD_A, 1, "a"), standing(1, 1_700_000_000_000L));
+        owner.apply(open(SHARD_A, 1, "a"), applyContext(1, 1_700_000_000_000L));
         BucketVersion first = owner.version();
         assertThat(first).isEqualTo(new BucketVersion(1_700_000_000_000L << 16, 1));
-        owner.apply(open(SHARD_A, 2, "b"), standing(1, 1_700_000_000_000L));
+        owner.apply(open(SHARD_A, 2, "b"), applyContext(1, 1_700_000_000_000L));
         assertThat(owner.version().generation()).as("the same owner and term").isEqualTo(first.generation());
 
-        owner.apply(open(SHARD_A, 3, "c"), standing(1, 1_700_000_000_001L));
+        owner.apply(open(SHARD_A, 3, "c"), applyContext(1, 1_700_000_000_001L));
         assertThat(owner.version().generation()).isEqualTo(1_700_000_000_001L << 16);
-        owner.apply(open(SHARD_A, 4, "d"), standing(2, 1_600_000_000_000L));
+        owner.apply(open(SHARD_A, 4, "d"), applyContext(2, 1_600_000_000_000L));
         assertThat(owner.version().generation())
                 .as("another owner, whose term is older")
                 .isEqualTo((1_700_000_000_001L << 16) + 1);
@@ -95,30 +97,30 @@ class BatchRulesTest {
     @Test // [acknowledged means kept]
     void theHeirsFirstBatchIsNewerThanAllThatAnOwnerAppliedAloneBeforeItWasCutOff() {
         Bucket first = new Bucket(BucketLimits.DEFAULT);
-        BatchOutcome.Applied common = applied(first.apply(open(SHARD_A, 1, "a"), standing(1, 10)));
+        BatchOutcome.Applied common = applied(first.apply(open(SHARD_A, 1, "a"), applyContext(1, 10)));
         for (Bucket replica : List.of(owner, backup)) {
             assertThat(replica.replicate(open(SHARD_A, 1, "a"), common.step())).isTrue();
         }
 
         // Node 2 has just taken over, and no backup has confirmed its batch.
-        owner.apply(open(SHARD_A, 2, "b"), standing(2, 11));
-        owner.apply(open(SHARD_A, 3, "c"), standing(2, 11));
+        owner.apply(open(SHARD_A, 2, "b"), applyContext(2, 11));
+        owner.apply(open(SHARD_A, 3, "c"), applyContext(2, 11));
         // The other members have agreed on a higher term since node 2 is gone.
-        backup.apply(open(SHARD_B, 1, "d"), standing(3, 12));
+        backup.apply(open(SHARD_B, 1, "d"), applyContext(3, 12));
 
         assertThat(backup.version()).isGreaterThan(owner.version());
     }
 
     @Test
     void aReplicaFollowsToAHigherGenerationAndNeverToALowerOne() {
-        Step first =
-                applied(owner.apply(open(SHARD_A, 1, "a"), standing(1, 10))).step();
+        ReplicationStep first =
+                applied(owner.apply(open(SHARD_A, 1, "a"), applyContext(1, 10))).step();
         assertThat(backup.replicate(open(SHARD_A, 1, "a"), first)).isTrue();
         BucketVersion before = backup.version();
         long generation = before.generation();
         Batch next = open(SHARD_A, 2, "b");
 
-        for (Step refused : List.of(
+        for (ReplicationStep refused : List.of(
                 step(1, 1, before, new BucketVersion(generation - 1, 2)),
                 step(2, 1, before, new BucketVersion(generation, 2)),
                 step(1, 1, before, new BucketVersion(generation + 9, 3)),
@@ -126,7 +128,7 @@ class BatchRulesTest {
             assertThat(backup.replicate(next, refused)).as("%s", refused).isFalse();
         }
         assertThat(backup.version()).isEqualTo(before);
-        Step later = applied(owner.apply(next, standing(1, 12))).step();
+        ReplicationStep later = applied(owner.apply(next, applyContext(1, 12))).step();
         assertThat(backup.replicate(next, later)).isTrue();
 
         assertThat(backup.version()).isEqualTo(new BucketVersion(12 << 16, 2));
@@ -161,7 +163,8 @@ class BatchRulesTest {
                 SHARD_A,
                 1,
                 TIME,
-                List.of(new UpkeepCommand.ListSessions(SessionSelection.ABSENT, UpkeepCommand.Order.ABSENT, 9)));
+                List.of(new MaintenanceCommand.ListSessions(
+                        SessionSelection.ABSENT, MaintenanceCommand.Order.ABSENT, 9)));
         BatchOutcome.Applied first = applied(owner.apply(list, FIT));
 
         BatchOutcome.Applied repeat = applied(owner.apply(list, FIT));
@@ -186,11 +189,11 @@ class BatchRulesTest {
 
     @Test
     void aGapIsRefused() {
-        assertThat(refused(owner.apply(open(SHARD_A, 2, "a"), FIT))).isEqualTo(Refusal.SEQUENCE_GAP);
+        assertThat(refused(owner.apply(open(SHARD_A, 2, "a"), FIT))).isEqualTo(BatchRejection.SEQUENCE_GAP);
         owner.apply(open(SHARD_A, 1, "a"), FIT);
-        assertThat(refused(owner.apply(open(SHARD_A, 3, "a"), FIT))).isEqualTo(Refusal.SEQUENCE_GAP);
+        assertThat(refused(owner.apply(open(SHARD_A, 3, "a"), FIT))).isEqualTo(BatchRejection.SEQUENCE_GAP);
         owner.apply(open(SHARD_A, 2, "a"), FIT);
-        assertThat(refused(owner.apply(open(SHARD_A, 1, "a"), FIT))).isEqualTo(Refusal.SEQUENCE_GAP);
+        assertThat(refused(owner.apply(open(SHARD_A, 1, "a"), FIT))).isEqualTo(BatchRejection.SEQUENCE_GAP);
         assertThat(owner.version()).isEqualTo(new BucketVersion(1, 2));
     }
 
@@ -199,13 +202,13 @@ class BatchRulesTest {
         long empty = owner.digest();
         Batch gap = new Batch(SHARD_A, 5, TIME, List.of(new Command.Tick()));
 
-        assertThat(refused(owner.apply(gap, new Standing(1, Standing.NO_TERM, false, node -> false, TIME))))
-                .isEqualTo(Refusal.SENDER_NOT_MEMBER);
-        assertThat(refused(owner.apply(gap, new Standing(1, Standing.NO_TERM, false, node -> true, TIME))))
-                .isEqualTo(Refusal.LEASE_LOST);
-        assertThat(refused(owner.apply(gap, new Standing(1, Standing.ALONE, false, node -> true, TIME))))
-                .isEqualTo(Refusal.REPLICAS_MISSING);
-        assertThat(refused(owner.apply(gap, FIT))).isEqualTo(Refusal.SEQUENCE_GAP);
+        assertThat(refused(owner.apply(gap, new ApplyContext(1, ApplyContext.NO_TERM, false, node -> false, TIME))))
+                .isEqualTo(BatchRejection.SENDER_NOT_MEMBER);
+        assertThat(refused(owner.apply(gap, new ApplyContext(1, ApplyContext.NO_TERM, false, node -> true, TIME))))
+                .isEqualTo(BatchRejection.LEASE_LOST);
+        assertThat(refused(owner.apply(gap, new ApplyContext(1, ApplyContext.ALONE, false, node -> true, TIME))))
+                .isEqualTo(BatchRejection.REPLICAS_MISSING);
+        assertThat(refused(owner.apply(gap, FIT))).isEqualTo(BatchRejection.SEQUENCE_GAP);
         assertThat(owner.digest()).isEqualTo(empty);
     }
 
@@ -214,14 +217,15 @@ class BatchRulesTest {
         owner.apply(open(SHARD_A, 1, "a"), FIT);
 
         assertThat(refused(owner.apply(
-                        open(SHARD_A, 1, "a"), new Standing(1, Standing.NO_TERM, true, node -> true, TIME))))
-                .isEqualTo(Refusal.LEASE_LOST);
+                        open(SHARD_A, 1, "a"), new ApplyContext(1, ApplyContext.NO_TERM, true, node -> true, TIME))))
+                .isEqualTo(BatchRejection.LEASE_LOST);
     }
 
     @Test
     void aBackupAppliesFromExactlyTheVersionBefore() {
-        Step first = applied(owner.apply(open(SHARD_A, 1, "a"), FIT)).step();
-        Step second = applied(owner.apply(open(SHARD_A, 2, "b"), FIT)).step();
+        ReplicationStep first = applied(owner.apply(open(SHARD_A, 1, "a"), FIT)).step();
+        ReplicationStep second =
+                applied(owner.apply(open(SHARD_A, 2, "b"), FIT)).step();
 
         assertThat(backup.replicate(open(SHARD_A, 2, "b"), second)).isFalse();
         assertThat(backup.version()).isEqualTo(BucketVersion.ZERO);
@@ -233,8 +237,9 @@ class BatchRulesTest {
 
     @Test
     void aBackupConfirmsWhatItHoldsWithoutApplyingItAgain() {
-        Step first = applied(owner.apply(open(SHARD_A, 1, "a"), FIT)).step();
-        Step second = applied(owner.apply(open(SHARD_A, 2, "b"), FIT)).step();
+        ReplicationStep first = applied(owner.apply(open(SHARD_A, 1, "a"), FIT)).step();
+        ReplicationStep second =
+                applied(owner.apply(open(SHARD_A, 2, "b"), FIT)).step();
         backup.replicate(open(SHARD_A, 1, "a"), first);
         assertThat(backup.replicate(open(SHARD_A, 1, "a"), first)).isTrue();
         backup.replicate(open(SHARD_A, 2, "b"), second);
@@ -248,11 +253,12 @@ class BatchRulesTest {
     void aBackupThatHoldsTheBatchFromAnotherOwnersHandDoesNotConfirm() {
         // Node 1 applied the batch and died. Node 2 did not get it from node 1, but from the sender, after another
         // batch.
-        Step lost = applied(owner.apply(open(SHARD_A, 1, "a"), FIT)).step();
+        ReplicationStep lost = applied(owner.apply(open(SHARD_A, 1, "a"), FIT)).step();
         assertThat(lost.owner()).isEqualTo(1);
         Bucket promoted = backup;
         promoted.apply(open(SHARD_B, 1, "b"), FIT_2);
-        Step second = applied(promoted.apply(open(SHARD_A, 1, "a"), FIT_2)).step();
+        ReplicationStep second =
+                applied(promoted.apply(open(SHARD_A, 1, "a"), FIT_2)).step();
 
         assertThat(owner.replicate(open(SHARD_A, 1, "a"), second)).isFalse();
     }
@@ -263,11 +269,13 @@ class BatchRulesTest {
         Bucket right = new Bucket(BucketLimits.DEFAULT);
         left.apply(open(SHARD_A, 1, "a"), FIT_2);
         right.apply(open(SHARD_B, 1, "b"), FIT_3);
-        Step step = applied(right.apply(open(SHARD_B, 2, "c"), FIT_3)).step();
+        ReplicationStep step =
+                applied(right.apply(open(SHARD_B, 2, "c"), FIT_3)).step();
 
         assertThat(left.version()).isEqualTo(step.before());
         assertThat(left.replicate(open(SHARD_B, 2, "c"), step)).isFalse();
-        Step raised = applied(right.apply(open(SHARD_B, 3, "d"), FIT)).step();
+        ReplicationStep raised =
+                applied(right.apply(open(SHARD_B, 3, "d"), FIT)).step();
         left.apply(open(SHARD_A, 2, "x"), FIT_2);
         assertThat(left.version()).isEqualTo(raised.before());
         assertThat(left.replicate(open(SHARD_B, 3, "d"), raised)).isFalse();
@@ -280,10 +288,10 @@ class BatchRulesTest {
         owner.apply(open(SHARD_B, 1, "b"), FIT);
         owner.apply(new Batch(SHARD_A, 2, TIME, List.of(new Command.NodeGone(NODE_B))), FIT);
 
-        assertThat(refused(owner.apply(open(SHARD_B, 1, "b"), FIT))).isEqualTo(Refusal.SEQUENCE_GAP);
-        assertThat(refused(owner.apply(open(SHARD_B, 2, "b"), FIT))).isEqualTo(Refusal.SEQUENCE_GAP);
+        assertThat(refused(owner.apply(open(SHARD_B, 1, "b"), FIT))).isEqualTo(BatchRejection.SEQUENCE_GAP);
+        assertThat(refused(owner.apply(open(SHARD_B, 2, "b"), FIT))).isEqualTo(BatchRejection.SEQUENCE_GAP);
         Bucket copy = TestBucket.copy(owner, BucketLimits.DEFAULT);
-        assertThat(refused(copy.apply(open(SHARD_B, 1, "b"), FIT))).isEqualTo(Refusal.SEQUENCE_GAP);
+        assertThat(refused(copy.apply(open(SHARD_B, 1, "b"), FIT))).isEqualTo(BatchRejection.SEQUENCE_GAP);
         assertThat(copy.apply(open(shardC, 1, "c"), FIT)).isInstanceOf(BatchOutcome.Applied.class);
         assertThat(copy.apply(open(SHARD_A, 3, "d"), FIT)).isInstanceOf(BatchOutcome.Applied.class);
     }
@@ -311,7 +319,7 @@ class BatchRulesTest {
 
         assertThat(owner.apply(open(new ShardAddress(1_000, 0), 1, "x"), FIT)).isInstanceOf(BatchOutcome.Applied.class);
         assertThat(refused(owner.apply(open(new ShardAddress(1_001, 0), 1, "x"), FIT)))
-                .isEqualTo(Refusal.SEQUENCE_GAP);
+                .isEqualTo(BatchRejection.SEQUENCE_GAP);
     }
 
     @Test
@@ -331,7 +339,7 @@ class BatchRulesTest {
             }
         };
 
-        Step step = applied(new Bucket(BucketLimits.DEFAULT).apply(open(SHARD_A, 1, "a"), FIT))
+        ReplicationStep step = applied(new Bucket(BucketLimits.DEFAULT).apply(open(SHARD_A, 1, "a"), FIT))
                 .step();
 
         assertThatThrownBy(() -> owner.apply(new Batch(SHARD_A, 1, TIME, failing), FIT))

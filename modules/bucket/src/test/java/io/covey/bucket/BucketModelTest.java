@@ -62,9 +62,9 @@ class BucketModelTest {
             if (commands.random.nextInt(50) == 0) {
                 bucket = TestBucket.copy(bucket, limits);
             }
-            Standing standing = new Standing(9, Standing.ALONE, true, node -> true, now);
+            ApplyContext applyContext = new ApplyContext(9, ApplyContext.ALONE, true, node -> true, now);
             BatchOutcome.Applied applied =
-                    (BatchOutcome.Applied) bucket.apply(new Batch(sender, i, now, batch), standing);
+                    (BatchOutcome.Applied) bucket.apply(new Batch(sender, i, now, batch), applyContext);
             int number = i;
             Supplier<String> context = () -> "seed %d, batch %d: %s%nexpected %s%nactual %s"
                     .formatted(seed, number, batch, expected, applied.result());

@@ -98,7 +98,7 @@ class DropsTest {
         assertDrops(new Drop("c", Cause.QUEUE_MESSAGES, 3, "a", 1));
         enqueue(epoch, sized(100_000));
         assertDrops(new Drop("c", Cause.BUCKET_FULL, 100_000, "a", 1));
-        bucket.room = NodeRoom.SESSIONS;
+        bucket.room = NodeCapacity.SESSIONS;
         enqueue(epoch, sized(1));
         assertDrops(new Drop("c", Cause.NODE_FULL, 0, "a", 1));
     }
@@ -112,10 +112,10 @@ class DropsTest {
     void aRepeatedBatchReportsNothingAgain() {
         offline("c");
         Batch batch = new Batch(SHARD_B, 1, bucket.nowMillis, List.of(new Command.Append(sized(40_000), "p", null)));
-        bucket.owner.apply(batch, bucket.standing());
+        bucket.owner.apply(batch, bucket.applyContext());
         assertDrops(new Drop("c", Cause.QUEUE_BYTES, 30_000, "a", 1));
 
-        bucket.owner.apply(batch, bucket.standing());
+        bucket.owner.apply(batch, bucket.applyContext());
 
         assertDrops();
     }
@@ -140,12 +140,12 @@ class DropsTest {
     void evictionNamesTheBucketOnlyIfItIsNearlyFull() {
         offline("c", NEVER_EXPIRES, new QueueLimits(100, 100_000, 0));
         publish(3, sized(30_000));
-        bucket.run(new UpkeepCommand.MakeRoom(1));
+        bucket.run(new MaintenanceCommand.MakeRoom(1));
         assertDrops(new Drop("c", Cause.EVICTED_FOR_BUCKET, 100_000, "a", 1));
 
         offlineMember();
         publish(1);
-        bucket.run(new UpkeepCommand.MakeRoom(100_000));
+        bucket.run(new MaintenanceCommand.MakeRoom(100_000));
 
         assertDrops(
                 new Drop("c", Cause.EVICTED_FOR_NODE, 0, "a", 3), new Drop(GROUP, Cause.EVICTED_FOR_NODE, 0, "a", 1));
@@ -157,7 +157,7 @@ class DropsTest {
         publish(10);
         bucket.close("c", online("c", NEVER_EXPIRES, QueueLimits.OF_BUCKET), false, 0);
 
-        bucket.run(new UpkeepCommand.KeepToLimits(NEVER_EXPIRES));
+        bucket.run(new MaintenanceCommand.KeepToLimits(NEVER_EXPIRES));
 
         assertDrops(new Drop("c", Cause.QUEUE_MESSAGES, 3, "a", 7));
     }
@@ -179,7 +179,7 @@ class DropsTest {
         bucket.advanceSeconds(60);
         bucket.tick();
         assertDrops(new Drop("expires", Cause.SESSION_EXPIRED, 60, "a", 3));
-        bucket.run(new UpkeepCommand.EndSessions(SessionSelection.ABSENT));
+        bucket.run(new MaintenanceCommand.EndSessions(SessionSelection.ABSENT));
         assertDrops(new Drop("deleted", Cause.DELETED, 0, "a", 3));
     }
 
@@ -188,9 +188,10 @@ class DropsTest {
         offline("c");
         publish(3);
 
-        bucket.run(new UpkeepCommand.RemoveWaiting("c", List.of(UpkeepCommand.RemoveWaiting.fingerprint(sized(1)))));
+        bucket.run(new MaintenanceCommand.RemoveWaiting(
+                "c", List.of(MaintenanceCommand.RemoveWaiting.fingerprint(sized(1)))));
         assertDrops();
-        bucket.run(new UpkeepCommand.RemoveWaiting("c", List.of()));
+        bucket.run(new MaintenanceCommand.RemoveWaiting("c", List.of()));
         assertDrops(new Drop("c", Cause.DELETED, 0, "", 2));
     }
 

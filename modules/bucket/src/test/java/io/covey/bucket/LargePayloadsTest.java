@@ -37,7 +37,7 @@ class LargePayloadsTest {
         Result.RetainedStored second = bucket.run(new Command.Retain(message("second"), null));
         Result.RetainedStored third = bucket.run(new Command.Retain(message("third"), null));
         assertThat(second.refused()).isNull();
-        assertThat(third.refused()).isEqualTo(Shortage.BUCKET);
+        assertThat(third.refused()).isEqualTo(QuotaReason.BUCKET);
     }
 
     @Test

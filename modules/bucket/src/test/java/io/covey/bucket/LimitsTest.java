@@ -108,7 +108,7 @@ class LimitsTest {
         Command append =
                 new Command.Append(bucket.message("a", "three", QoS.EXACTLY_ONCE), "p", Origin.ofClient("p", 1, 1, 1));
 
-        assertThat(bucket.answer(append)).isEqualTo(new Result.Appended(List.of(), 2, 0, Shortage.QUEUE));
+        assertThat(bucket.answer(append)).isEqualTo(new Result.Appended(List.of(), 2, 0, QuotaReason.QUEUE));
 
         assertThat(bucket.describe("empty").queue().messages()).isZero();
         assertThat(bucket.describe("full").queue().droppedByLimit()).isZero();
@@ -140,7 +140,7 @@ class LimitsTest {
         assertThat(retain(bucket, "a", "1")).isNull();
         assertThat(retain(bucket, "b", "1")).isNull();
 
-        assertThat(retain(bucket, "c", "1")).isEqualTo(Shortage.RETAINED_MESSAGES);
+        assertThat(retain(bucket, "c", "1")).isEqualTo(QuotaReason.RETAINED_MESSAGES);
         assertThat(retain(bucket, "b", "2")).isNull();
         assertThat(retain(bucket, "a", "")).isNull();
         assertThat(retain(bucket, "c", "1")).isNull();
@@ -153,16 +153,16 @@ class LimitsTest {
         TestBucket bucket = new TestBucket(BucketLimits.DEFAULT.withCounts(10, 10, 3_000));
         assertThat(retain(bucket, "a", "x".repeat(2_000))).isNull();
 
-        assertThat(retain(bucket, "b", "x".repeat(2_000))).isEqualTo(Shortage.RETAINED_BYTES);
-        assertThat(retain(bucket, "a", "x".repeat(2_900))).isEqualTo(Shortage.RETAINED_BYTES);
+        assertThat(retain(bucket, "b", "x".repeat(2_000))).isEqualTo(QuotaReason.RETAINED_BYTES);
+        assertThat(retain(bucket, "a", "x".repeat(2_900))).isEqualTo(QuotaReason.RETAINED_BYTES);
         assertThat(retain(bucket, "a", "x".repeat(10))).isNull();
         assertThat(retain(bucket, "b", "x".repeat(2_000))).isNull();
         assertThat(bucket.owner.figures().retained().bytes()).isBetween(2_010L, 3_000L);
         bucket.restart();
-        assertThat(retain(bucket, "c", "x".repeat(2_000))).isEqualTo(Shortage.RETAINED_BYTES);
+        assertThat(retain(bucket, "c", "x".repeat(2_000))).isEqualTo(QuotaReason.RETAINED_BYTES);
     }
 
-    private static Shortage retain(TestBucket bucket, String topic, String text) {
+    private static QuotaReason retain(TestBucket bucket, String topic, String text) {
         Message message = bucket.message(topic, text, QoS.AT_LEAST_ONCE, true, Message.NEVER);
         Result.RetainedStored stored = bucket.run(new Command.Retain(message, null));
         return stored.refused();
@@ -176,7 +176,7 @@ class LimitsTest {
 
         assertThat(bucket.answer(new Command.OpenSession(
                         "three", TestBucket.SHARD_A, false, 60, 1, null, Command.OpenSession.AT_ONCE)))
-                .isEqualTo(new Result.Refused(Shortage.SESSIONS));
+                .isEqualTo(new Result.Refused(QuotaReason.SESSIONS));
         assertThat(bucket.connect("one").sessionPresent()).isTrue();
         bucket.run(new Command.CloseSession("two", epoch, 0, false, -1));
         assertThat(bucket.connect("three").sessionPresent()).isFalse();
@@ -187,19 +187,20 @@ class LimitsTest {
         TestBucket bucket = new TestBucket();
         long epoch = subscribed(bucket, "c", "a");
         bucket.publish("a", "one");
-        bucket.room = NodeRoom.SESSIONS;
+        bucket.room = NodeCapacity.SESSIONS;
 
-        assertThat(bucket.publish("a", "two").refused()).isEqualTo(Shortage.NODE);
-        assertThat(retain(bucket, "a", "r")).isEqualTo(Shortage.NODE);
+        assertThat(bucket.publish("a", "two").refused()).isEqualTo(QuotaReason.NODE);
+        assertThat(retain(bucket, "a", "r")).isEqualTo(QuotaReason.NODE);
         subscribed(bucket, "d", "a");
-        bucket.room = NodeRoom.NOTHING;
+        bucket.room = NodeCapacity.NOTHING;
         assertThat(bucket.answer(new Command.OpenSession(
                         "e", TestBucket.SHARD_A, false, 60, 1, null, Command.OpenSession.AT_ONCE)))
-                .isEqualTo(new Result.Refused(Shortage.NODE));
-        assertThat(bucket.subscribe("c", epoch, "b", QoS.AT_LEAST_ONCE)).isEqualTo(new Result.Refused(Shortage.NODE));
+                .isEqualTo(new Result.Refused(QuotaReason.NODE));
+        assertThat(bucket.subscribe("c", epoch, "b", QoS.AT_LEAST_ONCE))
+                .isEqualTo(new Result.Refused(QuotaReason.NODE));
         assertThat(bucket.connect("c").entries()).hasSize(1);
 
-        bucket.room = NodeRoom.ALL;
+        bucket.room = NodeCapacity.ALL;
         assertThat(bucket.publish("a", "two").refused()).isNull();
     }
 
@@ -265,7 +266,7 @@ class LimitsTest {
 
         Result.Appended refused = bucket.publish("a", "x".repeat(500));
 
-        assertThat(refused).isEqualTo(new Result.Appended(List.of(), 2, 0, Shortage.BUCKET));
+        assertThat(refused).isEqualTo(new Result.Appended(List.of(), 2, 0, QuotaReason.BUCKET));
         assertThat(bucket.describe("one").queue().messages()).isEqualTo(queued).isPositive();
         assertThat(bucket.describe("two").queue().messages()).isEqualTo(queued);
         assertThat(bucket.describe("one").queue().droppedByLimit()).isZero();
@@ -282,7 +283,7 @@ class LimitsTest {
         Message large = bucket.message("a", "x".repeat(8_500), QoS.EXACTLY_ONCE);
         bucket.publish("a", "x".repeat(1_000));
         Command append = new Command.Append(large, "p", Origin.ofClient("p", 1, 1, 1));
-        assertThat(((Result.Appended) bucket.answer(append)).refused()).isEqualTo(Shortage.BUCKET);
+        assertThat(((Result.Appended) bucket.answer(append)).refused()).isEqualTo(QuotaReason.BUCKET);
 
         bucket.acknowledge("c", epoch, 1);
 
@@ -318,7 +319,7 @@ class LimitsTest {
 
         assertThat(bucket.answer(new Command.Retain(first, null))).isEqualTo(new Result.RetainedStored(1, null));
         assertThat(bucket.answer(new Command.Retain(second, null)))
-                .isEqualTo(new Result.RetainedStored(1, Shortage.BUCKET));
+                .isEqualTo(new Result.RetainedStored(1, QuotaReason.BUCKET));
         assertThat(bucket.answer(new Command.Retain(deletion, null))).isEqualTo(new Result.RetainedStored(2, null));
         assertThat(bucket.answer(new Command.Retain(second, null))).isEqualTo(new Result.RetainedStored(3, null));
     }
@@ -333,7 +334,7 @@ class LimitsTest {
 
         long epoch = subscribed(bucket, "another", "b");
         Result answer = bucket.subscribe("another", epoch, "x".repeat(1_000), QoS.AT_LEAST_ONCE);
-        assertThat(answer).isEqualTo(new Result.Refused(Shortage.BUCKET));
+        assertThat(answer).isEqualTo(new Result.Refused(QuotaReason.BUCKET));
         assertThat(bucket.describe("another").subscriptions()).hasSize(1);
         int opened = 0;
         while (bucket.answer(new Command.OpenSession(
@@ -365,12 +366,12 @@ class LimitsTest {
         bucket.tick();
 
         assertThat(bucket.owner.figures())
-                .isEqualTo(new BucketFigures(
-                        new BucketFigures.Sessions(0, 0, 1),
-                        BucketFigures.NONE.subscriptions(),
-                        BucketFigures.NONE.queues(),
-                        BucketFigures.NONE.retained(),
-                        BucketFigures.NONE.losses(),
+                .isEqualTo(new BucketStatistics(
+                        new BucketStatistics.Sessions(0, 0, 1),
+                        BucketStatistics.NONE.subscriptions(),
+                        BucketStatistics.NONE.queues(),
+                        BucketStatistics.NONE.retained(),
+                        BucketStatistics.NONE.losses(),
                         0,
                         0));
     }

@@ -243,7 +243,7 @@ final class ModelBucket {
     private Result open(Command.OpenSession open) {
         Session old = sessions.get(open.clientId());
         if (old == null && sessions.size() >= limits.sessionsMax()) {
-            return new Result.Refused(Shortage.SESSIONS);
+            return new Result.Refused(QuotaReason.SESSIONS);
         }
         if (old != null
                 && open.user() != null
@@ -427,7 +427,7 @@ final class ModelBucket {
         if (limits.queueOverflow() == QueueOverflow.REFUSE
                 && append.message().expiresAtMillis() > now
                 && matches.stream().anyMatch(match -> isFull(match.session))) {
-            return new Result.Appended(List.of(), matches.size(), 0, Shortage.QUEUE);
+            return new Result.Appended(List.of(), matches.size(), 0, QuotaReason.QUEUE);
         }
         List<Result.Recipient> deliveries = new ArrayList<>();
         int dropped = 0;
@@ -589,7 +589,7 @@ final class ModelBucket {
         if (retain.message().payload().length > 0
                 && !retained.containsKey(topic)
                 && retained.size() >= limits.retainedMessagesMax()) {
-            return new Result.RetainedStored(retainedVersion, Shortage.RETAINED_MESSAGES);
+            return new Result.RetainedStored(retainedVersion, QuotaReason.RETAINED_MESSAGES);
         }
         see(retainOrigins, retain.origin());
         retainedVersion++;

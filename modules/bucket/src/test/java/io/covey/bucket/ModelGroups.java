@@ -277,7 +277,7 @@ final class ModelGroups {
         }
         boolean full = served.stream().anyMatch(group -> group.waiting.size() >= limits.queueMessagesMax());
         if (full && limits.queueOverflow() == QueueOverflow.REFUSE && !isExpired(message)) {
-            return new Result.Appended(List.of(), served.size(), 0, Shortage.QUEUE);
+            return new Result.Appended(List.of(), served.size(), 0, QuotaReason.QUEUE);
         }
         int dropped = 0;
         for (Group group : served) {

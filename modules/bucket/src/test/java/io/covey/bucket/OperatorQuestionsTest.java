@@ -25,7 +25,7 @@ class OperatorQuestionsTest {
     }
 
     private List<String> find(SessionFilter filter, String after, int max) {
-        Result.Sessions found = bucket.run(new UpkeepCommand.FindSessions(filter, after, max));
+        Result.Sessions found = bucket.run(new MaintenanceCommand.FindSessions(filter, after, max));
         return found.first().stream().map(Result.SessionLine::clientId).toList();
     }
 
@@ -57,28 +57,28 @@ class OperatorQuestionsTest {
             bucket.publish("a", text);
         }
 
-        Result.Queue all = bucket.run(new UpkeepCommand.ReadQueue("c", false, 4));
-        Result.Queue waiting = bucket.run(new UpkeepCommand.ReadQueue("c", true, 4));
+        Result.Queue all = bucket.run(new MaintenanceCommand.ReadQueue("c", false, 4));
+        Result.Queue waiting = bucket.run(new MaintenanceCommand.ReadQueue("c", true, 4));
 
         assertThat(texts(all.first())).containsExactly("1", "2", "3", "4");
         assertThat(all.first()).extracting(QueueEntry::sequence).containsExactly(1L, 2L, 3L, 4L);
         assertThat(all.messages()).isEqualTo(5);
         assertThat(all.nextSequence()).isEqualTo(4);
         assertThat(texts(waiting.first())).containsExactly("4", "5");
-        Result.Queue nobody = bucket.run(new UpkeepCommand.ReadQueue("nobody", false, 4));
+        Result.Queue nobody = bucket.run(new MaintenanceCommand.ReadQueue("nobody", false, 4));
         assertThat(nobody.present()).isFalse();
     }
 
     /** The answer got lost on its way. The bucket does not remember it, and takes no new step. */
     @Test
     void aRepeatedQuestionIsAnsweredAgain() {
-        Command question = new UpkeepCommand.FindRetained(List.of(new Command.ReadRetained("a/+", "")));
+        Command question = new MaintenanceCommand.FindRetained(List.of(new Command.ReadRetained("a/+", "")));
         bucket.run(new Command.Retain(bucket.message("a/b", "1", QoS.AT_LEAST_ONCE, true, Message.NEVER), null));
         Batch batch = new Batch(TestBucket.SHARD_B, 1, bucket.nowMillis, List.of(new Command.ReadNodes(), question));
-        BatchOutcome.Applied first = (BatchOutcome.Applied) bucket.owner.apply(batch, bucket.standing());
+        BatchOutcome.Applied first = (BatchOutcome.Applied) bucket.owner.apply(batch, bucket.applyContext());
         long digest = bucket.owner.digest();
 
-        BatchOutcome.Applied again = (BatchOutcome.Applied) bucket.owner.apply(batch, bucket.standing());
+        BatchOutcome.Applied again = (BatchOutcome.Applied) bucket.owner.apply(batch, bucket.applyContext());
 
         assertThat(((Result.RetainedPages) first.result().results().get(1))
                         .pages()
@@ -96,17 +96,17 @@ class OperatorQuestionsTest {
         for (String text : List.of("1", "2", "3", "same", "5", "same", "7")) {
             bucket.publish("a", text);
         }
-        Result.Queue waiting = bucket.run(new UpkeepCommand.ReadQueue("c", true, 2));
+        Result.Queue waiting = bucket.run(new MaintenanceCommand.ReadQueue("c", true, 2));
         List<Long> two = waiting.first().stream()
-                .map(entry -> UpkeepCommand.RemoveWaiting.fingerprint(entry.message()))
+                .map(entry -> MaintenanceCommand.RemoveWaiting.fingerprint(entry.message()))
                 .toList();
 
-        Result.RoomMade removed = bucket.run(new UpkeepCommand.RemoveWaiting("c", two));
+        Result.RoomMade removed = bucket.run(new MaintenanceCommand.RemoveWaiting("c", two));
         assertThat(removed.messages()).isEqualTo(2);
-        Result.Queue left = bucket.run(new UpkeepCommand.ReadQueue("c", false, 9));
+        Result.Queue left = bucket.run(new MaintenanceCommand.ReadQueue("c", false, 9));
         assertThat(texts(left.first())).containsExactly("1", "2", "3", "same", "7");
 
-        Result.RoomMade all = bucket.run(new UpkeepCommand.RemoveWaiting("c", List.of()));
+        Result.RoomMade all = bucket.run(new MaintenanceCommand.RemoveWaiting("c", List.of()));
         assertThat(all.messages()).isEqualTo(2);
         assertThat(bucket.describe("c").queue().messages()).isEqualTo(3);
     }

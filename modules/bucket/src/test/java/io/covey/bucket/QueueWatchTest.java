@@ -18,7 +18,7 @@ class QueueWatchTest {
     private final List<String> told = new ArrayList<>();
 
     private void watch() {
-        bucket.watch = new QueueWatch() {
+        bucket.watch = new QueueObserver() {
             @Override
             public void queued(String clientId, Message message, boolean handed) {
                 told.add(text(message) + (handed ? " to " : " waits for ") + clientId);

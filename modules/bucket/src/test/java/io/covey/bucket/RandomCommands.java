@@ -134,27 +134,27 @@ final class RandomCommands {
         };
     }
 
-    /** An {@link UpkeepCommand}, which the model does not know. */
+    /** An {@link MaintenanceCommand}, which the model does not know. */
     Command upkeep() {
         String clientIds = random.nextBoolean() ? "c*" : CLIENTS[random.nextInt(CLIENTS.length)];
         long absent = random.nextBoolean() ? SessionSelection.ALSO_CONNECTED : random.nextInt(10);
         SessionSelection selection = new SessionSelection(clientIds, true, absent);
         return switch (random.nextInt(9)) {
-            case 0 -> new UpkeepCommand.MakeRoom(1 + random.nextInt(2_000));
-            case 1 -> new UpkeepCommand.KeepToLimits(random.nextInt(20));
+            case 0 -> new MaintenanceCommand.MakeRoom(1 + random.nextInt(2_000));
+            case 1 -> new MaintenanceCommand.KeepToLimits(random.nextInt(20));
             case 2 ->
-                new UpkeepCommand.ListSessions(
-                        selection, UpkeepCommand.Order.of(random.nextInt(2)), 1 + random.nextInt(9));
-            case 3 -> new UpkeepCommand.FindReceivers(random.nextBoolean() ? "a" : "a/b", 1 + random.nextInt(3));
+                new MaintenanceCommand.ListSessions(
+                        selection, MaintenanceCommand.Order.of(random.nextInt(2)), 1 + random.nextInt(9));
+            case 3 -> new MaintenanceCommand.FindReceivers(random.nextBoolean() ? "a" : "a/b", 1 + random.nextInt(3));
             case 4 ->
-                new UpkeepCommand.FindSessions(
+                new MaintenanceCommand.FindSessions(
                         filter(clientIds), random.nextBoolean() ? "" : "b", 1 + random.nextInt(9));
-            case 5 -> new UpkeepCommand.ReadQueue("a", random.nextBoolean(), 1 + random.nextInt(9));
+            case 5 -> new MaintenanceCommand.ReadQueue("a", random.nextBoolean(), 1 + random.nextInt(9));
             case 7 ->
-                new UpkeepCommand.FindRetained(
+                new MaintenanceCommand.FindRetained(
                         List.of(new Command.ReadRetained(filter(), ""), new Command.ReadRetained(filter(), "a")));
-            case 6 -> new UpkeepCommand.RemoveWaiting("b", random.nextBoolean() ? List.of() : List.of(1L, -2L));
-            default -> new UpkeepCommand.EndSessions(selection);
+            case 6 -> new MaintenanceCommand.RemoveWaiting("b", random.nextBoolean() ? List.of() : List.of(1L, -2L));
+            default -> new MaintenanceCommand.EndSessions(selection);
         };
     }
 

@@ -43,7 +43,7 @@ class ReplicaTest {
         }
     }
 
-    private record Late(Replica target, Batch batch, Step step) {}
+    private record Late(Replica target, Batch batch, ReplicationStep step) {}
 
     private final List<Replica> replicas = new ArrayList<>();
     private final List<Sender> senders = new ArrayList<>();
@@ -115,8 +115,8 @@ class ReplicaTest {
         Batch batch = sender.current;
         Replica owner = replicas.get(0);
         BucketVersion before = owner.bucket.version();
-        Standing standing = new Standing(owner.node, owner.term, true, node -> true, now);
-        BatchOutcome outcome = owner.bucket.apply(TestBucket.throughCodec(batch), standing);
+        ApplyContext applyContext = new ApplyContext(owner.node, owner.term, true, node -> true, now);
+        BatchOutcome outcome = owner.bucket.apply(TestBucket.throughCodec(batch), applyContext);
         assertThat(outcome).describedAs(context).isInstanceOf(BatchOutcome.Applied.class);
         BatchOutcome.Applied applied = (BatchOutcome.Applied) outcome;
         if (!owner.bucket.version().equals(before)) {
@@ -141,7 +141,7 @@ class ReplicaTest {
         return new Batch(sender.address, sender.sequence, now, list);
     }
 
-    private boolean backUp(Replica owner, Replica backup, Batch batch, Step step, boolean faults) {
+    private boolean backUp(Replica owner, Replica backup, Batch batch, ReplicationStep step, boolean faults) {
         int fault = faults ? random.nextInt(6) : 5;
         if (fault == 0) {
             return false;
@@ -163,7 +163,7 @@ class ReplicaTest {
         return done && fault != 4;
     }
 
-    private boolean replicate(Replica backup, Batch batch, Step step) {
+    private boolean replicate(Replica backup, Batch batch, ReplicationStep step) {
         BucketVersion before = backup.bucket.version();
         boolean done = backup.bucket.replicate(TestBucket.throughCodec(batch), step);
         if (!backup.bucket.version().equals(before)) {
@@ -193,7 +193,7 @@ class ReplicaTest {
     private void learn(Batch batch) {
         model.begin(batch.timeMillis());
         batch.commands().stream()
-                .filter(command -> !(command instanceof SharedCommand || command instanceof UpkeepCommand))
+                .filter(command -> !(command instanceof SharedCommand || command instanceof MaintenanceCommand))
                 .forEach(model::apply);
     }
 
@@ -209,7 +209,7 @@ class ReplicaTest {
         assertThat(replicas.get(1).history).describedAs(context).isEqualTo(replicas.get(0).history);
     }
 
-    private static String entry(Batch batch, Step step) {
+    private static String entry(Batch batch, ReplicationStep step) {
         return batch.sender() + "#" + batch.sequence() + " by " + step.owner() + " to " + step.after();
     }
 }

@@ -117,7 +117,7 @@ class RetainedTest {
                 new Command.ReadRetained("t/+", ""),
                 new Command.ReadRetained("t/001", ""));
 
-        Result.RetainedPages found = bucket.run(new UpkeepCommand.FindRetained(reads));
+        Result.RetainedPages found = bucket.run(new MaintenanceCommand.FindRetained(reads));
 
         assertThat(found.pages()).hasSize(4);
         for (int i = 0; i < 4; i++) {
@@ -132,7 +132,7 @@ class RetainedTest {
             retainQuietly("a/%d/x".formatted(i));
         }
         Result.RetainedPages found = bucket.runQuietly(
-                new UpkeepCommand.FindRetained(Collections.nCopies(100, new Command.ReadRetained("+/+/y", ""))));
+                new MaintenanceCommand.FindRetained(Collections.nCopies(100, new Command.ReadRetained("+/+/y", ""))));
 
         assertThat(found.pages()).hasSizeBetween(1, 3).allMatch(page -> page.messages()
                 .isEmpty());

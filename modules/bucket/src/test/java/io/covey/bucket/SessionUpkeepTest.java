@@ -35,14 +35,14 @@ class SessionUpkeepTest {
         }
 
         // Dropping one entry frees few bytes, since the other sessions share its message.
-        Result.RoomMade some = bucket.run(new UpkeepCommand.MakeRoom(4 * QueuedMessage.ownBytes(0)));
+        Result.RoomMade some = bucket.run(new MaintenanceCommand.MakeRoom(4 * QueuedMessage.ownBytes(0)));
 
         assertThat(some.messages()).isEqualTo(4);
         assertThat(bucket.owner.takeLosses().most(9)).containsExactly(Map.entry("a/#", 4L));
         assertThat(bucket.describe("first").queue().messages()).isEqualTo(6);
         assertThat(bucket.describe("first").queue().droppedByLimit()).isEqualTo(4);
         assertThat(bucket.describe("second").queue().messages()).isEqualTo(10);
-        Result.RoomMade all = bucket.run(new UpkeepCommand.MakeRoom(1 << 20));
+        Result.RoomMade all = bucket.run(new MaintenanceCommand.MakeRoom(1 << 20));
         assertThat(all.messages()).isEqualTo(16);
         assertThat(bucket.owner.takeLosses().most(9)).containsExactly(Map.entry("a/b", 10L), Map.entry("a/#", 6L));
         assertThat(bucket.owner.takeLosses().messages()).isZero();
@@ -56,7 +56,7 @@ class SessionUpkeepTest {
         while (bucket.owner.figures().bytes() < 1_000_000) {
             bucket.publish("a", "x".repeat(20_000));
         }
-        bucket.room = NodeRoom.TIGHT;
+        bucket.room = NodeCapacity.TIGHT;
 
         for (int i = 0; i < 100; i++) {
             assertThat(bucket.publish("a", i + "x".repeat(20_000)).refused()).isNull();
@@ -70,13 +70,13 @@ class SessionUpkeepTest {
     void onAFullNodeOnlyWhatIsGivenUpIsTaken() {
         absent(bucket, "away", "a");
         bucket.publish("a", "x".repeat(1_000));
-        bucket.room = NodeRoom.EXCHANGE;
+        bucket.room = NodeCapacity.EXCHANGE;
 
-        assertThat(bucket.publish("a", "y".repeat(2_000)).refused()).isEqualTo(Shortage.NODE);
-        assertThat(bucket.publish("a", "z").refused()).isEqualTo(Shortage.NODE); // nothing is left to give up
-        bucket.room = NodeRoom.ALL;
+        assertThat(bucket.publish("a", "y".repeat(2_000)).refused()).isEqualTo(QuotaReason.NODE);
+        assertThat(bucket.publish("a", "z").refused()).isEqualTo(QuotaReason.NODE); // nothing is left to give up
+        bucket.room = NodeCapacity.ALL;
         bucket.publish("a", "x".repeat(1_000));
-        bucket.room = NodeRoom.EXCHANGE;
+        bucket.room = NodeCapacity.EXCHANGE;
         assertThat(bucket.publish("a", "z").refused()).isNull();
 
         assertThat(texts(bucket.connect("away").entries())).containsExactly("z");
@@ -91,7 +91,7 @@ class SessionUpkeepTest {
         }
         bucket.close("c", epoch, false, 3);
 
-        Result.RoomMade made = bucket.run(new UpkeepCommand.MakeRoom(1 << 20));
+        Result.RoomMade made = bucket.run(new MaintenanceCommand.MakeRoom(1 << 20));
 
         assertThat(made.messages()).isEqualTo(1);
         assertThat(texts(bucket.connect("c").entries())).containsExactly("one", "two", "three");
@@ -104,7 +104,7 @@ class SessionUpkeepTest {
         bucket.run(new SharedCommand.Away(filter, "m", 1));
         bucket.run(new Command.Append(bucket.message("a", "one", QoS.AT_LEAST_ONCE), "p", null, List.of(filter)));
 
-        Result.RoomMade made = bucket.run(new UpkeepCommand.MakeRoom(1 << 20));
+        Result.RoomMade made = bucket.run(new MaintenanceCommand.MakeRoom(1 << 20));
 
         assertThat(made.messages()).isEqualTo(1);
         assertThat(bucket.owner.takeLosses().most(1)).containsExactly(Map.entry(filter, 1L));
@@ -125,7 +125,7 @@ class SessionUpkeepTest {
         after.nowMillis = bucket.nowMillis;
 
         assertThat(after.owner.isBeyondLimits(NEVER_EXPIRES)).isTrue();
-        Result.RoomMade made = after.run(new UpkeepCommand.KeepToLimits(WEEK_SECONDS));
+        Result.RoomMade made = after.run(new MaintenanceCommand.KeepToLimits(WEEK_SECONDS));
 
         assertThat(made.messages()).isEqualTo(6);
         assertThat(after.describe("c").expirySeconds()).isEqualTo(WEEK_SECONDS);
@@ -133,7 +133,7 @@ class SessionUpkeepTest {
         assertThat(texts(after.connect("c").entries()))
                 .containsExactly("m0", "m1", "m2", "m3"); // drop-newest is the rule
         after.close("c", after.describe("c").epoch());
-        after.run(new UpkeepCommand.KeepToLimits(60));
+        after.run(new MaintenanceCommand.KeepToLimits(60));
         after.advanceSeconds(61);
         after.tick();
         assertThat(after.describe("c")).isNull();
@@ -154,7 +154,7 @@ class SessionUpkeepTest {
         after.sender = TestBucket.SHARD_B;
         after.nowMillis = oldest.nowMillis;
 
-        after.run(new UpkeepCommand.KeepToLimits(NEVER_EXPIRES));
+        after.run(new MaintenanceCommand.KeepToLimits(NEVER_EXPIRES));
 
         assertThat(texts(after.connect("c").entries())).containsExactly("m4", "m5");
     }
@@ -166,10 +166,10 @@ class SessionUpkeepTest {
         bucket.connect("here");
         bucket.publish("b", "one");
 
-        Result.Sessions absent =
-                bucket.run(new UpkeepCommand.ListSessions(SessionSelection.ALL, UpkeepCommand.Order.ABSENT, 2));
-        Result.Sessions queues =
-                bucket.run(new UpkeepCommand.ListSessions(SessionSelection.ALL, UpkeepCommand.Order.QUEUE, 10));
+        Result.Sessions absent = bucket.run(
+                new MaintenanceCommand.ListSessions(SessionSelection.ALL, MaintenanceCommand.Order.ABSENT, 2));
+        Result.Sessions queues = bucket.run(
+                new MaintenanceCommand.ListSessions(SessionSelection.ALL, MaintenanceCommand.Order.QUEUE, 10));
 
         assertThat(absent.selected()).isEqualTo(3);
         assertThat(absent.first()).extracting(Result.SessionLine::clientId).containsExactly("sensor-1", "sensor-2");
@@ -187,19 +187,19 @@ class SessionUpkeepTest {
         bucket.connect("sensor-3");
 
         Result.SessionsEnded old =
-                bucket.run(new UpkeepCommand.EndSessions(new SessionSelection("sensor-*", true, 180_000)));
+                bucket.run(new MaintenanceCommand.EndSessions(new SessionSelection("sensor-*", true, 180_000)));
         assertThat(old).isEqualTo(new Result.SessionsEnded(1, false));
         Result.SessionsEnded rest =
-                bucket.run(new UpkeepCommand.EndSessions(new SessionSelection("sensor-*", true, 0)));
+                bucket.run(new MaintenanceCommand.EndSessions(new SessionSelection("sensor-*", true, 0)));
 
         assertThat(rest.sessions()).isEqualTo(1);
         assertThat(bucket.describe("sensor-3")).isNotNull();
         assertThat(bucket.describe("meter-1")).isNotNull();
         assertThat(bucket.publish("a", "still one").matched()).isEqualTo(1);
         Result.SessionsEnded exact =
-                bucket.run(new UpkeepCommand.EndSessions(new SessionSelection("meter-*", false, 0)));
+                bucket.run(new MaintenanceCommand.EndSessions(new SessionSelection("meter-*", false, 0)));
         assertThat(exact.sessions()).as("a client id may have a * in it").isZero();
-        assertThat(bucket.<Result.SessionsEnded>run(new UpkeepCommand.EndSessions(ALL_ABSENT))
+        assertThat(bucket.<Result.SessionsEnded>run(new MaintenanceCommand.EndSessions(ALL_ABSENT))
                         .sessions())
                 .isEqualTo(1);
     }

@@ -64,7 +64,7 @@ class SharedGroupModelTest {
                 }
                 BatchOutcome.Applied applied = (BatchOutcome.Applied) bucket.apply(
                         new Batch(new ShardAddress(1, 0), i, now, batch),
-                        new Standing(9, Standing.ALONE, true, node -> true, now));
+                        new ApplyContext(9, ApplyContext.ALONE, true, node -> true, now));
                 check(applied.result(), expected, "seed %d, batch %d: %s".formatted(seed, i, batch));
             }
         }
@@ -79,7 +79,7 @@ class SharedGroupModelTest {
             routes.addAll(result.routes().added());
             routes.removeAll(result.routes().removed());
             assertThat(routes).as(context).isEqualTo(model.routes());
-            BucketFigures figures = bucket.figures();
+            BucketStatistics figures = bucket.figures();
             assertThat(figures.queues().messages()).as(context).isEqualTo(model.queued());
             assertThat(figures.losses().byQueueLimit()).as(context).isEqualTo(model.droppedByLimit);
             assertThat(figures.losses().byExpiry()).as(context).isEqualTo(model.droppedByExpiry);

@@ -111,8 +111,8 @@ class SnapshotTest {
     }
 
     private static BatchOutcome apply(Bucket bucket, ShardAddress sender, long sequence, Command command) {
-        Standing standing = new Standing(1, Standing.ALONE, true, node -> true, 1_000_002);
-        return bucket.apply(new Batch(sender, sequence, 1_000_002, List.of(command)), standing);
+        ApplyContext applyContext = new ApplyContext(1, ApplyContext.ALONE, true, node -> true, 1_000_002);
+        return bucket.apply(new Batch(sender, sequence, 1_000_002, List.of(command)), applyContext);
     }
 
     @Test

@@ -31,10 +31,10 @@ final class TestBucket {
     final BucketLimits limits;
     Bucket owner;
     Bucket backup;
-    NodeRoom room = NodeRoom.ALL;
+    NodeCapacity room = NodeCapacity.ALL;
 
     @Nullable
-    QueueWatch watch;
+    QueueObserver watch;
 
     ShardAddress sender = SHARD_A;
     long nowMillis = START_MILLIS;
@@ -51,15 +51,15 @@ final class TestBucket {
         backup = new Bucket(limits);
     }
 
-    Standing standing() {
-        return new Standing(1, Standing.ALONE, true, node -> true, nowMillis, room, watch);
+    ApplyContext applyContext() {
+        return new ApplyContext(1, ApplyContext.ALONE, true, node -> true, nowMillis, room, watch);
     }
 
     /** Applies a batch on both replicas, and compares them with each other and with a copy. */
     BatchResult batch(Command... commands) {
         long sequence = sequences.merge(sender, 1L, Long::sum);
         Batch batch = new Batch(sender, sequence, nowMillis, List.of(commands));
-        BatchOutcome.Applied applied = (BatchOutcome.Applied) owner.apply(batch, standing());
+        BatchOutcome.Applied applied = (BatchOutcome.Applied) owner.apply(batch, applyContext());
         assertThat(backup.replicate(throughCodec(batch), applied.step())).isTrue();
         assertThat(backup.digest()).isEqualTo(owner.digest());
         assertThat(copy(owner, limits).digest()).isEqualTo(owner.digest());
@@ -72,7 +72,7 @@ final class TestBucket {
     <T extends Result> T runQuietly(Command command) {
         long sequence = sequences.merge(sender, 1L, Long::sum);
         Batch batch = new Batch(sender, sequence, nowMillis, List.of(command));
-        BatchOutcome.Applied applied = (BatchOutcome.Applied) owner.apply(batch, standing());
+        BatchOutcome.Applied applied = (BatchOutcome.Applied) owner.apply(batch, applyContext());
         assertThat(backup.replicate(batch, applied.step())).isTrue();
         return (T) applied.result().results().get(0);
     }

@@ -17,8 +17,8 @@ class TimeTest {
     private final Bucket owner = new Bucket(BucketLimits.DEFAULT);
     private final Bucket backup = new Bucket(BucketLimits.DEFAULT);
 
-    private static Standing at(long millis) {
-        return new Standing(1, Standing.ALONE, true, node -> true, millis);
+    private static ApplyContext at(long millis) {
+        return new ApplyContext(1, ApplyContext.ALONE, true, node -> true, millis);
     }
 
     private BatchOutcome.Applied apply(Batch batch, long nowMillis) {
@@ -44,8 +44,8 @@ class TimeTest {
     @Test
     void aRepeatKeepsTheTimeOfTheFirstApplication() {
         Batch batch = new Batch(SHARD_A, 1, NOW + DECADES, List.of(new Command.Tick()));
-        Step first = ((BatchOutcome.Applied) owner.apply(batch, at(NOW))).step();
-        Step again = ((BatchOutcome.Applied) owner.apply(batch, at(NOW + 500))).step();
+        ReplicationStep first = ((BatchOutcome.Applied) owner.apply(batch, at(NOW))).step();
+        ReplicationStep again = ((BatchOutcome.Applied) owner.apply(batch, at(NOW + 500))).step();
 
         assertThat(again).isEqualTo(first);
         assertThat(backup.replicate(batch, again)).isTrue();
@@ -62,14 +62,14 @@ class TimeTest {
 
     @Test
     void theStepOfAnOwnerOfTheFirstReleaseLeavesTheBatchItsOwnTime() {
-        Step step = new Step(
+        ReplicationStep step = new ReplicationStep(
                 1,
                 0,
                 BucketVersion.ZERO,
                 new BucketVersion(1, 1),
                 BucketLimits.DEFAULT,
-                Step.TIME_OF_BATCH,
-                NodeRoom.ALL);
+                ReplicationStep.TIME_OF_BATCH,
+                NodeCapacity.ALL);
 
         assertThat(backup.replicate(new Batch(SHARD_A, 1, NOW, List.of(new Command.Tick())), step))
                 .isTrue();
@@ -78,9 +78,9 @@ class TimeTest {
 
     @Test
     void noOwnersTimeIsTakenForThatSign() {
-        apply(new Batch(SHARD_A, 1, NOW, List.of(new Command.Tick())), Step.TIME_OF_BATCH);
+        apply(new Batch(SHARD_A, 1, NOW, List.of(new Command.Tick())), ReplicationStep.TIME_OF_BATCH);
 
-        assertThat(owner.timeMillis()).isEqualTo(Step.TIME_OF_BATCH + 1);
+        assertThat(owner.timeMillis()).isEqualTo(ReplicationStep.TIME_OF_BATCH + 1);
     }
 
     @Test

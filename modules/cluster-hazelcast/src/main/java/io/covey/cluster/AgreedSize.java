@@ -99,9 +99,9 @@ final class AgreedSize {
     }
 
     /** The newest size that the disks know; where they know none, the expected size. */
-    static int newest(Collection<Inventory> disks, int expected) {
+    static int newest(Collection<ReplicaInventory> disks, int expected) {
         Size newest = Size.UNKNOWN;
-        for (Inventory disk : disks) {
+        for (ReplicaInventory disk : disks) {
             Size size = Size.of(disk.agreed());
             boolean more = size.change == newest.change && size.nodes > newest.nodes;
             newest = more || size.isNewerThan(newest) ? size : newest;
@@ -150,9 +150,10 @@ final class AgreedSize {
             }
         } else if (mayChange) {
             Size stored = Size.of(storage.agreed());
-            int expected = Allowance.of(hazelcast.getCluster().getMembers()).members() > 0
-                    ? present
-                    : Math.max(settings.members().expected(), stored.nodes);
+            int expected =
+                    RecoveryOverride.of(hazelcast.getCluster().getMembers()).members() > 0
+                            ? present
+                            : Math.max(settings.members().expected(), stored.nodes);
             change(null, stored.next(Math.max(expected, present)));
         }
     }

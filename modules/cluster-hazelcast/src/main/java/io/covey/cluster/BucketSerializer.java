@@ -5,7 +5,7 @@ import com.hazelcast.nio.ObjectDataOutput;
 import com.hazelcast.nio.serialization.StreamSerializer;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketVersion;
-import io.covey.bucket.Step;
+import io.covey.bucket.ReplicationStep;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.SplicedBytes;
@@ -49,7 +49,7 @@ final class BucketSerializer implements StreamSerializer<BucketHolder> {
         bytes.writeTo(out::write);
     }
 
-    static void write(ObjectDataOutput out, Step step) throws IOException {
+    static void write(ObjectDataOutput out, ReplicationStep step) throws IOException {
         ByteWriter bytes = new ByteWriter(STEP_CAPACITY);
         step.write(bytes);
         write(out, bytes);
@@ -60,8 +60,8 @@ final class BucketSerializer implements StreamSerializer<BucketHolder> {
         out.write(bytes.array(), 0, bytes.size());
     }
 
-    static Step step(ObjectDataInput in) throws IOException {
-        return Step.read(new ByteReader(bytes(in)));
+    static ReplicationStep step(ObjectDataInput in) throws IOException {
+        return ReplicationStep.read(new ByteReader(bytes(in)));
     }
 
     /** Reads bytes that follow their length. */

@@ -5,8 +5,8 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleEvent;
 import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import io.covey.broker.BucketGateway;
+import io.covey.bucket.ApplyContext;
 import io.covey.bucket.Bucket;
-import io.covey.bucket.Standing;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeLink;
 import io.covey.control.NodeMessage;
@@ -83,12 +83,12 @@ public final class ClusterNode {
     private final HazelcastBuckets buckets;
     private final HazelcastMembership membership;
     private final Formation formation;
-    private final Leftovers leftovers;
-    private final LostBuckets lostBuckets;
+    private final StaleFileCleaner staleFileCleaner;
+    private final LostPartitionRecovery lostBuckets;
     private final ReplicaCheck replicas;
-    private final Recurring replicaWatch;
-    private final Promotion promotion;
-    private final HandOver handOver;
+    private final PeriodicTask replicaWatch;
+    private final DataMemberPromotion promotion;
+    private final PartitionDrain handOver;
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "covey-cluster"));
     private volatile @Nullable Vertx vertx;
@@ -130,7 +130,7 @@ public final class ClusterNode {
                 nodeId,
                 earlier -> onThread(() -> formed(earlier)),
                 foreign -> haltSwitch.halt(String.valueOf(foreign.getMessage()), foreign));
-        lostBuckets = new LostBuckets(
+        lostBuckets = new LostPartitionRecovery(
                 buckets,
                 membership,
                 settings,
@@ -139,11 +139,12 @@ public final class ClusterNode {
                 gone -> onThread(() -> membership.earlier(gone)),
                 () -> onThread(this::mayBegin),
                 formation::mayStay);
-        leftovers = new Leftovers(buckets, host, lostBuckets::counts);
+        staleFileCleaner = new StaleFileCleaner(buckets, host, lostBuckets::counts);
         replicas = new ReplicaCheck(buckets, host);
-        replicaWatch = new Recurring("covey-replicas", REPLICA_LOOK_MILLIS, replicas::lookAtOwned);
-        promotion = new Promotion(hazelcast, () -> host.mayOwn(hazelcast) || lostBuckets.brings(), formation::renew);
-        handOver = new HandOver(
+        replicaWatch = new PeriodicTask("covey-replicas", REPLICA_LOOK_MILLIS, replicas::lookAtOwned);
+        promotion = new DataMemberPromotion(
+                hazelcast, () -> host.mayOwn(hazelcast) || lostBuckets.brings(), formation::renew);
+        handOver = new PartitionDrain(
                 hazelcast, nodeId, replicas, promotion, settings.buckets().backupCount());
         hazelcast.getLifecycleService().addLifecycleListener(this::lifecycle);
     }
@@ -183,7 +184,7 @@ public final class ClusterNode {
             HaltSwitch haltSwitch) {
         ClusterNode node = new ClusterNode(settings, incarnation, storage, load, haltSwitch);
         try {
-            CommonSettings.of(settings).check(node.hazelcast);
+            ClusterWideSettings.of(settings).check(node.hazelcast);
             node.promotion.whereNotFormed(node.formation::checkDirectory);
             node.startVertx(options, extras);
         } catch (RuntimeException failure) {
@@ -266,7 +267,8 @@ public final class ClusterNode {
                 "the event bus cannot start at " + settings.address().host() + ":"
                         + settings.address().eventBusPort());
         vertx = started;
-        EventBusNodeLink bus = new EventBusNodeLink(started, membership, host, new FrameSeals(secret), this::received);
+        EventBusNodeLink bus =
+                new EventBusNodeLink(started, membership, host, new FrameAuthenticator(secret), this::received);
         CompletableFuture<Boolean> listening = new CompletableFuture<>();
         bus.start(nodeId, failure -> {
             if (failure == null) {
@@ -336,7 +338,7 @@ public final class ClusterNode {
      * The broker's node for the current incarnation is there. Its listener hears the present state and all changes. From any thread.
      *
      * @param bucketTerm takes the number of the view with the newest departure. Returns the term under which the node may change the buckets that its member owns at
-     *     this moment, or {@link Standing#NO_TERM}. Partitions' threads ask twice for each batch [serves while it belongs]
+     *     this moment, or {@link ApplyContext#NO_TERM}. Partitions' threads ask twice for each batch [serves while it belongs]
      */
     public void attach(LongUnaryOperator bucketTerm, ClusterListener attached) {
         host.setBucketTerm(bucketTerm);
@@ -405,7 +407,7 @@ public final class ClusterNode {
         listener = null;
         formation.stop();
         promotion.stop();
-        leftovers.stop();
+        staleFileCleaner.stop();
         replicaWatch.stop();
         lostBuckets.stop();
     }
@@ -430,7 +432,7 @@ public final class ClusterNode {
     }
 
     /** Moves all buckets of this member to the others while the node goes on serving. */
-    public HandOver handOver() {
+    public PartitionDrain handOver() {
         return handOver;
     }
 
@@ -516,7 +518,7 @@ public final class ClusterNode {
             membership.earlier(earlier);
         }
         replicaWatch.start();
-        leftovers.start();
+        staleFileCleaner.start();
         lostBuckets.start();
     }
 
@@ -552,7 +554,7 @@ public final class ClusterNode {
 
     private void merged() {
         try {
-            CommonSettings.of(settings).check(hazelcast);
+            ClusterWideSettings.of(settings).check(hazelcast);
         } catch (IllegalStateException different) {
             tell(attached -> attached.ended(String.valueOf(different.getMessage())));
             return;

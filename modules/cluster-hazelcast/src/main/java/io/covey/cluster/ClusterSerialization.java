@@ -25,12 +25,12 @@ final class ClusterSerialization implements DataSerializableFactory {
             case FORMATION_PROCESSOR -> new FormationProcessor();
             case MERGE_POLICY -> new HighestVersionMergePolicy();
             case FORMATION_BACKUP -> new FormationProcessor.Backup();
-            case RESTORE_PROCESSOR, KEPT_PROCESSOR -> new KeepProcessor(typeId);
+            case RESTORE_PROCESSOR, KEPT_PROCESSOR -> new EnsureReplicaProcessor(typeId);
             case SYNC_OPERATION -> new SyncOperation();
-            case MEMBER_BATCHES, MEMBER_BATCHES_WITH_LARGE_ANSWER -> new MemberBatches(typeId);
-            case MEMBER_BACKUPS -> new MemberBackups();
-            case FOLLOW_PROCESSOR -> new FollowProcessor();
-            case LOOK_PROCESSOR -> new LookProcessor();
+            case MEMBER_BATCHES, MEMBER_BATCHES_WITH_LARGE_ANSWER -> new OwnerBatchOperation(typeId);
+            case MEMBER_BACKUPS -> new BackupBatchOperation();
+            case FOLLOW_PROCESSOR -> new SyncReplicaProcessor();
+            case LOOK_PROCESSOR -> new CompareReplicasProcessor();
             case PAYLOAD_QUERY -> new PayloadQuery();
             default -> throw new IllegalArgumentException("no type with the id " + typeId);
         };

@@ -5,7 +5,7 @@ import io.covey.bucket.BucketVersion;
 import io.covey.storage.BucketJournal;
 import io.covey.storage.DiskJournal;
 import io.covey.storage.Durability;
-import io.covey.storage.RecoveredCopy;
+import io.covey.storage.RecoveredReplica;
 import io.covey.storage.StorageDirectory;
 import java.util.List;
 import java.util.Set;
@@ -19,8 +19,8 @@ public final class ClusterStorage {
     private final @Nullable StorageDirectory directory;
     private final @Nullable DiskJournal disk;
     private final boolean synced;
-    private final Allowance allowance;
-    private volatile List<RecoveredCopy> copies;
+    private final RecoveryOverride allowance;
+    private volatile List<RecoveredReplica> copies;
     /** Whether a member without a disk was drained. */
     private volatile boolean leftInMemory;
 
@@ -35,7 +35,7 @@ public final class ClusterStorage {
     public ClusterStorage(
             StorageDirectory directory,
             DiskJournal journal,
-            List<RecoveredCopy> copies,
+            List<RecoveredReplica> copies,
             Durability durability,
             int recoveryMembers,
             boolean salvage) {
@@ -43,7 +43,7 @@ public final class ClusterStorage {
         this.disk = journal;
         this.copies = List.copyOf(copies);
         this.synced = durability == Durability.FSYNC;
-        this.allowance = new Allowance(recoveryMembers, salvage);
+        this.allowance = new RecoveryOverride(recoveryMembers, salvage);
     }
 
     private ClusterStorage(int recoveryMembers, boolean salvage) {
@@ -51,7 +51,7 @@ public final class ClusterStorage {
         disk = null;
         copies = List.of();
         synced = false;
-        this.allowance = new Allowance(recoveryMembers, salvage);
+        this.allowance = new RecoveryOverride(recoveryMembers, salvage);
     }
 
     /** A member without a disk, whose operator accepts no loss. */
@@ -80,7 +80,7 @@ public final class ClusterStorage {
     }
 
     /** What this member's operator lets a recovery go on without. */
-    Allowance allowance() {
+    RecoveryOverride allowance() {
         return allowance;
     }
 
@@ -94,7 +94,7 @@ public final class ClusterStorage {
         return !copies.isEmpty()
                 && formation().isEmpty()
                 && copies.stream()
-                        .map(RecoveredCopy::bucket)
+                        .map(RecoveredReplica::bucket)
                         .anyMatch(bucket -> bucket != null && !bucket.version().equals(BucketVersion.ZERO));
     }
 
@@ -141,31 +141,32 @@ public final class ClusterStorage {
     }
 
     /** The copies that were on the disk at the start, one for each partition; empty without a disk, or once the cluster needs none of them. */
-    List<RecoveredCopy> copies() {
+    List<RecoveredReplica> copies() {
         return copies;
     }
 
     /** The bucket of a partition as it was on this disk at the start, or null. */
     @Nullable
     Bucket copy(int partition) {
-        List<RecoveredCopy> known = copies;
+        List<RecoveredReplica> known = copies;
         return known.isEmpty() ? null : known.get(partition).bucket();
     }
 
     /** Drops the copies of all partitions but these from memory, since the cluster has the others. */
     void releaseExcept(Set<Integer> missing) {
-        List<RecoveredCopy> known = copies;
+        List<RecoveredReplica> known = copies;
         if (known.stream().noneMatch(copy -> missing.contains(copy.partition()) && isThere(copy))) {
             copies = List.of();
         } else if (known.stream().anyMatch(copy -> !missing.contains(copy.partition()) && isThere(copy))) {
             copies = known.stream()
-                    .map(copy ->
-                            missing.contains(copy.partition()) ? copy : new RecoveredCopy(copy.partition(), null, null))
+                    .map(copy -> missing.contains(copy.partition())
+                            ? copy
+                            : new RecoveredReplica(copy.partition(), null, null))
                     .toList();
         }
     }
 
-    private static boolean isThere(RecoveredCopy copy) {
+    private static boolean isThere(RecoveredReplica copy) {
         return copy.bucket() != null || copy.damage() != null;
     }
 
@@ -181,7 +182,7 @@ public final class ClusterStorage {
      * @return whether the disk has the bucket now
      */
     boolean keep(int partition, Bucket restored) {
-        List<RecoveredCopy> known = copies;
+        List<RecoveredReplica> known = copies;
         Bucket mine = known.isEmpty() || !known.get(partition).isSound()
                 ? null
                 : known.get(partition).bucket();

@@ -44,7 +44,7 @@ final class EventBusNodeLink implements NodeLink {
     private final Context context;
     private final HazelcastMembership membership;
     private final PartitionHost host;
-    private final FrameSeals seals;
+    private final FrameAuthenticator seals;
     private final BiConsumer<ShardAddress, NodeMessage> receiver;
     private final ConcurrentHashMap<Long, Peer> peers = new ConcurrentHashMap<>();
     private final LongAdder dropped = new LongAdder();
@@ -59,7 +59,7 @@ final class EventBusNodeLink implements NodeLink {
             Vertx vertx,
             HazelcastMembership membership,
             PartitionHost host,
-            FrameSeals seals,
+            FrameAuthenticator seals,
             BiConsumer<ShardAddress, NodeMessage> receiver) {
         this.vertx = vertx;
         this.context = vertx.getOrCreateContext();
@@ -118,7 +118,7 @@ final class EventBusNodeLink implements NodeLink {
             return;
         }
         long number = seals.numberIn(received.headers(), nodeId, frame);
-        if (number == FrameSeals.BROKEN) {
+        if (number == FrameAuthenticator.BROKEN) {
             unreadable = "a frame without a proof of cluster.secret";
             dropped.increment();
             return;
@@ -250,7 +250,7 @@ final class EventBusNodeLink implements NodeLink {
 
         /** Whether a frame was not received before. Somebody who records frames could send them again. */
         boolean isNew(long number) {
-            if (number != FrameSeals.UNSEALED && number <= newest) {
+            if (number != FrameAuthenticator.UNSEALED && number <= newest) {
                 return false;
             }
             newest = Math.max(newest, number);

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * <tr><td>none</td><td>each member tells what its disk has. If no disk has anything the next mark is FORMING, else RECOVERING</td></tr>
  * <tr><td>FORMING</td><td>each member notes the formation on its disk. Then the oldest member puts an empty bucket into each partition</td></tr>
  * <tr><td>RECOVERING</td><td>for each partition, the member whose disk has the newest copy gives that copy to the owner and the backups</td></tr>
- * <tr><td>FORMED</td><td>nobody makes buckets any more. {@link LostBuckets} brings back those that are missing</td></tr></table>
+ * <tr><td>FORMED</td><td>nobody makes buckets any more. {@link LostPartitionRecovery} brings back those that are missing</td></tr></table>
  *
  * <p>The map of the marks has as many backups as Hazelcast allows. The marks vanish only with the last member. Then the disks show that there was a cluster.
  */
@@ -55,7 +55,7 @@ final class Formation implements Runnable {
     private final Consumer<ForeignDirectoryException> foreignDirectory;
     private final IMap<String, Object> marks;
     private final PartitionHost host;
-    private final Inventories inventories;
+    private final ReplicaInventories inventories;
     private boolean told;
     private byte @Nullable [] done;
     private long reportedNanos = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(REPORT_MILLIS);
@@ -85,7 +85,7 @@ final class Formation implements Runnable {
         this.formed = formed;
         this.marks = hazelcast.getMap(HazelcastConfiguration.CLUSTER);
         this.host = PartitionHost.of(hazelcast);
-        this.inventories = new Inventories(
+        this.inventories = new ReplicaInventories(
                 hazelcast,
                 INVENTORY_PREFIX,
                 member -> String.valueOf(member.getAttribute(HazelcastConfiguration.NODE_ID)));
@@ -289,7 +289,7 @@ final class Formation implements Runnable {
 
     private void tellWhatTheDiskHolds() {
         if (!told) {
-            inventories.tell(nodeId, Inventory.of(storage, storage.copies(), buckets.partitionCount()));
+            inventories.tell(nodeId, ReplicaInventory.of(storage, storage.copies(), buckets.partitionCount()));
             told = true;
         }
     }
@@ -340,12 +340,12 @@ final class Formation implements Runnable {
             LOG.error("buckets are in use, but the mark of the cluster's formation was lost: none is made");
             return true;
         }
-        Map<String, Inventory> disks = inventories.all();
-        boolean isNew = !RECOVERING.equals(mark) && disks.values().stream().allMatch(Inventory::isEmpty);
+        Map<String, ReplicaInventory> disks = inventories.all();
+        boolean isNew = !RECOVERING.equals(mark) && disks.values().stream().allMatch(ReplicaInventory::isEmpty);
         return isNew ? form(mark, disks) : recover(mark, disks);
     }
 
-    private boolean form(@Nullable Object mark, Map<String, Inventory> disks) throws RecoveryPlan.NotYet {
+    private boolean form(@Nullable Object mark, Map<String, ReplicaInventory> disks) throws RecoveryPlan.NotYet {
         if (mark == null) {
             LOG.info(
                     "the cluster is formed for the first time; members={} partitions={}",
@@ -360,8 +360,8 @@ final class Formation implements Runnable {
         return areDone(disks, noted) == disks.size() && areAllThere(partition -> true);
     }
 
-    private boolean recover(@Nullable Object mark, Map<String, Inventory> disks) throws RecoveryPlan.NotYet {
-        Allowance allowance = Allowance.of(hazelcast.getCluster().getMembers());
+    private boolean recover(@Nullable Object mark, Map<String, ReplicaInventory> disks) throws RecoveryPlan.NotYet {
+        RecoveryOverride allowance = RecoveryOverride.of(hazelcast.getCluster().getMembers());
         RecoveryPlan.Rules rules = new RecoveryPlan.Rules(
                 AgreedSize.newest(disks.values(), settings.members().expected()),
                 allowance.members(),
@@ -398,9 +398,9 @@ final class Formation implements Runnable {
      * Lets the cluster's time go on from the latest time on any disk. The oldest member's clock may be behind that, and new messages would expire too early.
      * Hazelcast's own time must not jump: every member's last heartbeat would look old, and the members would expel each other.
      */
-    private void tellTime(Collection<Inventory> disks) {
+    private void tellTime(Collection<ReplicaInventory> disks) {
         long storedMillis =
-                disks.stream().mapToLong(Inventory::timeMillis).max().orElse(0);
+                disks.stream().mapToLong(ReplicaInventory::timeMillis).max().orElse(0);
         long aheadMillis = Math.max(0, storedMillis - hazelcast.getCluster().getClusterTime());
         if (aheadMillis >= TOLD_AHEAD_MILLIS_MIN) {
             LOG.warn(
@@ -410,7 +410,7 @@ final class Formation implements Runnable {
         marks.set(TIME_AHEAD, aheadMillis);
     }
 
-    private int areDone(Map<String, Inventory> disks, byte[] what) {
+    private int areDone(Map<String, ReplicaInventory> disks, byte[] what) {
         int ready = 0;
         for (String id : disks.keySet()) {
             ready += marks.get(DONE_PREFIX + id) instanceof byte[] theirs && Arrays.equals(theirs, what) ? 1 : 0;

@@ -47,7 +47,7 @@ final class HazelcastBucketGateway implements BucketGateway {
     /** By partition: whether this batch travels in a message of its own, because one that it shared with others had no answer. */
     private final boolean[] goesAlone;
 
-    private final Map<PartitionPlaces.Place, Bundle> bundles = new HashMap<>();
+    private final Map<PartitionLocator.Place, Bundle> bundles = new HashMap<>();
     /** Bundles whose answer has not come and is still waited for. */
     private final Set<Bundle> awaited = new HashSet<>();
     /** How many messages are on their way, those that were given up included. */
@@ -86,14 +86,14 @@ final class HazelcastBucketGateway implements BucketGateway {
 
     /** The batches for one thread of a member: some are on their way, the others wait until those are answered. */
     private static final class Bundle {
-        private final PartitionPlaces.Place place;
+        private final PartitionLocator.Place place;
         private final List<Attempt> waiting = new ArrayList<>();
         private @Nullable List<Attempt> sent;
         private long deadlineMicros;
         private boolean sendComes;
         private boolean pollComes;
 
-        Bundle(PartitionPlaces.Place place) {
+        Bundle(PartitionLocator.Place place) {
             this.place = place;
         }
     }
@@ -141,7 +141,7 @@ final class HazelcastBucketGateway implements BucketGateway {
             unconfirmedSinceMicros[partition] = 0;
             goesAlone[partition] = false;
         }
-        PartitionPlaces.Place place = buckets.owner(partition);
+        PartitionLocator.Place place = buckets.owner(partition);
         if (place == null) {
             loop.submit(() -> {
                 if (inFlight[partition] == attempt) {
@@ -175,8 +175,9 @@ final class HazelcastBucketGateway implements BucketGateway {
             pollBudget(bundle);
             return;
         }
-        List<MemberBatches.Part> parts = new ArrayList<>(sent.size());
-        sent.forEach(attempt -> parts.add(new MemberBatches.Part(attempt.partition, new EncodedBatch(attempt.batch))));
+        List<OwnerBatchOperation.Part> parts = new ArrayList<>(sent.size());
+        sent.forEach(
+                attempt -> parts.add(new OwnerBatchOperation.Part(attempt.partition, new EncodedBatch(attempt.batch))));
         bundle.sent = sent;
         bundle.deadlineMicros =
                 loop.monotonicMicros() + patienceMicros + (transfer == null ? 0 : transfer.extraTimeoutMicros());
@@ -205,7 +206,8 @@ final class HazelcastBucketGateway implements BucketGateway {
     /** Removes the batches for the next message from those that wait. Large batches stay if the transfer has no capacity for them. */
     private List<Attempt> take(Bundle bundle, @Nullable LargeTransfer transfer) {
         if (transfer == null) {
-            List<Attempt> next = bundle.waiting.subList(0, Math.min(MemberBatches.BATCHES_MAX, bundle.waiting.size()));
+            List<Attempt> next =
+                    bundle.waiting.subList(0, Math.min(OwnerBatchOperation.BATCHES_MAX, bundle.waiting.size()));
             List<Attempt> taken = List.copyOf(next);
             next.clear();
             return taken;
@@ -213,7 +215,7 @@ final class HazelcastBucketGateway implements BucketGateway {
         bundle.waiting.removeIf(attempt -> inFlight[attempt.partition] != attempt);
         List<Attempt> taken = new ArrayList<>();
         for (Attempt attempt : bundle.waiting) {
-            if (taken.size() < MemberBatches.BATCHES_MAX
+            if (taken.size() < OwnerBatchOperation.BATCHES_MAX
                     && transfer.tryAdd(attempt.largePayloads, attempt.answerBytes)) {
                 taken.add(attempt);
             }
@@ -252,13 +254,13 @@ final class HazelcastBucketGateway implements BucketGateway {
         }
         bundle.sent = null;
         awaited.remove(bundle);
-        BatchAnswer[] answers = value == null ? null : buckets.readAll(value);
+        BatchResponse[] answers = value == null ? null : buckets.readAll(value);
         for (int i = 0; i < sent.size(); i++) {
             Attempt attempt = sent.get(i);
             if (inFlight[attempt.partition] != attempt) {
                 continue;
             }
-            if (answers != null && answers[i] instanceof BatchAnswer.Oversized oversized) {
+            if (answers != null && answers[i] instanceof BatchResponse.Oversized oversized) {
                 attempt.answerBytes = oversized.bytes();
                 bundle.waiting.add(attempt);
             } else if (answers != null) {
@@ -310,18 +312,18 @@ final class HazelcastBucketGateway implements BucketGateway {
         });
     }
 
-    private void completed(Attempt attempt, BatchAnswer answered) {
-        if (answered instanceof BatchAnswer.Applied applied) {
+    private void completed(Attempt attempt, BatchResponse answered) {
+        if (answered instanceof BatchResponse.Applied applied) {
             if (buckets.isSynced()) {
                 unsynced.add(new Unsynced(attempt, applied.result()));
                 sync();
             } else {
                 confirmed(attempt, applied.result());
             }
-        } else if (answered instanceof BatchAnswer.Refused refused) {
+        } else if (answered instanceof BatchResponse.Refused refused) {
             inFlight[attempt.partition] = null;
             attempt.answer.refused(refused.refusal());
-        } else if (answered instanceof BatchAnswer.Missing) {
+        } else if (answered instanceof BatchResponse.Missing) {
             unknown(attempt, "bucket missing");
         } else {
             compareWhereLate(attempt.partition);

@@ -25,7 +25,7 @@ final class HazelcastBuckets {
     private final GridMember member;
     private final IMap<Integer, BucketHolder> map;
     private final PartitionEntries entries;
-    private final PartitionPlaces places;
+    private final PartitionLocator places;
     private final int patienceMillis;
     private final boolean synced;
     private final LargeTransfer.Budget transfers =
@@ -42,7 +42,7 @@ final class HazelcastBuckets {
         map = hazelcast.getMap(HazelcastConfiguration.BUCKETS);
         member = GridMember.of(hazelcast);
         entries = new PartitionEntries(hazelcast, HazelcastConfiguration.BUCKETS, partitionCount);
-        places = new PartitionPlaces(member, entries);
+        places = new PartitionLocator(member, entries);
         PartitionHost.of(hazelcast).places(places);
     }
 
@@ -97,7 +97,7 @@ final class HazelcastBuckets {
     /** Has the backups of a partition compare their versions with the owner's. One that is behind gets the whole bucket. */
     void compareReplicas(int partition) {
         try {
-            var unused = map.submitToKey(entries.key(partition), new FollowProcessor(partition));
+            var unused = map.submitToKey(entries.key(partition), new SyncReplicaProcessor(partition));
         } catch (HazelcastInstanceNotActiveException ended) {
             LOG.debug("replicas are not compared, this member ends; partition={}", partition);
         }
@@ -109,7 +109,7 @@ final class HazelcastBuckets {
      */
     boolean restore(int partition, Bucket bucket) {
         byte[] bytes = PartitionHost.of(member()).transfer().encode(bucket).toByteArray();
-        return map.executeOnKey(entries.key(partition), KeepProcessor.restore(partition, bytes));
+        return map.executeOnKey(entries.key(partition), EnsureReplicaProcessor.restore(partition, bytes));
     }
 
     /** The same; false also where owner or backups have not confirmed it. To be tried again, with the same bucket. */
@@ -159,7 +159,7 @@ final class HazelcastBuckets {
     }
 
     /** Where the thread is that serves a partition, or null while nobody does. */
-    PartitionPlaces.@Nullable Place owner(int partition) {
+    PartitionLocator.@Nullable Place owner(int partition) {
         return places.replica(partition, 0);
     }
 
@@ -170,15 +170,15 @@ final class HazelcastBuckets {
 
     /** Sends batches to one member, once. The future's value is what {@link #readAll} reads. */
     CompletableFuture<Object> send(
-            PartitionPlaces.Place place, List<MemberBatches.Part> batches, @Nullable LargeTransfer transfer) {
+            PartitionLocator.Place place, List<OwnerBatchOperation.Part> batches, @Nullable LargeTransfer transfer) {
         return member.askOnce(
                 place.address(),
                 transfer == null
-                        ? new MemberBatches(batches)
-                        : new MemberBatches(batches, /* backReferences= */ true, transfer.expectsLargeAnswer()));
+                        ? new OwnerBatchOperation(batches)
+                        : new OwnerBatchOperation(batches, /* backReferences= */ true, transfer.expectsLargeAnswer()));
     }
 
-    BatchAnswer[] readAll(Object answer) {
-        return answer instanceof BatchAnswer[] here ? here : MemberAnswers.read((byte[]) member.toObject(answer));
+    BatchResponse[] readAll(Object answer) {
+        return answer instanceof BatchResponse[] here ? here : BatchResponses.read((byte[]) member.toObject(answer));
     }
 }

@@ -33,7 +33,7 @@ final class HazelcastConfiguration {
     /** Member attribute: {@code host:port} of the node's event bus. */
     static final String EVENT_BUS = "covey.event-bus";
 
-    /** Member attribute: the {@link CommonSettings}. */
+    /** Member attribute: the {@link ClusterWideSettings}. */
     static final String COMMON = "covey.common";
 
     /** Member attribute: how many threads serve the member's partitions. */
@@ -67,7 +67,7 @@ final class HazelcastConfiguration {
     private static final int DEMOTION_SECONDS_MAX = 3_600;
 
     /**
-     * How many replicas may come side by side after the end of a member. Nobody serves a partition while it moves, so {@link MovePace} lets all others move one
+     * How many replicas may come side by side after the end of a member. Nobody serves a partition while it moves, so {@link MigrationThrottle} lets all others move one
      * after the other.
      */
     private static final int REPAIRS_AT_ONCE = 12;
@@ -245,7 +245,7 @@ final class HazelcastConfiguration {
                 .setAttribute(PARTITION_THREADS, Integer.toString(ownPartitionThreads()))
                 .setAttribute(FEATURE_LEVEL, Integer.toString(FeatureLevel.CURRENT))
                 .setAttribute(INCARNATION, Long.toString(incarnation))
-                .setAttribute(COMMON, CommonSettings.of(settings).encoded())
+                .setAttribute(COMMON, ClusterWideSettings.of(settings).encoded())
                 .setAttribute(
                         EVENT_BUS,
                         settings.address().host() + ":" + settings.address().eventBusPort());

@@ -58,8 +58,8 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
     private final String nodeId;
     private final ScheduledExecutorService thread;
     private final Runnable memberLeft;
-    private final PartitionNews news;
-    private final AbsenceWatch absences;
+    private final MigrationBroadcast news;
+    private final FailureDetector absences;
     private final AgreedSize size;
     private final Incarnations incarnations = new Incarnations();
     private final AtomicBoolean lookWaits = new AtomicBoolean();
@@ -100,8 +100,8 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
         this.nodeId = nodeId;
         this.thread = thread;
         this.memberLeft = memberLeft;
-        this.news = new PartitionNews(hazelcast, host);
-        this.absences = new AbsenceWatch(hazelcast, settings.timing(), thread, this::processEnded);
+        this.news = new MigrationBroadcast(hazelcast, host);
+        this.absences = new FailureDetector(hazelcast, settings.timing(), thread, this::processEnded);
         this.size = new AgreedSize(hazelcast, settings, host.storage(), thread, nodes -> {
             if (listener != null) {
                 listener.agreedSize(nodes);

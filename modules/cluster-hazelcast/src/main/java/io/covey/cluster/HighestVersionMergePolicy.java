@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the bucket with the highest version when two sides of a split join again. Mixing both buckets would deliver again what clients have acknowledged. Where
- * the cluster has no bucket, the policy does not take the merging one, since a newer one may come: {@link LostBuckets} decides that (ADR 0014). Public, since
+ * the cluster has no bucket, the policy does not take the merging one, since a newer one may come: {@link LostPartitionRecovery} decides that (ADR 0014). Public, since
  * Hazelcast makes it by name.
  */
 public final class HighestVersionMergePolicy

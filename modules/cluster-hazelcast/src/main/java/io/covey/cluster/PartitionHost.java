@@ -1,13 +1,13 @@
 package io.covey.cluster;
 
 import com.hazelcast.core.HazelcastInstance;
+import io.covey.bucket.ApplyContext;
 import io.covey.bucket.Batch;
 import io.covey.bucket.BatchOutcome;
+import io.covey.bucket.BatchRejection;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketLimits;
-import io.covey.bucket.Refusal;
-import io.covey.bucket.Standing;
-import io.covey.bucket.Step;
+import io.covey.bucket.ReplicationStep;
 import io.covey.control.SteadyClock;
 import io.covey.grid.GridMember;
 import io.covey.local.BucketLoad;
@@ -31,7 +31,7 @@ final class PartitionHost {
     static final String CONTEXT_KEY = "covey.partition-host";
 
     /** The right of a member whose node holds no lease: none. */
-    static final LongUnaryOperator NO_BUCKET_TERM = departure -> Standing.NO_TERM;
+    static final LongUnaryOperator NO_BUCKET_TERM = departure -> ApplyContext.NO_TERM;
 
     /** How often the log reports a missing bucket. */
     private static final long MISSING_REPORT_MILLIS = 30_000;
@@ -58,7 +58,7 @@ final class PartitionHost {
     private volatile long incarnation;
     private volatile LongUnaryOperator bucketTerm = NO_BUCKET_TERM;
     private volatile Members members = new Members(new long[0], 0, 0, List.of());
-    private volatile @Nullable PartitionPlaces places;
+    private volatile @Nullable PartitionLocator places;
 
     PartitionHost(
             ClusterSettings settings,
@@ -88,13 +88,13 @@ final class PartitionHost {
         throw new IllegalStateException("this Hazelcast member was not started by a cluster node");
     }
 
-    void places(PartitionPlaces known) {
+    void places(PartitionLocator known) {
         places = known;
     }
 
     /** Where the buckets are; null until this member knows it. */
     @Nullable
-    PartitionPlaces places() {
+    PartitionLocator places() {
         return places;
     }
 
@@ -158,17 +158,17 @@ final class PartitionHost {
     }
 
     /**
-     * The term under which this member may change the buckets that it owns; {@link Standing#NO_TERM} while it may not [serves while it belongs]. When a member ends,
+     * The term under which this member may change the buckets that it owns; {@link ApplyContext#NO_TERM} while it may not [serves while it belongs]. When a member ends,
      * Hazelcast makes this one the owner of its partitions before {@link #setMembers} is called. So this method also compares with Hazelcast's present list.
      */
     private long term(HazelcastInstance hazelcast) {
         Members known = members;
         long term = bucketTerm.applyAsLong(known.departure);
-        return known.areAllIn(here(hazelcast)) ? term : Standing.NO_TERM;
+        return known.areAllIn(here(hazelcast)) ? term : ApplyContext.NO_TERM;
     }
 
     boolean mayOwn(HazelcastInstance hazelcast) {
-        return term(hazelcast) != Standing.NO_TERM;
+        return term(hazelcast) != ApplyContext.NO_TERM;
     }
 
     void setMembers(Members known) {
@@ -195,9 +195,9 @@ final class PartitionHost {
     }
 
     /** The circumstances under which this member, as the owner, applies a batch at this moment. */
-    private Standing standing(HazelcastInstance hazelcast, int partition, Batch batch) {
+    private ApplyContext standing(HazelcastInstance hazelcast, int partition, Batch batch) {
         Members present = members;
-        return new Standing(
+        return new ApplyContext(
                 incarnation,
                 term(hazelcast),
                 replicasPresent(hazelcast, partition),
@@ -229,7 +229,7 @@ final class PartitionHost {
     BatchOutcome apply(HazelcastInstance hazelcast, int partition, Bucket bucket, EncodedBatch carried) {
         Batch batch = carried.batch();
         if (!storage.isWritable(partition, bucket)) {
-            return new BatchOutcome.Refused(Refusal.DISK_UNWRITABLE);
+            return new BatchOutcome.Refused(BatchRejection.DISK_UNWRITABLE);
         }
         try {
             BatchOutcome outcome = bucket.apply(batch, standing(hazelcast, partition, batch));
@@ -276,7 +276,7 @@ final class PartitionHost {
     }
 
     /** Adds a batch that a replica here has applied to the journal. Returns whether the batch may be confirmed after {@link #flush}. On the partition's thread. */
-    boolean note(int partition, Bucket bucket, Step step, EncodedBatch batch) {
+    boolean note(int partition, Bucket bucket, ReplicationStep step, EncodedBatch batch) {
         BucketJournal journal = storage.journal();
         if (!journal.isEnabled()) {
             return true;

@@ -1,6 +1,6 @@
 package io.covey.cluster;
 
-import io.covey.cluster.Inventory.Copy;
+import io.covey.cluster.ReplicaInventory.Copy;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Lists;
@@ -65,16 +65,16 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
      *
      * @throws NotYet with the reason to wait
      */
-    static RecoveryPlan of(Map<String, Inventory> inventories, int partitions, Rules rules) throws NotYet {
+    static RecoveryPlan of(Map<String, ReplicaInventory> inventories, int partitions, Rules rules) throws NotYet {
         String formation = formation(inventories);
-        Map<String, Inventory> counted = counted(inventories);
+        Map<String, ReplicaInventory> counted = counted(inventories);
         int holders = holders(counted);
         int enough = Math.min(rules.membersNeeded(), rules.expectedMembers() - rules.backupsRequired());
         boolean tooFew = counted.size() < rules.membersNeeded();
         if (tooFew || holders < enough) {
             int here = tooFew ? counted.size() : holders;
             int empty = counted.size() - holders;
-            if (formation.isEmpty() && counted.values().stream().anyMatch(Inventory::isRestored)) {
+            if (formation.isEmpty() && counted.values().stream().anyMatch(ReplicaInventory::isRestored)) {
                 throw new NotYet("the restore waits for all members: " + here + " of " + rules.membersNeeded()
                         + " are here; start the others with empty directories");
             }
@@ -85,7 +85,7 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
         }
         List<String> sources = new ArrayList<>();
         Set<Long> earlier = new TreeSet<>();
-        for (Inventory inventory : inventories.values()) {
+        for (ReplicaInventory inventory : inventories.values()) {
             earlier.addAll(inventory.nodes());
         }
         for (int partition = 0; partition < partitions; partition++) {
@@ -108,14 +108,14 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
     }
 
     /** Leaves out nodes that were drained. One that is back must not count in place of a member that is missing. */
-    static Map<String, Inventory> counted(Map<String, Inventory> inventories) {
-        Map<String, Inventory> counted = new LinkedHashMap<>(inventories);
-        counted.values().removeIf(Inventory::left);
+    static Map<String, ReplicaInventory> counted(Map<String, ReplicaInventory> inventories) {
+        Map<String, ReplicaInventory> counted = new LinkedHashMap<>(inventories);
+        counted.values().removeIf(ReplicaInventory::left);
         return counted;
     }
 
     /** How many of these members had data of the cluster. A new member, or one with a new disk, had none. */
-    private static int holders(Map<String, Inventory> counted) {
+    private static int holders(Map<String, ReplicaInventory> counted) {
         // Where all members ended before any of them knew that the cluster was formed, nobody has written anything.
         // Then a disk may lack the formation although it belongs to the cluster.
         boolean used = counted.values().stream().anyMatch(disk -> disk.agreed() != 0);
@@ -134,8 +134,8 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
      * @throws NotYet if the disks have unrelated data. Versions of unrelated buckets cannot be compared, so choosing the
      *     highest would discard data
      */
-    static String formation(Map<String, Inventory> inventories) throws NotYet {
-        for (Inventory disk : inventories.values()) {
+    static String formation(Map<String, ReplicaInventory> inventories) throws NotYet {
+        for (ReplicaInventory disk : inventories.values()) {
             if (disk.isRestored() && inventories.values().stream().anyMatch(disk::differsFrom)) {
                 throw new NotYet("one member was restored from a backup, but another has different data; nothing was"
                         + " changed. To use the backup, stop all nodes, move the directories of the other nodes away and"
@@ -158,7 +158,7 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
      *
      * @throws NotYet where the rules forbid the only copies that are there
      */
-    static String source(Map<String, Inventory> inventories, int partition, Rules rules) throws NotYet {
+    static String source(Map<String, ReplicaInventory> inventories, int partition, Rules rules) throws NotYet {
         String best = best(inventories, partition, Copy.SOUND);
         String damaged = best(inventories, partition, Copy.DAMAGED);
         boolean certain = holders(inventories) >= rules.expectedMembers() - rules.backupsRequired();
@@ -185,22 +185,22 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
     }
 
     private static boolean isNotBehind(
-            Map<String, Inventory> inventories, int partition, String sound, String damaged) {
+            Map<String, ReplicaInventory> inventories, int partition, String sound, String damaged) {
         return copy(inventories, sound, partition)
                         .version()
                         .compareTo(copy(inventories, damaged, partition).version())
                 >= 0;
     }
 
-    private static Copy copy(Map<String, Inventory> inventories, String nodeId, int partition) {
-        Inventory inventory = inventories.get(nodeId);
+    private static Copy copy(Map<String, ReplicaInventory> inventories, String nodeId, int partition) {
+        ReplicaInventory inventory = inventories.get(nodeId);
         if (inventory == null) {
             throw new IllegalArgumentException("no inventory of " + nodeId);
         }
         return inventory.copies().get(partition);
     }
 
-    private static String best(Map<String, Inventory> inventories, int partition, int state) {
+    private static String best(Map<String, ReplicaInventory> inventories, int partition, int state) {
         String best = "";
         for (String nodeId : inventories.keySet()) {
             Copy copy = copy(inventories, nodeId, partition);

@@ -97,18 +97,19 @@ final class ReplicaCheck {
                 all.add(new Asked(
                         partition,
                         assignment,
-                        buckets.map().submitToKey(buckets.key(partition), new FollowProcessor(partition))));
+                        buckets.map().submitToKey(buckets.key(partition), new SyncReplicaProcessor(partition))));
             }
         }
         long limit = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
         int behind = 0;
         for (Asked asked : all) {
             int answer = answer(asked.answer, limit);
-            if (answer != FollowProcessor.UNASSIGNED
+            if (answer != SyncReplicaProcessor.UNASSIGNED
                     && host.assignmentVersion(hazelcast, asked.partition) == asked.assignment) {
-                // Waiting does not help a partition without a bucket, so it does not count as behind. LostBuckets
+                // Waiting does not help a partition without a bucket, so it does not count as behind.
+                // LostPartitionRecovery
                 // reports it.
-                missing.set(asked.partition, answer == FollowProcessor.MISSING ? 1 : 0);
+                missing.set(asked.partition, answer == SyncReplicaProcessor.MISSING ? 1 : 0);
                 followedUnder.set(asked.partition, asked.assignment);
             } else {
                 behind++;
@@ -121,7 +122,7 @@ final class ReplicaCheck {
         try {
             return asked.toCompletableFuture().get(Math.max(1, limitNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException notConfirmed) {
-            return FollowProcessor.UNASSIGNED;
+            return SyncReplicaProcessor.UNASSIGNED;
         }
     }
 }

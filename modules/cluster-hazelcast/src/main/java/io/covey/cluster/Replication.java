@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the batches of one {@link MemberBatches} from the owner to the backups, and answers the sender. The partitions' thread fills it; after {@link
+ * Sends the batches of one {@link OwnerBatchOperation} from the owner to the backups, and answers the sender. The partitions' thread fills it; after {@link
  * #begin} each thread that takes an answer counts it, and the thread that counts the last one answers the sender.
  *
  * <p>A batch is answered as applied only when the owner's log and every backup have it, the backups are still where they were, and the owner's node holds the lease.
@@ -24,11 +24,11 @@ final class Replication {
 
     private final MemberOperation request;
     private final PartitionHost host;
-    private final PartitionPlaces places;
+    private final PartitionLocator places;
     private final HazelcastInstance here;
-    private final BatchAnswer[] answers;
+    private final BatchResponse[] answers;
     private final Applied[] applied;
-    private final Map<PartitionPlaces.Place, Group> groups = new LinkedHashMap<>();
+    private final Map<PartitionLocator.Place, Group> groups = new LinkedHashMap<>();
 
     /** One for this thread while it sends, and one for each group of backups. */
     private final AtomicInteger awaited = new AtomicInteger(1);
@@ -45,7 +45,7 @@ final class Replication {
 
     /** What goes to one place, and which of the answers depend on it. */
     private static final class Group {
-        private final List<MemberBackups.Part> parts = new ArrayList<>();
+        private final List<BackupBatchOperation.Part> parts = new ArrayList<>();
         private final List<Integer> indexes = new ArrayList<>();
 
         /** A bit for each part; written before {@link #awaited} is counted down, read after. */
@@ -56,33 +56,33 @@ final class Replication {
      * @param count how many batches the request carries
      * @param largeAnswer whether the sender has reserved memory for a large answer
      */
-    Replication(MemberOperation request, PartitionHost host, PartitionPlaces places, int count, boolean largeAnswer) {
+    Replication(MemberOperation request, PartitionHost host, PartitionLocator places, int count, boolean largeAnswer) {
         this.largeAnswer = largeAnswer;
         this.request = request;
         this.host = host;
         this.places = places;
         here = request.here();
-        answers = new BatchAnswer[count];
+        answers = new BatchResponse[count];
         applied = new Applied[count];
     }
 
     /** A batch was not applied: this is its answer. */
-    void answered(int index, BatchAnswer answer) {
+    void answered(int index, BatchResponse answer) {
         answers[index] = answer;
     }
 
     /** A batch was applied here and goes to the backups. */
-    void applied(int index, MemberBatches.Part part, BatchOutcome.Applied outcome, int assignmentVersion) {
-        answers[index] = BatchAnswer.of(outcome);
+    void applied(int index, OwnerBatchOperation.Part part, BatchOutcome.Applied outcome, int assignmentVersion) {
+        answers[index] = BatchResponse.of(outcome);
         anyApplied = true;
         anyLarge |= part.batch().isLarge();
         applied[index] = new Applied(part.partition(), assignmentVersion);
         for (int replica = 1; replica <= host.backupCount(); replica++) {
             // A replica that is not there is the owner's to judge: it refused already where too few are.
-            PartitionPlaces.Place place = places.replica(part.partition(), replica);
+            PartitionLocator.Place place = places.replica(part.partition(), replica);
             if (place != null) {
                 Group group = groups.computeIfAbsent(place, added -> new Group());
-                group.parts.add(new MemberBackups.Part(part.partition(), part.batch(), outcome.step()));
+                group.parts.add(new BackupBatchOperation.Part(part.partition(), part.batch(), outcome.step()));
                 group.indexes.add(index);
             }
         }
@@ -98,7 +98,7 @@ final class Replication {
         awaited.addAndGet(groups.size());
         groups.forEach((place, group) -> {
             var unused = places.member()
-                    .askOnce(place.address(), new MemberBackups(group.parts, /* backReferences= */ anyLarge))
+                    .askOnce(place.address(), new BackupBatchOperation(group.parts, /* backReferences= */ anyLarge))
                     .whenCompleteAsync((held, failure) -> backedUp(group, held, failure), Runnable::run);
         });
         countDown();
@@ -124,16 +124,16 @@ final class Replication {
         for (int i = 0; i < answers.length; i++) {
             Applied outcome = applied[i];
             if (outcome != null && !(written && host.stillStands(here, outcome.partition, outcome.assignmentVersion))) {
-                answers[i] = new BatchAnswer.Unconfirmed();
+                answers[i] = new BatchResponse.Unconfirmed();
             }
         }
-        request.answer(request.isAskedHere() ? answers : MemberAnswers.toBytes(answers, largeAnswer));
+        request.answer(request.isAskedHere() ? answers : BatchResponses.toBytes(answers, largeAnswer));
     }
 
     private void withdrawUnheld(Group group) {
         for (int i = 0; i < group.indexes.size(); i++) {
             if ((group.held >>> i & 1) == 0) {
-                answers[group.indexes.get(i)] = new BatchAnswer.Unconfirmed();
+                answers[group.indexes.get(i)] = new BatchResponse.Unconfirmed();
             }
         }
     }

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Has the cluster go on without a member whose machine has vanished: it was switched off, or no packet of it arrives any more. Nobody closes the connections to such
  * a machine. Hazelcast waits for its heartbeats, and has to wait long, because those of a process that stands still for a moment are missing, too. A new connection
- * tells the two apart ({@link MachineQuestion}).
+ * tells the two apart ({@link TcpProbe}).
  *
  * <p>Called on the cluster's thread.
  */
@@ -28,20 +28,20 @@ final class UnreachableMembers {
     private final Map<UUID, Watched> members = new HashMap<>();
 
     private static final class Watched {
-        private final MachineWatch watch;
-        private @Nullable MachineQuestion question;
+        private final HostLiveness watch;
+        private @Nullable TcpProbe question;
 
-        Watched(MachineWatch watch) {
+        Watched(HostLiveness watch) {
             this.watch = watch;
         }
 
-        MachineQuestion.Answer answer() {
-            return question == null ? MachineQuestion.Answer.NOT_ASKED : question.answer();
+        TcpProbe.Answer answer() {
+            return question == null ? TcpProbe.Answer.NOT_ASKED : question.answer();
         }
 
         void ask(Member member) {
             try {
-                question = new MachineQuestion(member.getSocketAddress());
+                question = new TcpProbe(member.getSocketAddress());
             } catch (IOException | RuntimeException cannotAsk) {
                 LOG.debug("a member's machine cannot be asked; member={}", member.getAddress(), cannotAsk);
             }
@@ -99,7 +99,7 @@ final class UnreachableMembers {
 
     private void look(GridMember grid, Member member, long now, boolean inMajority) {
         Watched watched =
-                members.computeIfAbsent(member.getUuid(), added -> new Watched(new MachineWatch(timing, now)));
+                members.computeIfAbsent(member.getUuid(), added -> new Watched(new HostLiveness(timing, now)));
         switch (watched.watch.look(now, grid.lastReadMillis(member), watched.answer(), inMajority)) {
             case NOTHING -> {}
             case ASK -> watched.ask(member);

@@ -3,9 +3,9 @@ package io.covey.cluster;
 import com.sun.management.OperatingSystemMXBean;
 import io.covey.broker.BucketGateway;
 import io.covey.bucket.Batch;
+import io.covey.bucket.BatchRejection;
 import io.covey.bucket.BatchResult;
 import io.covey.bucket.Command;
-import io.covey.bucket.Refusal;
 import io.covey.bucket.Result;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
@@ -186,7 +186,7 @@ final class BatchCost {
         }
 
         @Override
-        public void refused(Refusal refusal) {
+        public void refused(BatchRejection refusal) {
             unknown(refusal.name());
         }
 

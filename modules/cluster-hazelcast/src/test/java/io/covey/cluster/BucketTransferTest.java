@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.hazelcast.core.HazelcastException;
+import io.covey.bucket.ApplyContext;
 import io.covey.bucket.Batch;
 import io.covey.bucket.BatchOutcome;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketLimits;
 import io.covey.bucket.Command;
-import io.covey.bucket.Standing;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -53,7 +53,7 @@ class BucketTransferTest implements BucketTransfer.Members {
         }
         assertThat(bucket.apply(
                         new Batch(new ShardAddress(1, 0), 1, 1, commands),
-                        new Standing(1, Standing.ALONE, true, node -> true, 1)))
+                        new ApplyContext(1, ApplyContext.ALONE, true, node -> true, 1)))
                 .isInstanceOf(BatchOutcome.Applied.class);
     }
 

@@ -147,17 +147,17 @@ class ClusterSecretTest {
     void framesOfANodeThatChangesOverAreReadByAll() {
         ClusterSecret before = secret("the first secret", true);
         ClusterSecret after = secret("the second secret", true);
-        FrameSeals sender = new FrameSeals(after.replacing(before));
+        FrameAuthenticator sender = new FrameAuthenticator(after.replacing(before));
 
         for (ClusterSecret known : List.of(before, after, after.replacing(before))) {
-            assertThat(new FrameSeals(known)
+            assertThat(new FrameAuthenticator(known)
                             .numberIn(sender.sealed("node", FRAME).getHeaders(), "node", FRAME))
                     .isPositive();
         }
-        assertThat(new FrameSeals(secret("another secret", true))
+        assertThat(new FrameAuthenticator(secret("another secret", true))
                         .numberIn(sender.sealed("node", FRAME).getHeaders(), "node", FRAME))
-                .isEqualTo(FrameSeals.BROKEN);
-        assertThat(sender.numberOf(sealOf(new FrameSeals(before).sealed("node", FRAME)), "node", FRAME))
+                .isEqualTo(FrameAuthenticator.BROKEN);
+        assertThat(sender.numberOf(sealOf(new FrameAuthenticator(before).sealed("node", FRAME)), "node", FRAME))
                 .isPositive();
     }
 
@@ -190,29 +190,29 @@ class ClusterSecretTest {
 
     @Test
     void framesAreSealedForOneNode() {
-        FrameSeals sender = new FrameSeals(secret("the right secret", true));
-        FrameSeals receiver = new FrameSeals(secret("the right secret", true));
+        FrameAuthenticator sender = new FrameAuthenticator(secret("the right secret", true));
+        FrameAuthenticator receiver = new FrameAuthenticator(secret("the right secret", true));
         String seal = sealOf(sender.sealed("node", FRAME));
 
         assertThat(receiver.numberOf(seal, "node", FRAME)).isEqualTo(1);
         assertThat(receiver.numberOf(sealOf(sender.sealed("node", FRAME)), "node", FRAME))
                 .isEqualTo(2);
-        assertThat(receiver.numberOf(seal, "other", FRAME)).isEqualTo(FrameSeals.BROKEN);
-        assertThat(receiver.numberOf(seal, "node", new byte[] {1})).isEqualTo(FrameSeals.BROKEN);
-        assertThat(receiver.numberOf(null, "node", FRAME)).isEqualTo(FrameSeals.BROKEN);
-        assertThat(receiver.numberOf("***", "node", FRAME)).isEqualTo(FrameSeals.BROKEN);
+        assertThat(receiver.numberOf(seal, "other", FRAME)).isEqualTo(FrameAuthenticator.BROKEN);
+        assertThat(receiver.numberOf(seal, "node", new byte[] {1})).isEqualTo(FrameAuthenticator.BROKEN);
+        assertThat(receiver.numberOf(null, "node", FRAME)).isEqualTo(FrameAuthenticator.BROKEN);
+        assertThat(receiver.numberOf("***", "node", FRAME)).isEqualTo(FrameAuthenticator.BROKEN);
     }
 
     @Test
     void framesWithoutSealsPassWhileTheSecretIsNotRequired() {
-        FrameSeals receiver = new FrameSeals(secret("the right secret", false));
+        FrameAuthenticator receiver = new FrameAuthenticator(secret("the right secret", false));
 
-        assertThat(receiver.numberOf(null, "node", FRAME)).isEqualTo(FrameSeals.UNSEALED);
-        assertThat(new FrameSeals(null).numberOf("any", "node", FRAME)).isEqualTo(FrameSeals.UNSEALED);
-        assertThat(new FrameSeals(null).areUsed()).isFalse();
+        assertThat(receiver.numberOf(null, "node", FRAME)).isEqualTo(FrameAuthenticator.UNSEALED);
+        assertThat(new FrameAuthenticator(null).numberOf("any", "node", FRAME)).isEqualTo(FrameAuthenticator.UNSEALED);
+        assertThat(new FrameAuthenticator(null).areUsed()).isFalse();
     }
 
     private static String sealOf(DeliveryOptions options) {
-        return options.getHeaders().get(FrameSeals.HEADER);
+        return options.getHeaders().get(FrameAuthenticator.HEADER);
     }
 }

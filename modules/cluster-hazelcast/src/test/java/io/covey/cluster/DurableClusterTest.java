@@ -149,19 +149,19 @@ class DurableClusterTest {
         HazelcastInstance hazelcast = Replicas.hazelcast(sender);
         int threads =
                 HazelcastConfiguration.partitionThreads(hazelcast.getCluster().getLocalMember());
-        List<MemberBatches.Part> parts = Arrays.stream(sender.owned)
+        List<OwnerBatchOperation.Part> parts = Arrays.stream(sender.owned)
                 .filter(partition -> partition % threads == sender.owned[0] % threads)
-                .mapToObj(partition -> new MemberBatches.Part(
+                .mapToObj(partition -> new OwnerBatchOperation.Part(
                         partition, new EncodedBatch(sender.batch(partition, TestCluster.append("t/a", 20)))))
                 .toList();
-        PartitionPlaces places = PartitionHost.of(hazelcast).places();
+        PartitionLocator places = PartitionHost.of(hazelcast).places();
         writes.set(0);
 
         Object answers = places.member()
-                .askOnce(places.replica(sender.owned[0], 0).address(), new MemberBatches(parts))
+                .askOnce(places.replica(sender.owned[0], 0).address(), new OwnerBatchOperation(parts))
                 .join();
 
-        assertThat((BatchAnswer[]) answers).hasSameSizeAs(parts).hasOnlyElementsOfType(BatchAnswer.Applied.class);
+        assertThat((BatchResponse[]) answers).hasSameSizeAs(parts).hasOnlyElementsOfType(BatchResponse.Applied.class);
         // The thread that syncs may take one of the two writes over.
         assertThat(writes).as("at the owner and the backup").hasValueBetween(1, 2);
     }

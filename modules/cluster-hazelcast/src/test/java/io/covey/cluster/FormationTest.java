@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.hazelcast.core.LifecycleEvent;
+import io.covey.bucket.ApplyContext;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.Command;
-import io.covey.bucket.Standing;
 import io.covey.testkit.Answers;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -143,7 +143,7 @@ class FormationTest {
 
         member.node.lifecycle(new LifecycleEvent(LifecycleEvent.LifecycleState.MERGED));
         assertThat(member.restarts).isEmpty();
-        member.node.attach(departure -> Standing.ALONE, member);
+        member.node.attach(departure -> ApplyContext.ALONE, member);
 
         member.await(() -> !member.restarts.isEmpty());
         assertThat(member.restarts).hasSize(1);

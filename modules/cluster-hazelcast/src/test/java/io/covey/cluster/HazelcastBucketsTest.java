@@ -11,14 +11,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.covey.broker.ShardMessage;
+import io.covey.bucket.ApplyContext;
 import io.covey.bucket.Batch;
+import io.covey.bucket.BatchRejection;
 import io.covey.bucket.BatchResult;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketVersion;
 import io.covey.bucket.Command;
-import io.covey.bucket.Refusal;
 import io.covey.bucket.Result;
-import io.covey.bucket.Standing;
 import io.covey.control.NodeMessage;
 import io.covey.protocol.ByteReader;
 import io.covey.routing.ShardAddress;
@@ -111,8 +111,8 @@ class HazelcastBucketsTest {
 
         Batch afterTheGap = sender.batch(1, new Command.Tick());
 
-        assertThat(sender.answer(1, afterTheGap, new Answers.Refused(Refusal.SEQUENCE_GAP)))
-                .isEqualTo(new Answers.Refused(Refusal.SEQUENCE_GAP));
+        assertThat(sender.answer(1, afterTheGap, new Answers.Refused(BatchRejection.SEQUENCE_GAP)))
+                .isEqualTo(new Answers.Refused(BatchRejection.SEQUENCE_GAP));
         sender.reuse(1, 2);
     }
 
@@ -240,7 +240,8 @@ class HazelcastBucketsTest {
     /** Makes a bucket fail while it applies a batch; it refuses everything from then on. */
     private static boolean fail(BucketHolder holder) {
         Batch failing = new Batch(new ShardAddress(1, 99), 1, 0, Collections.singletonList(null));
-        assertThatThrownBy(() -> holder.bucket().apply(failing, new Standing(1, Standing.ALONE, true, id -> true, 0)))
+        assertThatThrownBy(() ->
+                        holder.bucket().apply(failing, new ApplyContext(1, ApplyContext.ALONE, true, id -> true, 0)))
                 .isInstanceOf(NullPointerException.class);
         return true;
     }
@@ -307,8 +308,8 @@ class HazelcastBucketsTest {
         Batch batch = sender.batch(5, open(sender, "client"));
 
         owner.lease = () -> false;
-        assertThat(sender.answer(5, batch, new Answers.Refused(Refusal.LEASE_LOST)))
-                .isEqualTo(new Answers.Refused(Refusal.LEASE_LOST));
+        assertThat(sender.answer(5, batch, new Answers.Refused(BatchRejection.LEASE_LOST)))
+                .isEqualTo(new Answers.Refused(BatchRejection.LEASE_LOST));
         owner.lease = () -> true;
         sender.confirm(5, batch);
     }
@@ -344,8 +345,8 @@ class HazelcastBucketsTest {
             assertThat(member.view.departed()).contains(first);
             assertThat(member.view.nodes()).hasSize(3);
         }
-        assertThat(renewed.answer(6, old, new Answers.Refused(Refusal.SENDER_NOT_MEMBER)))
-                .isEqualTo(new Answers.Refused(Refusal.SENDER_NOT_MEMBER));
+        assertThat(renewed.answer(6, old, new Answers.Refused(BatchRejection.SENDER_NOT_MEMBER)))
+                .isEqualTo(new Answers.Refused(BatchRejection.SENDER_NOT_MEMBER));
         renewed.confirm(6, new Command.Tick());
     }
 

@@ -3,11 +3,11 @@ package io.covey.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.hazelcast.spi.merge.MergingValue;
+import io.covey.bucket.ApplyContext;
 import io.covey.bucket.Batch;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketLimits;
 import io.covey.bucket.Command;
-import io.covey.bucket.Standing;
 import io.covey.routing.ShardAddress;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -33,7 +33,7 @@ class HighestVersionMergePolicyTest {
         for (int i = 0; i < owners.length; i++) {
             bucket.apply(
                     new Batch(new ShardAddress(9, 0), i + 1, 1_000, List.of(new Command.Tick())),
-                    new Standing(owners[i], Standing.ALONE, true, node -> true, 1_000));
+                    new ApplyContext(owners[i], ApplyContext.ALONE, true, node -> true, 1_000));
         }
         return new Value(new BucketHolder(bucket));
     }

@@ -82,7 +82,7 @@ class JoiningTest {
             for (TestMember member : members) {
                 member.await(() -> member.node.replicasBehind().isEmpty());
             }
-            HandOver handOver = leaving.node.handOver();
+            PartitionDrain handOver = leaving.node.handOver();
             assertThat(handOver.heirs()).isEqualTo(2);
             assertThat(handOver.isWithoutData()).isFalse();
 
@@ -119,7 +119,7 @@ class JoiningTest {
                     }
                     String behindThere = third.node.replicasBehind();
                     String behind = first.node.replicasBehind();
-                    if (System.nanoTime() - begunNanos > Promotion.UNLEASED_NANOS_MAX) {
+                    if (System.nanoTime() - begunNanos > DataMemberPromotion.UNLEASED_NANOS_MAX) {
                         break; // on a machine that stood still for so long it may take them without
                     }
                     assertThat(behindThere).isEqualTo("no partition has moved here yet");
@@ -186,7 +186,7 @@ class JoiningTest {
         try {
             TestMember leaving = members.get(0);
             TestCluster.session(leaving, 0, "client", "a");
-            HandOver other = members.get(1).node.handOver();
+            PartitionDrain other = members.get(1).node.handOver();
             other.begin();
             members.get(1).await(other::isWithoutData);
             assertThat(leaving.load.bytes()).isPositive();

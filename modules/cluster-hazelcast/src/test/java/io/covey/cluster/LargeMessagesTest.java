@@ -30,9 +30,9 @@ class LargeMessagesTest {
         return new Message("t", payload, QoS.AT_LEAST_ONCE, false, Properties.EMPTY, 0, Message.NEVER);
     }
 
-    private static BatchAnswer page(Message message) {
+    private static BatchResponse page(Message message) {
         Result page = new Result.RetainedPage(List.of(message), false, "");
-        return new BatchAnswer.Applied(
+        return new BatchResponse.Applied(
                 new BatchResult(List.of(page), new RouteDelta(0, false, List.of(), List.of()), List.of()));
     }
 
@@ -42,20 +42,20 @@ class LargeMessagesTest {
 
     @Test
     void aLargeAnswerNeedsAReservation() {
-        BatchAnswer[] answers = {page(FIRST), new BatchAnswer.Missing()};
+        BatchResponse[] answers = {page(FIRST), new BatchResponse.Missing()};
 
-        assertThat(MemberAnswers.read(MemberAnswers.toBytes(answers, false)))
-                .containsExactly(new BatchAnswer.Oversized(BYTES), new BatchAnswer.Missing());
+        assertThat(BatchResponses.read(BatchResponses.toBytes(answers, false)))
+                .containsExactly(new BatchResponse.Oversized(BYTES), new BatchResponse.Missing());
     }
 
     @Test
     void aReservedAnswerHasAllResultsWithTheSamePayload() {
-        byte[] bytes = MemberAnswers.toBytes(new BatchAnswer[] {page(FIRST), page(SECOND), page(FIRST)}, true);
+        byte[] bytes = BatchResponses.toBytes(new BatchResponse[] {page(FIRST), page(SECOND), page(FIRST)}, true);
 
         assertThat(bytes.length).isLessThan(BYTES + 1_000);
-        assertThat(MemberAnswers.read(bytes))
+        assertThat(BatchResponses.read(bytes))
                 .hasExactlyElementsOfTypes(
-                        BatchAnswer.Applied.class, BatchAnswer.Oversized.class, BatchAnswer.Applied.class);
+                        BatchResponse.Applied.class, BatchResponse.Oversized.class, BatchResponse.Applied.class);
     }
 
     @Test

@@ -248,7 +248,7 @@ class LostBucketsTest {
         behind.await(() -> behind.node.lostPartitions() > 0);
         for (int looks = 0; looks < 10; looks++) {
             assertThat(isThere(partition)).isFalse();
-            Thread.sleep(LostBuckets.SOON_MILLIS);
+            Thread.sleep(LostPartitionRecovery.SOON_MILLIS);
         }
         startAgain(owner);
 

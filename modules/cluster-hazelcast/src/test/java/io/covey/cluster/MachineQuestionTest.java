@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Timeout;
 class MachineQuestionTest {
     private static final InetAddress HERE = InetAddress.getLoopbackAddress();
 
-    private static MachineQuestion.Answer answered(int port) throws Exception {
-        try (MachineQuestion question = new MachineQuestion(new InetSocketAddress(HERE, port))) {
-            while (question.answer() == MachineQuestion.Answer.NONE) {
+    private static TcpProbe.Answer answered(int port) throws Exception {
+        try (TcpProbe question = new TcpProbe(new InetSocketAddress(HERE, port))) {
+            while (question.answer() == TcpProbe.Answer.NONE) {
                 TimeUnit.MILLISECONDS.sleep(10);
             }
             return question.answer();
@@ -30,7 +30,7 @@ class MachineQuestionTest {
     @Test
     void aMachineWhoseProcessStandsStillIsThere() throws Exception {
         try (ServerSocket acceptsNobody = new ServerSocket(0, 50, HERE)) {
-            assertThat(answered(acceptsNobody.getLocalPort())).isEqualTo(MachineQuestion.Answer.THERE);
+            assertThat(answered(acceptsNobody.getLocalPort())).isEqualTo(TcpProbe.Answer.THERE);
         }
     }
 
@@ -40,7 +40,7 @@ class MachineQuestionTest {
         try (ServerSocket ended = new ServerSocket(0, 50, HERE)) {
             port = ended.getLocalPort();
         }
-        assertThat(answered(port)).isEqualTo(MachineQuestion.Answer.REFUSED);
+        assertThat(answered(port)).isEqualTo(TcpProbe.Answer.REFUSED);
     }
 
     /** Linux drops what asks for a connection while as many wait as the port allows. So does a cable that is unplugged. */
@@ -49,9 +49,9 @@ class MachineQuestionTest {
         List<Socket> waiting = new ArrayList<>();
         try (ServerSocket full = new ServerSocket(0, 1, HERE)) {
             fill(full, waiting);
-            try (MachineQuestion question = new MachineQuestion(new InetSocketAddress(HERE, full.getLocalPort()))) {
+            try (TcpProbe question = new TcpProbe(new InetSocketAddress(HERE, full.getLocalPort()))) {
                 TimeUnit.MILLISECONDS.sleep(300);
-                assertThat(question.answer()).isEqualTo(MachineQuestion.Answer.NONE);
+                assertThat(question.answer()).isEqualTo(TcpProbe.Answer.NONE);
             }
         } finally {
             for (Socket socket : waiting) {

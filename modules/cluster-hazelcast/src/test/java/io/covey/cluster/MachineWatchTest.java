@@ -2,8 +2,8 @@ package io.covey.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.covey.cluster.MachineQuestion.Answer;
-import io.covey.cluster.MachineWatch.Step;
+import io.covey.cluster.HostLiveness.Step;
+import io.covey.cluster.TcpProbe.Answer;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +14,7 @@ class MachineWatchTest {
     private long nowMillis = 1_000_000;
     private long readMillis = 50;
     private boolean inMajority = true;
-    private MachineWatch watch = new MachineWatch(TIMING, nanos());
+    private HostLiveness watch = new HostLiveness(TIMING, nanos());
 
     private long nanos() {
         return TimeUnit.MILLISECONDS.toNanos(nowMillis);
@@ -59,7 +59,7 @@ class MachineWatchTest {
 
     @Test
     void aLongerLeaseLetsAMemberBeSilentForLonger() {
-        watch = new MachineWatch(TIMING.withLease(8_000), nanos());
+        watch = new HostLiveness(TIMING.withLease(8_000), nanos());
         answersAtFirst();
         assertThat(untilGivenUp()).isBetween(6_000L, 6_500L);
     }

@@ -67,10 +67,10 @@ class MemberBatchesTest {
             TestMember sender = cluster.members.get(0);
             BucketVersion before = cluster.version(foreign);
 
-            BatchAnswer[] answers = send(sender, 0, List.of(0, foreign));
+            BatchResponse[] answers = send(sender, 0, List.of(0, foreign));
 
-            assertThat(answers[0]).isInstanceOf(BatchAnswer.Applied.class);
-            assertThat(answers[1]).isEqualTo(new BatchAnswer.Unconfirmed());
+            assertThat(answers[0]).isInstanceOf(BatchResponse.Applied.class);
+            assertThat(answers[1]).isEqualTo(new BatchResponse.Unconfirmed());
             assertThat(cluster.version(foreign)).isEqualTo(before);
         }
     }
@@ -92,10 +92,10 @@ class MemberBatchesTest {
                 return true;
             });
 
-            BatchAnswer[] answers = send(sender, 0, sameOwner);
+            BatchResponse[] answers = send(sender, 0, sameOwner);
 
-            assertThat(answers[0]).isInstanceOf(BatchAnswer.Applied.class);
-            assertThat(answers[1]).isEqualTo(new BatchAnswer.Unconfirmed());
+            assertThat(answers[0]).isInstanceOf(BatchResponse.Applied.class);
+            assertThat(answers[1]).isEqualTo(new BatchResponse.Unconfirmed());
             assertThat(digest(cluster.owner(0), 0)).isEqualTo(digest(cluster.backup(0), 0));
         }
     }
@@ -149,14 +149,14 @@ class MemberBatchesTest {
     }
 
     /** Sends a batch for each partition to the owner of one of them. */
-    private static BatchAnswer[] send(TestMember sender, int ownedByReceiver, List<Integer> partitions) {
+    private static BatchResponse[] send(TestMember sender, int ownedByReceiver, List<Integer> partitions) {
         HazelcastBuckets buckets = sender.node.buckets();
-        List<MemberBatches.Part> parts = new ArrayList<>();
+        List<OwnerBatchOperation.Part> parts = new ArrayList<>();
         for (int partition : partitions) {
             Batch batch = sender.batch(partition, new Command.Tick());
-            parts.add(new MemberBatches.Part(partition, new EncodedBatch(batch)));
+            parts.add(new OwnerBatchOperation.Part(partition, new EncodedBatch(batch)));
         }
-        PartitionPlaces.Place receiver = buckets.owner(ownedByReceiver);
+        PartitionLocator.Place receiver = buckets.owner(ownedByReceiver);
         return buckets.readAll(buckets.send(receiver, parts, null)
                 .orTimeout(TestMember.WAIT_SECONDS, TimeUnit.SECONDS)
                 .join());

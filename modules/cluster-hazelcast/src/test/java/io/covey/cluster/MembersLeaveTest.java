@@ -9,11 +9,11 @@ import static io.covey.cluster.TestCluster.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.bucket.Batch;
+import io.covey.bucket.BatchRejection;
 import io.covey.bucket.BatchResult;
 import io.covey.bucket.BucketVersion;
 import io.covey.bucket.Command;
 import io.covey.bucket.QueueEntry;
-import io.covey.bucket.Refusal;
 import io.covey.bucket.Result;
 import io.covey.testkit.Answers;
 import java.nio.charset.StandardCharsets;
@@ -115,11 +115,11 @@ class MembersLeaveTest {
         Batch batch = sender.batch(0, append("a/b", 1));
 
         cluster.crash(gone);
-        assertThat(sender.answer(0, batch, new Answers.Refused(Refusal.LEASE_LOST)))
-                .isEqualTo(new Answers.Refused(Refusal.LEASE_LOST));
+        assertThat(sender.answer(0, batch, new Answers.Refused(BatchRejection.LEASE_LOST)))
+                .isEqualTo(new Answers.Refused(BatchRejection.LEASE_LOST));
         cluster.atRest();
-        assertThat(sender.answer(0, batch, new Answers.Refused(Refusal.LEASE_LOST)))
-                .isEqualTo(new Answers.Refused(Refusal.LEASE_LOST));
+        assertThat(sender.answer(0, batch, new Answers.Refused(BatchRejection.LEASE_LOST)))
+                .isEqualTo(new Answers.Refused(BatchRejection.LEASE_LOST));
         assertThat(cluster.version(0)).isEqualTo(before);
         cluster.members.forEach(member -> member.agreed = member.view.number());
 
@@ -289,8 +289,8 @@ class MembersLeaveTest {
             assertThat(member.view.nodes()).hasSize(2).doesNotContain(gone.incarnation);
         }
         sender.confirm(partition, new Command.Tick());
-        assertThat(sender.answer(partition, late, new Answers.Refused(Refusal.SENDER_NOT_MEMBER)))
-                .isEqualTo(new Answers.Refused(Refusal.SENDER_NOT_MEMBER));
+        assertThat(sender.answer(partition, late, new Answers.Refused(BatchRejection.SENDER_NOT_MEMBER)))
+                .isEqualTo(new Answers.Refused(BatchRejection.SENDER_NOT_MEMBER));
     }
 
     @Test
@@ -341,8 +341,9 @@ class MembersLeaveTest {
         for (int partition = 0; partition < TestMember.PARTITIONS; partition++) {
             boolean there = hasBucket(alone, partition);
             held += there ? 1 : 0;
-            Answers expected =
-                    there ? new Answers.Refused(Refusal.REPLICAS_MISSING) : new Answers.Unknown("bucket missing");
+            Answers expected = there
+                    ? new Answers.Refused(BatchRejection.REPLICAS_MISSING)
+                    : new Answers.Unknown("bucket missing");
             assertThat(alone.answer(partition, alone.batch(partition, new Command.Tick()), expected))
                     .isEqualTo(expected);
         }

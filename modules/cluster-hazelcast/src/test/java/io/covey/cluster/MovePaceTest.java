@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class MovePaceTest {
     private volatile boolean allServed = true;
-    private final MovePace pace = new MovePace(() -> allServed);
+    private final MigrationThrottle pace = new MigrationThrottle(() -> allServed);
     private long now = Long.MAX_VALUE - 1_000; // it overflows, as the clock may
 
     private void moved(long millis) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.covey.bucket.BucketVersion;
-import io.covey.cluster.Inventory.Copy;
+import io.covey.cluster.ReplicaInventory.Copy;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,10 +16,10 @@ class RecoveryPlanTest {
     private static final RecoveryPlan.Rules TWO_ARE_ENOUGH = new RecoveryPlan.Rules(3, 2, 1, false);
     private static final Copy ABSENT = new Copy(Copy.ABSENT, BucketVersion.ZERO);
 
-    private final Map<String, Inventory> disks = new LinkedHashMap<>();
+    private final Map<String, ReplicaInventory> disks = new LinkedHashMap<>();
 
     private void disk(String node, String formation, Copy... copies) {
-        disks.put(node, new Inventory(formation, List.of((long) node.charAt(0)), List.of(copies), 0, false, 0));
+        disks.put(node, new ReplicaInventory(formation, List.of((long) node.charAt(0)), List.of(copies), 0, false, 0));
     }
 
     private static Copy sound(long generation, long number) {
@@ -73,10 +73,10 @@ class RecoveryPlanTest {
 
     @Test
     void whatADiskHoldsIsReadAsItWasWritten() {
-        Inventory inventory = new Inventory(
+        ReplicaInventory inventory = new ReplicaInventory(
                 "f", List.of(5L, -7L), List.of(ABSENT, sound(3, 4), damaged(1, 2)), 77, true, 1_800_000_000_000L);
 
-        assertThat(Inventory.read(inventory.toBytes())).isEqualTo(inventory);
+        assertThat(ReplicaInventory.read(inventory.toBytes())).isEqualTo(inventory);
         assertThat(inventory.isEmpty()).isFalse();
     }
 
@@ -136,8 +136,8 @@ class RecoveryPlanTest {
     @Test
     void aNodeThatWasDrainedIsNotCountedAndItsCopiesAreNotUsed() throws Exception {
         disk("a", "f", sound(1, 5), ABSENT);
-        disks.put("drained", new Inventory("f", List.of(7L), List.of(sound(1, 6), ABSENT), 0, true, 0));
-        disks.put("too", new Inventory("f", List.of(8L), List.of(ABSENT, ABSENT), 0, true, 0));
+        disks.put("drained", new ReplicaInventory("f", List.of(7L), List.of(sound(1, 6), ABSENT), 0, true, 0));
+        disks.put("too", new ReplicaInventory("f", List.of(8L), List.of(ABSENT, ABSENT), 0, true, 0));
 
         assertThatThrownBy(() -> RecoveryPlan.of(disks, 2, THREE))
                 .hasMessageStartingWith(
@@ -156,7 +156,7 @@ class RecoveryPlanTest {
     @Test
     void nodesWithEmptyDisksDoNotStandForThoseThatHoldTheData() throws Exception {
         long three = new AgreedSize.Size(1, 3).encoded();
-        disks.put("a", new Inventory("f", List.of(), List.of(sound(1, 5), ABSENT), three, false, 0));
+        disks.put("a", new ReplicaInventory("f", List.of(), List.of(sound(1, 5), ABSENT), three, false, 0));
         disk("new", "", ABSENT, ABSENT);
         disk("newer", "", ABSENT, ABSENT);
 
@@ -164,7 +164,7 @@ class RecoveryPlanTest {
                 .hasMessageStartingWith(
                         "recovery waits for the members that hold the data: 1 of 3 are here, 2 with an empty disk;")
                 .hasMessageContaining("cluster.recovery-members=1 continues without them and LOSES DATA");
-        disks.put("b", new Inventory("f", List.of(), List.of(ABSENT, sound(1, 3)), three, false, 0));
+        disks.put("b", new ReplicaInventory("f", List.of(), List.of(ABSENT, sound(1, 3)), three, false, 0));
         assertThat(RecoveryPlan.of(disks, 2, THREE).sources())
                 .as("all but one, and each partition has a copy on two")
                 .containsExactly("a", "b");

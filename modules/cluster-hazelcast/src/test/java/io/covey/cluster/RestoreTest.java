@@ -8,8 +8,8 @@ import io.covey.bucket.BucketLimits;
 import io.covey.storage.BackupFile;
 import io.covey.storage.BackupRestore;
 import io.covey.storage.DiskJournal;
-import io.covey.storage.Doctor;
 import io.covey.storage.Durability;
+import io.covey.storage.StorageCheck;
 import io.covey.storage.StorageDirectory;
 import io.covey.storage.StorageEvents;
 import io.covey.storage.StorageSettings;
@@ -72,7 +72,7 @@ class RestoreTest {
     }
 
     private List<Long> digestsOnDisk(String directoryName) {
-        return Doctor.examine(disks.resolve(directoryName)).copies().stream()
+        return StorageCheck.examine(disks.resolve(directoryName)).copies().stream()
                 .map(copy -> copy.bucket().digest())
                 .toList();
     }

@@ -92,13 +92,14 @@ class SplitTest {
                         .buckets()
                         .map()
                         .executeOnKey(
-                                each.node.buckets().key(partition), new LookProcessor(confirmed.get(partition)))));
+                                each.node.buckets().key(partition),
+                                new CompareReplicasProcessor(confirmed.get(partition)))));
             }
             oldestOfTheSmallerSide.accept(smaller.get(0));
             Replicas.heal(smaller);
 
             stays.await(() -> found.size() == 2 * ahead.size());
-            assertThat(found).as("owner and backups have it by then").containsOnly(LookProcessor.THERE);
+            assertThat(found).as("owner and backups have it by then").containsOnly(CompareReplicasProcessor.THERE);
         }
     }
 

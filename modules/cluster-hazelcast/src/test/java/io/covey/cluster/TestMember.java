@@ -1,11 +1,11 @@
 package io.covey.cluster;
 
 import io.covey.broker.BucketGateway;
+import io.covey.bucket.ApplyContext;
 import io.covey.bucket.Batch;
 import io.covey.bucket.BatchResult;
 import io.covey.bucket.BucketLimits;
 import io.covey.bucket.Command;
-import io.covey.bucket.Standing;
 import io.covey.control.MembershipView;
 import io.covey.control.NodeMessage;
 import io.covey.local.BucketLoad;
@@ -66,7 +66,7 @@ final class TestMember implements ClusterListener, AutoCloseable {
     volatile long agreed = Long.MAX_VALUE;
 
     /** What it would have agreed on. */
-    volatile long term = Standing.ALONE;
+    volatile long term = ApplyContext.ALONE;
 
     volatile MembershipView view = new MembershipView(0, List.of(), List.of());
     volatile int[] owned = {};
@@ -246,7 +246,7 @@ final class TestMember implements ClusterListener, AutoCloseable {
     }
 
     private long bucketTerm(long departure) {
-        return departure <= agreed && lease.getAsBoolean() ? term : Standing.NO_TERM;
+        return departure <= agreed && lease.getAsBoolean() ? term : ApplyContext.NO_TERM;
     }
 
     ShardAddress shard() {

@@ -19,10 +19,10 @@ final class ClientOutput {
     private static final int LENGTH_GROWTH_BYTES_MAX = 6;
 
     private final PacketOutput output;
-    private final Terms terms;
+    private final ConnectionParameters terms;
     private boolean muted;
 
-    ClientOutput(PacketOutput output, Terms terms) {
+    ClientOutput(PacketOutput output, ConnectionParameters terms) {
         this.output = output;
         this.terms = terms;
     }
@@ -34,7 +34,8 @@ final class ClientOutput {
 
     /** Sends CONNACK or AUTH, if it fits. */
     boolean sendIfItFits(ControlPacket packet) {
-        if (terms.maximumPacketBytes() != Terms.NO_PACKET_LIMIT && encodedBytes(packet) > terms.maximumPacketBytes()) {
+        if (terms.maximumPacketBytes() != ConnectionParameters.NO_PACKET_LIMIT
+                && encodedBytes(packet) > terms.maximumPacketBytes()) {
             return false;
         }
         send(packet);
@@ -101,7 +102,7 @@ final class ClientOutput {
     /** Whether a PUBLISH of this message is within the client's Maximum Packet Size, with room for some more bytes. */
     boolean fits(Delivery delivery, int extraBytes) {
         long max = terms.maximumPacketBytes();
-        if (max == Terms.NO_PACKET_LIMIT) {
+        if (max == ConnectionParameters.NO_PACKET_LIMIT) {
             return true;
         }
         Message message = delivery.message();

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Every {@code nowMillis} is cluster time in milliseconds and never goes back from one input of a connection to the next; timers and
  * message times use the same clock.
  *
- * <p>This class moves through the {@link ConnectionPhase}s and ends the connection. {@link Admission} handles what comes before CONNACK, {@link LiveSession}
+ * <p>This class moves through the {@link ConnectionPhase}s and ends the connection. {@link PendingConnect} handles what comes before CONNACK, {@link LiveSession}
  * what comes after it. Inputs after the end are ignored, because answers of the broker may still be on their way.
  */
 public final class Connection {
@@ -43,7 +43,7 @@ public final class Connection {
     private ConnectionPhase phase = ConnectionPhase.AWAITING_CONNECT;
 
     /** From CONNECT to CONNACK. Stays when the connection ends while the broker opens the session, since the end is reported after that. */
-    private @Nullable Admission admission;
+    private @Nullable PendingConnect admission;
 
     private @Nullable LiveSession live;
     private List<SharedReceipt> uncompletedShared = List.of();
@@ -96,7 +96,7 @@ public final class Connection {
         }
         Connect first = (Connect) packet;
         try {
-            admission = new Admission(first, settings, uniqueIds);
+            admission = new PendingConnect(first, settings, uniqueIds);
         } catch (ProtocolViolation violation) {
             refuseConnect(violation.reason(), first.version(), Handshake.maximumPacketBytes(first));
             return;
@@ -108,7 +108,7 @@ public final class Connection {
 
     /** A packet came before CONNACK. */
     private void early(ControlPacket packet, long nowMillis) {
-        Admission client = admission();
+        PendingConnect client = admission();
         EnhancedExchange exchange = client.exchange();
         if (exchange == null || packet.type() == PacketType.DISCONNECT && phase == ConnectionPhase.OPENING) {
             if (client.keep(packet)) { // [MQTT-3.1.4-6]: not looked at before CONNECT is accepted
@@ -135,7 +135,7 @@ public final class Connection {
         switch (phase) {
             case AWAITING_CONNECT -> {
                 effects.reportViolation(violation);
-                refuseConnect(violation.reason(), version, Terms.NO_PACKET_LIMIT);
+                refuseConnect(violation.reason(), version, ConnectionParameters.NO_PACKET_LIMIT);
             }
             case AUTHENTICATING, OPENING -> {
                 effects.reportViolation(violation);
@@ -193,7 +193,7 @@ public final class Connection {
     }
 
     private void authenticatedAtConnect(AuthenticationStep step, long nowMillis) {
-        Admission client = admission();
+        PendingConnect client = admission();
         if (step.reason() == ReasonCode.CONTINUE_AUTHENTICATION) {
             if (client.challenge(step, output)) {
                 keepAlive.await(settings.times().connectSecondsMax(), nowMillis);
@@ -217,7 +217,7 @@ public final class Connection {
 
     /** Answer to {@link ConnectionEffects#open}. */
     public void opened(Result.Opened opened, long nowMillis) {
-        Admission client = admission;
+        PendingConnect client = admission;
         if (client == null) {
             return;
         }
@@ -249,7 +249,7 @@ public final class Connection {
         }
     }
 
-    private void connected(Admission client, LiveSession session, long nowMillis) {
+    private void connected(PendingConnect client, LiveSession session, long nowMillis) {
         phase = ConnectionPhase.CONNECTED;
         live = session;
         will = client.guardedWill();
@@ -265,7 +265,7 @@ public final class Connection {
         }
     }
 
-    private void resume(Admission client, Result.Opened opened, long nowMillis) {
+    private void resume(PendingConnect client, Result.Opened opened, long nowMillis) {
         LiveSession session = live();
         session.writable(writable, nowMillis);
         session.deliveries.resume(opened.entries(), opened.nextSequence(), nowMillis);
@@ -282,7 +282,7 @@ public final class Connection {
     }
 
     /** Reports the end of a connection that ended before its session was open. */
-    private void endLate(Admission client, Result.Opened opened) {
+    private void endLate(PendingConnect client, Result.Opened opened) {
         admission = null;
         boolean persistent = client.terms().persistent();
         long lastSent = persistent ? Deliveries.sentBefore(opened.entries(), opened.nextSequence()) : 0;
@@ -607,11 +607,11 @@ public final class Connection {
         return live == null ? null : live.deliveries.permissions();
     }
 
-    private Admission admission() {
+    private PendingConnect admission() {
         return Objects.requireNonNull(admission);
     }
 
-    private Terms terms() {
+    private ConnectionParameters terms() {
         return live == null ? admission().terms() : live.terms;
     }
 

@@ -32,7 +32,7 @@ final class Deliveries {
 
     private final ConnectionEffects effects;
     private final SessionSettings settings;
-    private final Terms terms;
+    private final ConnectionParameters terms;
     private final ClientOutput output;
     private final OutboundAliases aliases;
     private final OutboundWindow window = new OutboundWindow();
@@ -55,7 +55,7 @@ final class Deliveries {
     Deliveries(
             ConnectionEffects effects,
             SessionSettings settings,
-            Terms terms,
+            ConnectionParameters terms,
             ClientOutput output,
             Permissions permissions) {
         this.permissions = permissions;

@@ -56,7 +56,7 @@ final class Handshake {
      *
      * @throws ProtocolViolation where it is to be refused, with the reason for CONNACK
      */
-    static Terms terms(Connect connect, SessionSettings settings, LongSupplier uniqueIds) {
+    static ConnectionParameters terms(Connect connect, SessionSettings settings, LongSupplier uniqueIds) {
         checkAuthentication(connect);
         checkClientId(connect, settings);
         checkWill(connect.will(), settings);
@@ -69,7 +69,7 @@ final class Handshake {
         boolean v5 = connect.version().isV5();
         int keepAlive = keepAliveSeconds(connect, settings);
         long expirySeconds = expirySeconds(connect, settings);
-        return new Terms(
+        return new ConnectionParameters(
                 connect.version(),
                 connect.bridge(),
                 clientId,
@@ -88,9 +88,9 @@ final class Handshake {
                 expirySeconds > 0);
     }
 
-    /** The largest packet that the client takes, or {@link Terms#NO_PACKET_LIMIT}. */
+    /** The largest packet that the client takes, or {@link ConnectionParameters#NO_PACKET_LIMIT}. */
     static long maximumPacketBytes(Connect connect) {
-        return connect.properties().number(Property.MAXIMUM_PACKET_SIZE, Terms.NO_PACKET_LIMIT);
+        return connect.properties().number(Property.MAXIMUM_PACKET_SIZE, ConnectionParameters.NO_PACKET_LIMIT);
     }
 
     private static void checkAuthentication(Connect connect) {
@@ -162,7 +162,7 @@ final class Handshake {
 
     /** The request for the client's session. */
     static OpenRequest openRequest(
-            Connect connect, Terms terms, SessionSettings settings, boolean withWill, long nowMillis) {
+            Connect connect, ConnectionParameters terms, SessionSettings settings, boolean withWill, long nowMillis) {
         Connect.Will will = withWill ? keptWill(connect, settings) : null;
         return new OpenRequest(
                 connect,
@@ -195,7 +195,10 @@ final class Handshake {
      * @param exchange the enhanced authentication that has succeeded, or null
      */
     static ConnAck accepted(
-            Terms terms, SessionSettings settings, boolean sessionPresent, @Nullable EnhancedExchange exchange) {
+            ConnectionParameters terms,
+            SessionSettings settings,
+            boolean sessionPresent,
+            @Nullable EnhancedExchange exchange) {
         if (!terms.isV5()) {
             return new ConnAck(sessionPresent, ReasonCode.SUCCESS, Properties.EMPTY); // [MQTT311-3.2.2-2..3]
         }
@@ -238,7 +241,7 @@ final class Handshake {
     }
 
     /** The CONNACK that sends a client to another server. Leaves out the server's name when the client does not take so large a packet. */
-    static ConnAck redirected(String reference, Terms terms) {
+    static ConnAck redirected(String reference, ConnectionParameters terms) {
         int bytes = CONNACK_BYTES_BEFORE_REFERENCE + reference.getBytes(StandardCharsets.UTF_8).length;
         return bytes > terms.maximumPacketBytes() // [MQTT-3.1.2-24]
                 ? refused(ReasonCode.USE_ANOTHER_SERVER)

@@ -41,7 +41,7 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
     private final ConnectionEffects effects;
     private final PublishHandler publishes;
     private final SessionSettings settings;
-    private final Terms terms;
+    private final ConnectionParameters terms;
     private final ClientOutput output;
     private final ReadingGate gate;
     private final SubscriptionRequests requests;
@@ -60,7 +60,7 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
             ConnectionEffects effects,
             PublishHandler publishes,
             SessionSettings settings,
-            Terms terms,
+            ConnectionParameters terms,
             ClientOutput output,
             ReadingGate gate,
             SubscriptionRequests requests,

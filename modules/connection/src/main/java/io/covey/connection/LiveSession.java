@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class LiveSession {
     private static final PingResp PING_RESP = new PingResp();
 
-    final Terms terms;
+    final ConnectionParameters terms;
     final ClientOutput output;
     final InboundPublishes inbound;
     final SubscriptionRequests requests;
@@ -38,7 +38,7 @@ final class LiveSession {
             ConnectionEffects effects,
             PublishHandler publishes,
             SessionSettings settings,
-            Admission admitted,
+            PendingConnect admitted,
             ClientOutput output,
             ReadingGate gate,
             Result.Opened opened,

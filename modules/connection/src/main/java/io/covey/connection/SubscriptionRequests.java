@@ -60,7 +60,7 @@ final class SubscriptionRequests {
 
     private final ConnectionEffects effects;
     private final SessionSettings settings;
-    private final Terms terms;
+    private final ConnectionParameters terms;
     private final ClientOutput output;
     private final ReadingGate gate;
     private final List<Pending> pending = new ArrayList<>(0);
@@ -76,7 +76,7 @@ final class SubscriptionRequests {
     SubscriptionRequests(
             ConnectionEffects effects,
             SessionSettings settings,
-            Terms terms,
+            ConnectionParameters terms,
             ClientOutput output,
             ReadingGate gate,
             List<Subscription> present,

@@ -544,7 +544,7 @@ class HandshakeTest {
     @Test
     void readingPausesWhileManyPacketsWaitForTheSession() {
         TestClient client = new TestClient().sendConnect();
-        for (int i = 1; i < Backlog.PACKETS_MAX; i++) {
+        for (int i = 1; i < EarlyPackets.PACKETS_MAX; i++) {
             client.send(new PingReq());
         }
         assertThat(client.effects.reading).isTrue();
@@ -554,13 +554,13 @@ class HandshakeTest {
 
         client.authenticated().open(opened(false, 1));
         assertThat(client.effects.reading).isTrue();
-        assertThat(client.wire()).hasSize(1 + Backlog.PACKETS_MAX);
+        assertThat(client.wire()).hasSize(1 + EarlyPackets.PACKETS_MAX);
     }
 
     @Test
     void readingPausesWhileManyBytesWaitForTheSession() {
         TestClient client = new TestClient().sendConnect();
-        byte[] payload = new byte[Backlog.PAYLOAD_BYTES_MAX];
+        byte[] payload = new byte[EarlyPackets.PAYLOAD_BYTES_MAX];
 
         client.send(new io.covey.protocol.Publish(false, QoS.AT_MOST_ONCE, false, "t", 0, Properties.EMPTY, payload));
 

@@ -71,10 +71,10 @@ public final class NodeControl implements Control {
     private final Lease lease;
     private final PeerClock peerClock = new PeerClock();
     private final RouteTableWriter writer = new RouteTableWriter();
-    private final RouteIntake intake;
+    private final RouteUpdateReceiver intake;
     private final RouteBroadcast broadcast;
-    private final Ticker ticker;
-    private final RoomKeeper room;
+    private final BucketMaintenance ticker;
+    private final QueueEvictor room;
 
     private Phase phase = Phase.JOINING;
     private MembershipView view;
@@ -95,13 +95,13 @@ public final class NodeControl implements Control {
         this.loop = ports.loops().get(0);
         this.view = new MembershipView(0, List.of(), List.of());
         this.lease = new Lease(self, ports.membership(), loop.monotonicMillis());
-        this.intake = new RouteIntake(ports.buckets().partitionCount(), writer, new IntakeOutput());
+        this.intake = new RouteUpdateReceiver(ports.buckets().partitionCount(), writer, new IntakeOutput());
         this.broadcast = new RouteBroadcast(self, lease, new BroadcastOutput());
-        this.ticker = new Ticker(ports.tickMillis(), ports.buckets());
-        this.room = new RoomKeeper(ports.buckets(), ports.sessionExpirySecondsMax());
+        this.ticker = new BucketMaintenance(ports.tickMillis(), ports.buckets());
+        this.room = new QueueEvictor(ports.buckets(), ports.sessionExpirySecondsMax());
     }
 
-    private final class IntakeOutput implements RouteIntake.Output {
+    private final class IntakeOutput implements RouteUpdateReceiver.Output {
         @Override
         public void confirm(long to, long number) {
             NodeControl.this.confirm(to, number);

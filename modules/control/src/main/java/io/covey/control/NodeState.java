@@ -1,6 +1,6 @@
 package io.covey.control;
 
-import io.covey.bucket.Standing;
+import io.covey.bucket.ApplyContext;
 import io.covey.protocol.Properties;
 import io.covey.routing.RouteTable;
 import java.util.function.Predicate;
@@ -11,7 +11,7 @@ import java.util.function.Predicate;
  */
 public final class NodeState {
     /** {@link #bucketTerm} while no bucket may be changed. */
-    public static final long NO_TERM = Standing.NO_TERM;
+    public static final long NO_TERM = ApplyContext.NO_TERM;
 
     /** For {@link #setLeaseUntil}. */
     public static final long NO_LEASE = Long.MIN_VALUE;

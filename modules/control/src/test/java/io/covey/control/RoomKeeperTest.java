@@ -3,9 +3,9 @@ package io.covey.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.bucket.Command;
+import io.covey.bucket.MaintenanceCommand;
 import io.covey.bucket.OutboxEntry;
 import io.covey.bucket.Result;
-import io.covey.bucket.UpkeepCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -19,7 +19,7 @@ class RoomKeeperTest {
     private final boolean[] beyond = new boolean[3];
     private long now = 100_000;
 
-    private final RoomKeeper keeper = new RoomKeeper(
+    private final QueueEvictor keeper = new QueueEvictor(
             new BucketCommands() {
                 @Override
                 public int partitionCount() {
@@ -71,7 +71,7 @@ class RoomKeeperTest {
         excess[2] = 7;
         later(500);
         assertThat(submitted).extracting(Submitted::partition).containsExactly(1);
-        assertThat(submitted.get(0).command).isEqualTo(new UpkeepCommand.MakeRoom(7));
+        assertThat(submitted.get(0).command).isEqualTo(new MaintenanceCommand.MakeRoom(7));
 
         answer(3);
         later(100);
@@ -90,7 +90,7 @@ class RoomKeeperTest {
         later(100);
         answer(0);
 
-        later(RoomKeeper.VAIN_MILLIS - 200);
+        later(QueueEvictor.VAIN_MILLIS - 200);
         assertThat(submitted).isEmpty();
         later(300);
 
@@ -104,6 +104,6 @@ class RoomKeeperTest {
 
         later(100);
 
-        assertThat(submitted).extracting(Submitted::command).containsExactly(new UpkeepCommand.KeepToLimits(600));
+        assertThat(submitted).extracting(Submitted::command).containsExactly(new MaintenanceCommand.KeepToLimits(600));
     }
 }

@@ -21,22 +21,23 @@ class RouteIntakeTest {
 
     private final List<String> out = new ArrayList<>();
     private final RouteTableWriter writer = new RouteTableWriter();
-    private final RouteIntake intake = new RouteIntake(PARTITIONS, writer, new RouteIntake.Output() {
-        @Override
-        public void confirm(long to, long number) {
-            out.add("confirm " + number + " to " + to);
-        }
+    private final RouteUpdateReceiver intake =
+            new RouteUpdateReceiver(PARTITIONS, writer, new RouteUpdateReceiver.Output() {
+                @Override
+                public void confirm(long to, long number) {
+                    out.add("confirm " + number + " to " + to);
+                }
 
-        @Override
-        public void readRoutes(int partition) {
-            out.add("read " + partition);
-        }
+                @Override
+                public void readRoutes(int partition) {
+                    out.add("read " + partition);
+                }
 
-        @Override
-        public void pull(long node) {
-            out.add("pull " + node);
-        }
-    });
+                @Override
+                public void pull(long node) {
+                    out.add("pull " + node);
+                }
+            });
     private long now = 1_000;
 
     private void delta(long from, long number, int partition, long version, String... added) {
@@ -77,7 +78,7 @@ class RouteIntakeTest {
     @Test
     void whatStaysMissingIsReadFromTheBucket() {
         delta(2, 1, 0, 3, "c");
-        later(RouteIntake.GAP_WAIT_MILLIS - 20);
+        later(RouteUpdateReceiver.GAP_WAIT_MILLIS - 20);
         assertThat(out).isEmpty();
         later(400);
         assertThat(out).containsExactly("read 0");
@@ -132,7 +133,7 @@ class RouteIntakeTest {
         intake.departed(3);
         assertThat(intake.isCaughtUp()).as("a part is missing").isFalse();
 
-        later(RouteIntake.PULL_AGAIN_MILLIS);
+        later(RouteUpdateReceiver.PULL_AGAIN_MILLIS);
         assertThat(out).endsWith("pull 2");
         intake.set(new RouteSet(SHARD, 2, 5, 1, 2, List.of(new ShardRoute("b", 3))), now);
 
@@ -155,7 +156,7 @@ class RouteIntakeTest {
     @Test
     void whatStaysMissingOfAShardIsAskedOfItsNode() {
         shardDelta(1, 2, "b");
-        later(RouteIntake.GAP_WAIT_MILLIS);
+        later(RouteUpdateReceiver.GAP_WAIT_MILLIS);
         assertThat(out).containsExactly("pull 2");
         intake.set(new RouteSet(SHARD, 1, 1, 0, 1, List.of(new ShardRoute("a", 3))), now);
 

@@ -25,7 +25,7 @@ class TickerTest {
 
     private final List<Submitted> submitted = new ArrayList<>();
     private final List<Published> published = new ArrayList<>();
-    private final Ticker ticker = new Ticker(TICK, new BucketCommands() {
+    private final BucketMaintenance ticker = new BucketMaintenance(TICK, new BucketCommands() {
         @Override
         public long excessBytes(int partition) {
             return 0;
@@ -108,13 +108,13 @@ class TickerTest {
     void aBucketWithNothingDueIsTickedSeldomOnceTheMembersHaveSettled() {
         tickDue = Message.NEVER;
         ticker.owned(new int[] {0}, now);
-        for (int millis = 0; millis < Ticker.SETTLED_MILLIS; millis += TICK) {
+        for (int millis = 0; millis < BucketMaintenance.SETTLED_MILLIS; millis += TICK) {
             later(TICK);
             assertThat(ticks()).hasSize(1);
             answerTicks();
         }
 
-        later(Ticker.REST_MILLIS - 2 * TICK);
+        later(BucketMaintenance.REST_MILLIS - 2 * TICK);
         assertThat(ticks()).isEmpty();
         later(2 * TICK);
         assertThat(ticks()).hasSize(1);
@@ -138,7 +138,8 @@ class TickerTest {
     void bucketsThatRestAreTickedInOneTurn() {
         tickDue = Message.NEVER;
         ticker.owned(new int[] {0, 1, 2, 3}, now);
-        while (ticks().isEmpty() || now < 10_000 + Ticker.SETTLED_MILLIS + 2 * Ticker.REST_MILLIS) {
+        while (ticks().isEmpty()
+                || now < 10_000 + BucketMaintenance.SETTLED_MILLIS + 2 * BucketMaintenance.REST_MILLIS) {
             answerTicks();
             later(20);
         }
@@ -179,10 +180,10 @@ class TickerTest {
         ticker.members(List.of(1L, 2L), now);
         ticker.owned(new int[] {0}, now);
         for (int round = 0; round < 2; round++) {
-            later(Ticker.NODES_MILLIS);
+            later(BucketMaintenance.NODES_MILLIS);
             answerNodes(1L, 7L);
         }
-        later(Ticker.NODES_MILLIS - 20);
+        later(BucketMaintenance.NODES_MILLIS - 20);
         assertThat(take(Command.NodeGone.class)).isEmpty();
 
         later(20);
@@ -200,15 +201,15 @@ class TickerTest {
     void aNodeThatIsAMemberMeanwhileIsNotGone() {
         ticker.members(List.of(1L), now);
         ticker.owned(new int[] {0}, now);
-        later(2 * Ticker.NODES_MILLIS);
+        later(2 * BucketMaintenance.NODES_MILLIS);
         answerNodes(1L, 7L);
         ticker.members(List.of(1L, 7L), now);
         for (int round = 0; round < 5; round++) {
-            later(Ticker.NODES_MILLIS);
+            later(BucketMaintenance.NODES_MILLIS);
             answerNodes(1L, 7L);
         }
         ticker.members(List.of(1L), now);
-        later(Ticker.NODES_MILLIS);
+        later(BucketMaintenance.NODES_MILLIS);
         answerNodes(1L, 7L);
         later(20);
 
@@ -218,19 +219,21 @@ class TickerTest {
     @Test
     void departedNodesAreBounded() {
         ticker.owned(new int[] {0}, now);
-        for (long node = 0; node < 3 * Ticker.DEPARTED_MAX; node++) {
+        for (long node = 0; node < 3 * BucketMaintenance.DEPARTED_MAX; node++) {
             ticker.departed(node);
             later(20);
         }
 
-        assertThat(ticker.departed()).hasSize(Ticker.DEPARTED_MAX).endsWith(3L * Ticker.DEPARTED_MAX - 1);
-        assertThat(take(Command.NodeGone.class)).hasSize(3 * Ticker.DEPARTED_MAX);
+        assertThat(ticker.departed())
+                .hasSize(BucketMaintenance.DEPARTED_MAX)
+                .endsWith(3L * BucketMaintenance.DEPARTED_MAX - 1);
+        assertThat(take(Command.NodeGone.class)).hasSize(3 * BucketMaintenance.DEPARTED_MAX);
     }
 
     @Test
     void anOutboxEntryIsLeftToItsCreatorAtFirstAndThenPublishedOnce() {
         ticker.owned(new int[] {0}, now);
-        for (int millis = 0; millis < Ticker.OUTBOX_GRACE_MILLIS; millis += TICK) {
+        for (int millis = 0; millis < BucketMaintenance.OUTBOX_GRACE_MILLIS; millis += TICK) {
             later(TICK);
             answerTicks(5);
             assertThat(published).isEmpty();
@@ -254,13 +257,13 @@ class TickerTest {
         later(TICK);
         answerTicks(5);
         later(TICK);
-        later(2 * Ticker.OUTBOX_GRACE_MILLIS);
+        later(2 * BucketMaintenance.OUTBOX_GRACE_MILLIS);
         answerTicks(5);
         later(TICK);
         answerTicks(5);
         assertThat(published).isEmpty();
 
-        for (int millis = 0; millis < Ticker.OUTBOX_GRACE_MILLIS; millis += TICK) {
+        for (int millis = 0; millis < BucketMaintenance.OUTBOX_GRACE_MILLIS; millis += TICK) {
             later(TICK);
             answerTicks(5);
         }
@@ -278,12 +281,12 @@ class TickerTest {
             later(TICK);
             answerTicks(numbers);
         }
-        assertThat(published).hasSize(Ticker.OUTBOX_IN_WORK_MAX);
+        assertThat(published).hasSize(BucketMaintenance.OUTBOX_IN_WORK_MAX);
 
         published.get(0).done.run();
         later(TICK);
         answerTicks(numbers);
 
-        assertThat(published).hasSize(Ticker.OUTBOX_IN_WORK_MAX + 1);
+        assertThat(published).hasSize(BucketMaintenance.OUTBOX_IN_WORK_MAX + 1);
     }
 }

@@ -271,7 +271,7 @@ public final class GridMember {
     }
 
     /** Has somebody hear of each replica that moves while this member leads the moves. */
-    public void watchMoves(Moves moves) {
+    public void watchMoves(ReplicaMoveListener moves) {
         partitions.setMigrationInterceptor(new MigrationInterceptor() {
             @Override
             public void onMigrationStart(MigrationParticipant participant, MigrationInfo migration) {

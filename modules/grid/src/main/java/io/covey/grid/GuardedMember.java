@@ -54,13 +54,13 @@ public final class GuardedMember {
 
     private static final class Extension extends DefaultNodeExtension {
         private final @Nullable ClusterSecret secret;
-        private final Refusals refusals;
+        private final JoinRefusalLog refusals;
         private final ClassAllowList allowed;
 
         Extension(Node node, @Nullable ClusterSecret secret, RefusedMembers refused) {
             super(node);
             this.secret = secret;
-            this.refusals = new Refusals(node.getLogger(MemberGate.class), refused);
+            this.refusals = new JoinRefusalLog(node.getLogger(MemberGate.class), refused);
             this.allowed = new ClassAllowList(refusals::forbiddenClass);
         }
 
@@ -77,7 +77,7 @@ public final class GuardedMember {
         /** Hazelcast tells its service for restarts when a member is taken off the table of partitions. */
         @Override
         public InternalHotRestartService getInternalHotRestartService() {
-            return new PromptHeir(node);
+            return new FastLeaderFailover(node);
         }
 
         @Override

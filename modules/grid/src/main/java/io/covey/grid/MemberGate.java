@@ -36,7 +36,7 @@ final class MemberGate extends PacketDecoder {
 
     private final ServerContext context;
     private final @Nullable ClusterSecret secret;
-    private final Refusals refusals;
+    private final JoinRefusalLog refusals;
     private final boolean hasAccepted;
     private final byte[] own = new byte[SecretMessage.NONCE_BYTES];
     private final Queue<Packet> kept = new ArrayDeque<>();
@@ -54,7 +54,7 @@ final class MemberGate extends PacketDecoder {
             Consumer<Packet> hazelcast,
             ServerContext context,
             @Nullable ClusterSecret secret,
-            Refusals refusals) {
+            JoinRefusalLog refusals) {
         super(connection, hazelcast);
         this.hasAccepted = hasAccepted;
         this.context = context;

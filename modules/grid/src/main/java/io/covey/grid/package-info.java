@@ -16,7 +16,7 @@
  * <tr><td>{@link GridMember#copyAnew}</td><td>a backup may ask the owner for a copy at any time; one such copy is on its way at a time, and the owner changes
  *     no entry of the partition while it is made</td></tr>
  * <tr><td>{@link GridMember#watchMoves}</td><td>one thread of the oldest member leads the moves and asks the interceptor before each</td></tr>
- * <tr><td>{@link PromptHeir}</td><td>whoever leads next pauses moves until the members are agreed on, and before that tells the service for restarts of each member that
+ * <tr><td>{@link FastLeaderFailover}</td><td>whoever leads next pauses moves until the members are agreed on, and before that tells the service for restarts of each member that
  *     left; the thread that assigns partitions sleeps for 250 ms when it sees a pause</td></tr>
  * <tr><td>{@link GuardedMember}</td><td>a member's extension makes the handlers of its connections</td></tr>
  * <tr><td>{@link RestrictedSerialization}</td><td>it sets what {@code DefaultNodeExtension} sets, and every serializer that loads a class by name uses the

@@ -1,13 +1,13 @@
 package io.covey.local;
 
 import io.covey.broker.DropReason;
-import io.covey.bucket.AbsentLosses;
 import io.covey.bucket.Batch;
 import io.covey.bucket.Bucket;
-import io.covey.bucket.BucketFigures;
+import io.covey.bucket.BucketStatistics;
 import io.covey.bucket.Drop;
-import io.covey.bucket.NodeRoom;
-import io.covey.bucket.QueueWatch;
+import io.covey.bucket.NodeCapacity;
+import io.covey.bucket.OfflineDropCounts;
+import io.covey.bucket.QueueObserver;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -43,7 +43,7 @@ public final class BucketLoad {
     /** The bytes of all replicas without their large payloads. */
     private final AtomicLong bytes = new AtomicLong();
 
-    private volatile @Nullable QueueWatch watch;
+    private volatile @Nullable QueueObserver watch;
     private volatile Consumer<Drop> dropLog = drop -> {};
 
     /** For each partition, on its thread: when its queues were last searched, by {@link System#nanoTime}. */
@@ -60,14 +60,15 @@ public final class BucketLoad {
      * @param bucketBytesMax how many bytes one bucket may hold
      * @param expirySecondsMax the longest Session Expiry Interval that a session may have
      */
-    public record Upkeep(boolean makesRoom, Consumer<AbsentLosses> lost, long bucketBytesMax, long expirySecondsMax) {
+    public record Upkeep(
+            boolean makesRoom, Consumer<OfflineDropCounts> lost, long bucketBytesMax, long expirySecondsMax) {
         /** Sessions that are away keep all their messages. */
         public static final Upkeep NONE = new Upkeep(false, losses -> {}, Long.MAX_VALUE, Long.MAX_VALUE);
     }
 
     /** @param oldestQueuedAtMillis when the oldest message was published, at the last search; -1 where the queues were empty */
     private record Replica(
-            BucketFigures figures,
+            BucketStatistics figures,
             long largePayloadBytes,
             long duplicateBytes,
             boolean owned,
@@ -108,7 +109,7 @@ public final class BucketLoad {
     }
 
     /** What an owned bucket may take at this moment. */
-    public NodeRoom room(int partition) {
+    public NodeCapacity room(int partition) {
         return room(partition, bytes(), 0);
     }
 
@@ -116,7 +117,7 @@ public final class BucketLoad {
      * Returns what an owned bucket may take of this batch. Its large payloads must fit before they are stored, and count once: the result is the same for the first
      * partition that gets a message and for the last.
      */
-    public NodeRoom room(int partition, Batch batch) {
+    public NodeCapacity room(int partition, Batch batch) {
         List<byte[]> carried = batch.largePayloads();
         if (carried.isEmpty()) {
             return room(partition);
@@ -126,20 +127,20 @@ public final class BucketLoad {
         return room(partition, bytes.get() + payloads.bytesExcept(distinct), added);
     }
 
-    private NodeRoom room(int partition, long held, long added) {
+    private NodeCapacity room(int partition, long held, long added) {
         if (held >= bytesMax + bytesMax / 4) {
-            return NodeRoom.NOTHING;
+            return NodeCapacity.NOTHING;
         }
         if (held + added >= bytesMax) {
             // Evicting a payload frees no memory while another bucket holds it, so an exchange needs a hard limit too.
             boolean exchanges = upkeep.makesRoom && added < bytesMax && held + added < bytesMax + bytesMax / 4;
-            return exchanges ? NodeRoom.EXCHANGE : NodeRoom.SESSIONS;
+            return exchanges ? NodeCapacity.EXCHANGE : NodeCapacity.SESSIONS;
         }
         Replica replica = replicas.get(partition);
         long inBucket = replica == null ? 0 : replica.bucketBytes();
         return upkeep.makesRoom && (isNearlyFull(held, bytesMax) || isNearlyFull(inBucket, upkeep.bucketBytesMax))
-                ? NodeRoom.TIGHT
-                : NodeRoom.ALL;
+                ? NodeCapacity.TIGHT
+                : NodeCapacity.ALL;
     }
 
     private static boolean isNearlyFull(long held, long max) {
@@ -147,7 +148,7 @@ public final class BucketLoad {
     }
 
     /** Has owned buckets tell this one what becomes of messages, from their next batches on; null: nobody. From any thread. */
-    public void watchBy(@Nullable QueueWatch now) {
+    public void watchBy(@Nullable QueueObserver now) {
         watch = now;
     }
 
@@ -157,20 +158,20 @@ public final class BucketLoad {
     }
 
     /** Who hears what becomes of messages in owned buckets, or null. */
-    public @Nullable QueueWatch watch() {
+    public @Nullable QueueObserver watch() {
         return watch;
     }
 
     /** Notes a bucket whose owner, this node, has applied a batch. On the partition's thread. */
     public void applied(int partition, Bucket bucket) {
-        AbsentLosses losses = bucket.takeLosses();
+        OfflineDropCounts losses = bucket.takeLosses();
         if (losses.messages() > 0) {
             upkeep.lost.accept(losses);
         }
         bucket.takeDrops().forEach(dropLog);
         payloads.track(partition, bucket);
-        BucketFigures now = bucket.figures();
-        BucketFigures before = note(
+        BucketStatistics now = bucket.figures();
+        BucketStatistics before = note(
                 partition,
                 new Replica(
                         now,
@@ -194,7 +195,7 @@ public final class BucketLoad {
         }
     }
 
-    private long oldest(int partition, Bucket bucket, BucketFigures now) {
+    private long oldest(int partition, Bucket bucket, BucketStatistics now) {
         if (now.queues().messages() == 0) {
             return -1;
         }
@@ -238,7 +239,7 @@ public final class BucketLoad {
         note(partition, null);
     }
 
-    private @Nullable BucketFigures note(int partition, @Nullable Replica replica) {
+    private @Nullable BucketStatistics note(int partition, @Nullable Replica replica) {
         Replica before = replicas.getAndSet(partition, replica);
         long added = (replica == null ? 0 : replica.unsharedBytes()) - (before == null ? 0 : before.unsharedBytes());
         if (added != 0) {
@@ -303,8 +304,8 @@ public final class BucketLoad {
     }
 
     /** The sum of the owned buckets' figures. Summed over all nodes, each session and message counts once. */
-    public BucketFigures owned() {
-        BucketFigures sum = BucketFigures.NONE;
+    public BucketStatistics owned() {
+        BucketStatistics sum = BucketStatistics.NONE;
         for (int partition = 0; partition < replicas.length(); partition++) {
             Replica replica = replicas.get(partition);
             if (replica != null && replica.owned) {

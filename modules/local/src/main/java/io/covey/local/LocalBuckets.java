@@ -1,13 +1,13 @@
 package io.covey.local;
 
 import io.covey.broker.BucketGateway;
+import io.covey.bucket.ApplyContext;
 import io.covey.bucket.Batch;
 import io.covey.bucket.BatchCodec;
 import io.covey.bucket.BatchOutcome;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketLimits;
-import io.covey.bucket.Standing;
-import io.covey.bucket.Step;
+import io.covey.bucket.ReplicationStep;
 import io.covey.control.EventLoop;
 import io.covey.control.MembershipView;
 import io.covey.protocol.ByteWriter;
@@ -245,9 +245,9 @@ public final class LocalBuckets implements AutoCloseable {
             return null;
         }
         long self = incarnation;
-        Standing standing = new Standing(
+        ApplyContext standing = new ApplyContext(
                 self,
-                Standing.ALONE,
+                ApplyContext.ALONE,
                 true,
                 node -> node == self,
                 clusterMillis.getAsLong(),
@@ -262,7 +262,7 @@ public final class LocalBuckets implements AutoCloseable {
                 : outcome;
     }
 
-    private boolean keep(Work work, Bucket bucket, Step step) {
+    private boolean keep(Work work, Bucket bucket, ReplicationStep step) {
         ByteWriter out = encoded.writer();
         BatchCodec.write(work.batch.at(step.timeOf(work.batch)).forLog(), out);
         boolean kept = encoded.splicedBytes() == 0

@@ -3,15 +3,15 @@ package io.covey.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.DropReason;
+import io.covey.bucket.ApplyContext;
 import io.covey.bucket.Batch;
 import io.covey.bucket.BatchOutcome;
 import io.covey.bucket.Bucket;
-import io.covey.bucket.BucketFigures;
 import io.covey.bucket.BucketLimits;
+import io.covey.bucket.BucketStatistics;
 import io.covey.bucket.Command;
-import io.covey.bucket.NodeRoom;
+import io.covey.bucket.NodeCapacity;
 import io.covey.bucket.Result;
-import io.covey.bucket.Standing;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -42,7 +42,8 @@ class BucketLoadTest {
 
     private Result run(Command command) {
         Batch batch = new Batch(SHARD, ++sequence, nowMillis, List.of(command));
-        Standing standing = new Standing(1, Standing.ALONE, true, node -> true, nowMillis, NodeRoom.ALL);
+        ApplyContext standing =
+                new ApplyContext(1, ApplyContext.ALONE, true, node -> true, nowMillis, NodeCapacity.ALL);
         BatchOutcome.Applied applied = (BatchOutcome.Applied) bucket.apply(batch, standing);
         return applied.result().results().get(0);
     }
@@ -62,25 +63,25 @@ class BucketLoadTest {
     void roomEndsForMessagesFirstAndThenForSessions() {
         BucketLoad load = new BucketLoad(3, 40_000, (reason, count) -> {}); // without eviction
         queueOf("c");
-        assertThat(load.room(0)).isEqualTo(NodeRoom.ALL);
+        assertThat(load.room(0)).isEqualTo(NodeCapacity.ALL);
         run(new Command.Append(message(15_000), "p", null));
 
         load.applied(0, bucket);
-        assertThat(load.room(0)).isEqualTo(NodeRoom.ALL);
+        assertThat(load.room(0)).isEqualTo(NodeCapacity.ALL);
         load.replicated(1, bucket);
         load.replicated(1, bucket);
         assertThat(load.bytes()).isEqualTo(2 * bucket.figures().bytes());
-        assertThat(load.room(0)).isEqualTo(NodeRoom.ALL);
+        assertThat(load.room(0)).isEqualTo(NodeCapacity.ALL);
         run(new Command.Append(message(10_000), "p", null));
         load.applied(0, bucket);
-        assertThat(load.room(0)).isEqualTo(NodeRoom.SESSIONS);
+        assertThat(load.room(0)).isEqualTo(NodeCapacity.SESSIONS);
         load.applied(2, bucket);
-        assertThat(load.room(0)).isEqualTo(NodeRoom.NOTHING);
+        assertThat(load.room(0)).isEqualTo(NodeCapacity.NOTHING);
 
         load.gone(2);
         load.gone(2);
         load.gone(1);
-        assertThat(load.room(0)).isEqualTo(NodeRoom.ALL);
+        assertThat(load.room(0)).isEqualTo(NodeCapacity.ALL);
         assertThat(load.bytes()).isEqualTo(bucket.figures().bytes());
     }
 
@@ -123,14 +124,14 @@ class BucketLoadTest {
         run(new Command.Append(message(17_500), "p", null));
         load.applied(0, bucket);
 
-        assertThat(load.room(0)).as("this bucket is nearly full").isEqualTo(NodeRoom.TIGHT);
-        assertThat(load.room(1)).isEqualTo(NodeRoom.ALL);
+        assertThat(load.room(0)).as("this bucket is nearly full").isEqualTo(NodeCapacity.TIGHT);
+        assertThat(load.room(1)).isEqualTo(NodeCapacity.ALL);
         load.replicated(1, bucket);
         load.replicated(2, bucket);
-        assertThat(load.room(1)).as("the node is full").isEqualTo(NodeRoom.NOTHING);
+        assertThat(load.room(1)).as("the node is full").isEqualTo(NodeCapacity.NOTHING);
         load.replicated(2, new Bucket(new BucketLimits(2, 1 << 20, 1 << 20, 2)));
         assertThat(load.bytes()).isBetween(36_000L, 39_999L);
-        assertThat(load.room(2)).as("the node is nearly full").isEqualTo(NodeRoom.TIGHT);
+        assertThat(load.room(2)).as("the node is nearly full").isEqualTo(NodeCapacity.TIGHT);
     }
 
     @Test
@@ -173,7 +174,7 @@ class BucketLoadTest {
         assertThat(load.owned()).isEqualTo(bucket.figures().plus(bucket.figures()));
         load.replicated(0, bucket);
         load.gone(1);
-        assertThat(load.owned()).isEqualTo(BucketFigures.NONE);
+        assertThat(load.owned()).isEqualTo(BucketStatistics.NONE);
     }
 
     @Test

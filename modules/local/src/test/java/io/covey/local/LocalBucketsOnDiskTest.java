@@ -7,8 +7,8 @@ import io.covey.bucket.Batch;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketLimits;
 import io.covey.bucket.Command;
+import io.covey.bucket.ReplicationStep;
 import io.covey.bucket.Result;
-import io.covey.bucket.Step;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -187,12 +187,12 @@ class LocalBucketsOnDiskTest {
         }
 
         @Override
-        public boolean appendBatch(int partition, Bucket bucket, Step step, byte[] batch, int length) {
+        public boolean appendBatch(int partition, Bucket bucket, ReplicationStep step, byte[] batch, int length) {
             return true;
         }
 
         @Override
-        public boolean appendLargeBatch(int partition, Bucket bucket, Step step, SplicedBytes batch) {
+        public boolean appendLargeBatch(int partition, Bucket bucket, ReplicationStep step, SplicedBytes batch) {
             return true;
         }
 

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.BucketGateway;
 import io.covey.bucket.Batch;
+import io.covey.bucket.BatchRejection;
 import io.covey.bucket.BucketLimits;
 import io.covey.bucket.Command;
-import io.covey.bucket.Refusal;
+import io.covey.bucket.QuotaReason;
 import io.covey.bucket.Result;
-import io.covey.bucket.Shortage;
 import io.covey.control.MembershipView;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
@@ -89,7 +89,7 @@ class LocalBucketsTest {
         BucketGateway gateway = buckets.gateway(loop);
         Message message =
                 new Message("t", new byte[8_000], QoS.AT_LEAST_ONCE, true, Properties.EMPTY, 0, Message.NEVER);
-        List<Shortage> refusals = new ArrayList<>();
+        List<QuotaReason> refusals = new ArrayList<>();
         for (int partition = 0; partition < 4; partition++) {
             Batch batch = new Batch(
                     new ShardAddress(1, 0), 1, System.currentTimeMillis(), List.of(new Command.Retain(message, null)));
@@ -97,7 +97,7 @@ class LocalBucketsTest {
             refusals.add(((Result.RetainedStored) confirmed.result().results().get(0)).refused());
         }
 
-        assertThat(refusals).containsExactly(null, null, null, Shortage.NODE);
+        assertThat(refusals).containsExactly(null, null, null, QuotaReason.NODE);
         assertThat(load.owned().retained().messages()).isEqualTo(3);
         assertThat(load.bytes()).isEqualTo(load.owned().bytes()).isBetween(24_000L, 26_000L);
     }
@@ -109,7 +109,7 @@ class LocalBucketsTest {
 
         Answers answer = Answers.of(buckets.gateway(loop), loop, 0, tick(1, 1));
 
-        assertThat(answer).isEqualTo(new Answers.Refused(Refusal.SENDER_NOT_MEMBER));
+        assertThat(answer).isEqualTo(new Answers.Refused(BatchRejection.SENDER_NOT_MEMBER));
     }
 
     @Test

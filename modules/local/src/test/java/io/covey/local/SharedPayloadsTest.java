@@ -2,14 +2,14 @@ package io.covey.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.bucket.ApplyContext;
 import io.covey.bucket.Batch;
 import io.covey.bucket.BatchOutcome;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketLimits;
 import io.covey.bucket.Command;
+import io.covey.bucket.QuotaReason;
 import io.covey.bucket.Result;
-import io.covey.bucket.Shortage;
-import io.covey.bucket.Standing;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -28,11 +28,12 @@ class SharedPayloadsTest {
             .toList();
     private final long[] sequences = new long[PARTITIONS];
 
-    private Shortage retain(int partition, String topic, byte[] payload) {
+    private QuotaReason retain(int partition, String topic, byte[] payload) {
         Message message = new Message(topic, payload, QoS.AT_LEAST_ONCE, true, Properties.EMPTY, 0, Message.NEVER);
         Batch batch = new Batch(
                 new ShardAddress(1, 0), ++sequences[partition], 1, List.of(new Command.Retain(message, null)));
-        Standing standing = new Standing(1, Standing.ALONE, true, node -> true, 1, load.room(partition, batch));
+        ApplyContext standing =
+                new ApplyContext(1, ApplyContext.ALONE, true, node -> true, 1, load.room(partition, batch));
         BatchOutcome.Applied applied =
                 (BatchOutcome.Applied) buckets.get(partition).apply(batch, standing);
         load.applied(partition, buckets.get(partition));
@@ -49,7 +50,7 @@ class SharedPayloadsTest {
             assertThat(retain(partition, "second", second)).isNull();
         }
         for (int partition = 0; partition < PARTITIONS; partition++) {
-            assertThat(retain(partition, "third", third)).isEqualTo(Shortage.NODE);
+            assertThat(retain(partition, "third", third)).isEqualTo(QuotaReason.NODE);
             assertThat(retain(partition, "small", new byte[10])).isNull();
         }
         assertThat(load.bytes()).isBetween(2L * BYTES, 2L * BYTES + 10_000);

@@ -33,7 +33,7 @@ final class AccessGuard {
 
     private final ManagementAccess access;
     private final BrokerMetrics metrics;
-    private final FailedLogins failures = new FailedLogins();
+    private final LoginRateLimiter failures = new LoginRateLimiter();
     private final RefusalLog log = new RefusalLog(LOG::info, System.nanoTime(), Metric.MANAGEMENT_REFUSED.id());
 
     /** Why a request was refused. The names in lower case are a label of the metric. */
@@ -84,11 +84,11 @@ final class AccessGuard {
         HttpServerRequest request = context.request();
         context.response().putHeader("cache-control", "no-store").putHeader("x-content-type-options", "nosniff");
         String authorization = request.getHeader(HttpHeaders.AUTHORIZATION);
-        GivenCredentials given = authorization == null ? null : GivenCredentials.of(authorization);
+        AuthorizationHeader given = authorization == null ? null : AuthorizationHeader.of(authorization);
         boolean checksCredentials = authorization != null && access.operators().areNamed();
         boolean local = LocalRequest.isFromThisHost(request);
         context.put(LOCAL_TRUST_WARNING, access.needsLocalTrustWarning());
-        if (BrowserRequest.isOfForeignPage(request, access.hosts(), checksCredentials)) {
+        if (CsrfCheck.isOfForeignPage(request, access.hosts(), checksCredentials)) {
             refuse(
                     context,
                     FORBIDDEN,
@@ -115,7 +115,7 @@ final class AccessGuard {
         }
     }
 
-    private boolean isLocalToken(@Nullable GivenCredentials given) {
+    private boolean isLocalToken(@Nullable AuthorizationHeader given) {
         return given != null && given.user() == null && access.operators().isLocalToken(given.secret());
     }
 
@@ -151,7 +151,7 @@ final class AccessGuard {
         context.response().putHeader("www-authenticate", "Basic realm=\"covey\", charset=\"UTF-8\"");
     }
 
-    private void identify(RoutingContext context, @Nullable GivenCredentials given) {
+    private void identify(RoutingContext context, @Nullable AuthorizationHeader given) {
         if (given == null) {
             ask(context);
             refuse(
@@ -181,13 +181,13 @@ final class AccessGuard {
                         answer -> own.runOnContext(back -> identified(context, given, who, answer)));
     }
 
-    private void identified(RoutingContext context, GivenCredentials given, String who, Operators.Answer answer) {
+    private void identified(RoutingContext context, AuthorizationHeader given, String who, Operators.Answer answer) {
         switch (answer) {
             case OPERATE, READ -> {
                 failures.succeeded(who);
                 context.put(USER, given.user() == null ? "a token" : given.user());
                 context.put(READS_ONLY, answer == Operators.Answer.READ);
-                if (answer == Operators.Answer.OPERATE || BrowserRequest.isRead(context.request())) {
+                if (answer == Operators.Answer.OPERATE || CsrfCheck.isRead(context.request())) {
                     context.next();
                 } else {
                     refuse(
@@ -230,28 +230,28 @@ final class AccessGuard {
         String address = address(context.request());
         log.tell(
                 address + " " + reason,
-                "requests to the management port are refused, " + TraceWords.plain(reason),
+                "requests to the management port are refused, " + TraceReasons.plain(reason),
                 "management: a request of " + address + " was refused: " + why,
                 System.nanoTime());
-        if (RefusedPage.isWanted(context.request())) {
+        if (AccessDeniedPage.isWanted(context.request())) {
             page(status, reason).send(context, status);
         } else {
             Responses.refuse(context, status, why);
         }
     }
 
-    private RefusedPage page(int status, Reason reason) {
+    private AccessDeniedPage page(int status, Reason reason) {
         return switch (reason) {
             case NO_CREDENTIALS ->
                 status == UNAUTHORIZED
-                        ? RefusedPage.CREDENTIALS
+                        ? AccessDeniedPage.CREDENTIALS
                         : access.localTrust() == ManagementAccess.LocalTrust.UNTRUSTED
-                                ? RefusedPage.NO_USERS
-                                : RefusedPage.CLOSED;
-            case WRONG_CREDENTIALS, ROLE -> RefusedPage.CREDENTIALS;
-            case WAITS, BUSY -> RefusedPage.LATER;
-            case FOREIGN_PAGE -> RefusedPage.FOREIGN;
-            case HOST -> RefusedPage.NAME;
+                                ? AccessDeniedPage.NO_USERS
+                                : AccessDeniedPage.CLOSED;
+            case WRONG_CREDENTIALS, ROLE -> AccessDeniedPage.CREDENTIALS;
+            case WAITS, BUSY -> AccessDeniedPage.LATER;
+            case FOREIGN_PAGE -> AccessDeniedPage.FOREIGN;
+            case HOST -> AccessDeniedPage.NAME;
         };
     }
 

@@ -46,11 +46,10 @@ public final class BackupRoutes implements Routes {
 
     private void send(RoutingContext context) {
         if (!AccessGuard.mayOperate(context)) {
-            throw new RefusedRequest(
-                    403, "a backup has all messages, so it takes credentials that may change something");
+            throw new ApiException(403, "a backup has all messages, so it takes credentials that may change something");
         }
         if (busy) {
-            throw new RefusedRequest(UNAVAILABLE, "another backup is being made; try again when it is complete");
+            throw new ApiException(UNAVAILABLE, "another backup is being made; try again when it is complete");
         }
         busy = true;
         context.addEndHandler(ended -> busy = false);

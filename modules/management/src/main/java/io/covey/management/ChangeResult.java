@@ -1,6 +1,6 @@
 package io.covey.management;
 
-import io.covey.management.Questions.Answers;
+import io.covey.management.ClusterRpc.Answers;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
@@ -48,7 +48,7 @@ record ChangeResult(List<JsonObject> applied, List<JsonObject> failed, List<Stri
         List<String> skipped = new ArrayList<>(missing);
         failed.forEach(each -> skipped.add(each.getString(NODE)));
         if (!skipped.isEmpty()) {
-            Audit.addWhat(context, "not applied on " + String.join(", ", skipped));
+            AuditLog.addWhat(context, "not applied on " + String.join(", ", skipped));
             LOG.warn(
                     "a change did not reach every node; request={} {} missing={} failed={}; repeat it when these nodes"
                             + " are ready",

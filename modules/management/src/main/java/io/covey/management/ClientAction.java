@@ -34,12 +34,12 @@ record ClientAction(Kind kind, @Nullable SubscriptionChange change, String to) {
         }
     }
 
-    /** Reads the body of a request. Throws {@link RefusedRequest} for a mistake in it. */
+    /** Reads the body of a request. Throws {@link ApiException} for a mistake in it. */
     static ClientAction of(@Nullable JsonObject body) {
         String word = body == null ? "" : MessageJson.text(body, "action", "").toLowerCase(Locale.ROOT);
         List<String> words = Arrays.stream(Kind.values()).map(Kind::word).toList();
         if (body == null || !words.contains(word)) {
-            throw new RefusedRequest("the body takes a JSON object with an action: " + String.join(", ", words)
+            throw new ApiException("the body takes a JSON object with an action: " + String.join(", ", words)
                     + "; not '" + word + "'");
         }
         Kind kind = Kind.values()[words.indexOf(word)];
@@ -54,7 +54,7 @@ record ClientAction(Kind kind, @Nullable SubscriptionChange change, String to) {
     private static String to(JsonObject body) {
         String to = MessageJson.text(body, "to", "");
         if (to.isEmpty()) {
-            throw new RefusedRequest("to takes the client id that gets the messages");
+            throw new ApiException("to takes the client id that gets the messages");
         }
         return to;
     }
@@ -62,8 +62,7 @@ record ClientAction(Kind kind, @Nullable SubscriptionChange change, String to) {
     private static String filter(JsonObject body) {
         String filter = MessageJson.text(body, "filter", "");
         if (!TopicFilters.isValid(filter)) {
-            throw new RefusedRequest(
-                    "filter takes a Topic Filter such as plant/+/heat or plant/#, not '" + filter + "'");
+            throw new ApiException("filter takes a Topic Filter such as plant/+/heat or plant/#, not '" + filter + "'");
         }
         return filter;
     }
@@ -72,7 +71,7 @@ record ClientAction(Kind kind, @Nullable SubscriptionChange change, String to) {
         String filter = filter(body);
         boolean noLocal = flag(body, "noLocal");
         if (noLocal && TopicFilters.isShared(filter)) {
-            throw new RefusedRequest("noLocal is not possible with a Shared Subscription");
+            throw new ApiException("noLocal is not possible with a Shared Subscription");
         }
         return new SubscriptionRequest(
                 filter,
@@ -85,7 +84,7 @@ record ClientAction(Kind kind, @Nullable SubscriptionChange change, String to) {
     private static boolean flag(JsonObject body, String name) {
         Object value = body.getValue(name);
         if (value != null && !(value instanceof Boolean)) {
-            throw new RefusedRequest(name + " takes true or false, not " + value);
+            throw new ApiException(name + " takes true or false, not " + value);
         }
         return Boolean.TRUE.equals(value);
     }

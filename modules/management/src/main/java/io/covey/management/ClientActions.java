@@ -1,12 +1,12 @@
 package io.covey.management;
 
 import io.covey.broker.Node;
-import io.covey.broker.SessionAnswer;
+import io.covey.broker.SessionCallback;
 import io.covey.broker.SessionReport;
-import io.covey.broker.SessionsAnswer;
+import io.covey.broker.SessionsCallback;
+import io.covey.bucket.MaintenanceCommand;
 import io.covey.bucket.Result;
 import io.covey.bucket.SessionSelection;
-import io.covey.bucket.UpkeepCommand;
 import io.covey.routing.ShardAddress;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
@@ -37,15 +37,15 @@ final class ClientActions {
 
     private final Vertx vertx;
     private final RunningBroker broker;
-    private final Questions questions;
+    private final ClusterRpc clusterRpc;
     private final SubscriptionActions subscriptions;
 
-    ClientActions(Vertx vertx, RunningBroker broker, Questions questions) {
+    ClientActions(Vertx vertx, RunningBroker broker, ClusterRpc clusterRpc) {
         this.vertx = vertx;
         this.broker = broker;
-        this.questions = questions;
-        this.subscriptions = new SubscriptionActions(vertx, broker, questions);
-        questions.on(DISCONNECT, (asked, answer) -> {
+        this.clusterRpc = clusterRpc;
+        this.subscriptions = new SubscriptionActions(vertx, broker, clusterRpc);
+        clusterRpc.on(DISCONNECT, (asked, answer) -> {
             Node node = broker.serving();
             if (node != null) {
                 asked.getJsonArray(CLIENTS).forEach(clientId -> node.disconnectClient((String) clientId));
@@ -88,7 +88,7 @@ final class ClientActions {
     }
 
     private void close(ClientAction action, List<String> clientIds, Consumer<Outcome> told) {
-        questions.ask(DISCONNECT, new JsonObject().put(CLIENTS, new JsonArray(clientIds)), answers -> {
+        clusterRpc.ask(DISCONNECT, new JsonObject().put(CLIENTS, new JsonArray(clientIds)), answers -> {
             Consumer<Outcome> withSilent =
                     outcome -> told.accept(new Outcome(outcome.done(), outcome.failed(), answers.silent()));
             if (action.kind() == ClientAction.Kind.END) {
@@ -111,11 +111,11 @@ final class ClientActions {
             return;
         }
         Context own = vertx.getOrCreateContext();
-        node.describe(clientId, new SessionAnswer() {
+        node.describe(clientId, new SessionCallback() {
             @Override
             public void found(SessionReport report) {
                 ShardAddress owner = report.session().owner();
-                String name = owner == null ? null : questions.name(owner.node());
+                String name = owner == null ? null : clusterRpc.name(owner.node());
                 boolean unconfirmed = name != null && silent.contains(name);
                 own.runOnContext(back -> done.accept(unconfirmed ? "its node " + name + " did not respond" : null));
             }
@@ -185,7 +185,7 @@ final class ClientActions {
         Context own = vertx.getOrCreateContext();
         node.command(
                 clientId,
-                new UpkeepCommand.RemoveWaiting(clientId, List.of()),
+                new MaintenanceCommand.RemoveWaiting(clientId, List.of()),
                 result -> own.runOnContext(back ->
                         done.accept(result instanceof Result.RoomMade ? null : "its partition does not answer")));
     }
@@ -217,7 +217,7 @@ final class ClientActions {
             return;
         }
         Context own = vertx.getOrCreateContext();
-        node.endSessions(new SessionSelection(clientId, false, 0), new SessionsAnswer() {
+        node.endSessions(new SessionSelection(clientId, false, 0), new SessionsCallback() {
             @Override
             public void found(int selected, List<Result.SessionLine> first, int partitionsMissing) {
                 own.runOnContext(back -> {
@@ -239,7 +239,7 @@ final class ClientActions {
     /** The session has gone with its connection, or the connection has not reported its end yet. */
     private void endLater(Node node, String clientId, int tries, Consumer<@Nullable String> done) {
         Context own = vertx.getOrCreateContext();
-        node.describe(clientId, new SessionAnswer() {
+        node.describe(clientId, new SessionCallback() {
             @Override
             public void found(SessionReport report) {
                 own.runOnContext(back -> {

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Which clients a request means: by their sessions, and by where they connected from. */
-record ClientFilter(SessionFilter sessions, ContactFilter contact) {
+record ClientFilter(SessionFilter sessions, ClientEndpointFilter contact) {
     private static final String[] NAMES = {
         "clientId", "user", "address", "listener", "protocol", "state", "queued", "dropped", "awaySeconds"
     };
@@ -26,8 +26,7 @@ record ClientFilter(SessionFilter sessions, ContactFilter contact) {
         long awaySeconds = given.number("awaySeconds", -1, 0, SECONDS_MAX);
         String state = given.oneOf("state", "", List.of(Presence.CONNECTED.word(), Presence.AWAY.word()));
         if (awaySeconds >= 0 && state.equals(Presence.CONNECTED.word())) {
-            throw new RefusedRequest(
-                    "awaySeconds selects clients that are away, so state=connected finds none with it");
+            throw new ApiException("awaySeconds selects clients that are away, so state=connected finds none with it");
         }
         Presence presence = awaySeconds >= 0 || state.equals(Presence.AWAY.word())
                 ? Presence.AWAY
@@ -41,7 +40,7 @@ record ClientFilter(SessionFilter sessions, ContactFilter contact) {
                 TimeUnit.SECONDS.toMillis(Math.max(0, awaySeconds)));
         return new ClientFilter(
                 sessions,
-                new ContactFilter(
+                new ClientEndpointFilter(
                         pattern(given.text("user")),
                         text(given, "address"),
                         text(given, "listener"),

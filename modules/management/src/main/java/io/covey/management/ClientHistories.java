@@ -1,7 +1,7 @@
 package io.covey.management;
 
-import io.covey.management.Questions.Answers;
-import io.covey.observability.ClientContact;
+import io.covey.management.ClusterRpc.Answers;
+import io.covey.observability.ClientEndpoint;
 import io.covey.observability.ClientHistory;
 import io.covey.observability.Health;
 import io.covey.protocol.ProtocolVersion;
@@ -26,7 +26,7 @@ public final class ClientHistories {
     private static final String AT = "at";
 
     private final Vertx vertx;
-    private final Questions questions;
+    private final ClusterRpc clusterRpc;
     private final ClientHistory own;
     private final Health health;
 
@@ -34,13 +34,13 @@ public final class ClientHistories {
      * @param own what this node remembers
      * @param health tells the time of the cluster
      */
-    public ClientHistories(Vertx vertx, Questions questions, ClientHistory own, Health health) {
+    public ClientHistories(Vertx vertx, ClusterRpc clusterRpc, ClientHistory own, Health health) {
         this.health = health;
         this.vertx = vertx;
-        this.questions = questions;
+        this.clusterRpc = clusterRpc;
         this.own = own;
-        questions.on(OF_CLIENT, this::answerOfClient);
-        questions.on(REFUSALS, this::answerRefusals);
+        clusterRpc.on(OF_CLIENT, this::answerOfClient);
+        clusterRpc.on(REFUSALS, this::answerRefusals);
     }
 
     /**
@@ -50,13 +50,13 @@ public final class ClientHistories {
      */
     void of(String clientId, BiConsumer<List<JsonObject>, Answers> done) {
         JsonObject asked = new JsonObject().put("clientId", clientId);
-        questions.ask(OF_CLIENT, asked, answers -> done.accept(events(answers), answers));
+        clusterRpc.ask(OF_CLIENT, asked, answers -> done.accept(events(answers), answers));
     }
 
     /** Asks for the newest refusals and violations of the protocol at all nodes. Takes the same as {@link #of}. */
     void refusals(RefusalFilter filter, int max, BiConsumer<List<JsonObject>, Answers> done) {
         JsonObject asked = filter.toJson().put("max", max);
-        questions.ask(
+        clusterRpc.ask(
                 REFUSALS,
                 asked,
                 answers -> done.accept(events(answers).stream().limit(max).toList(), answers));
@@ -81,7 +81,7 @@ public final class ClientHistories {
     }
 
     private JsonObject json(String clientId, ClientHistory.Event event) {
-        ClientContact contact = event.contact();
+        ClientEndpoint contact = event.contact();
         return new JsonObject()
                 .put(AT, ManagementServer.clusterMillis(health) - event.ageMillis())
                 .put("event", name(event.kind()))

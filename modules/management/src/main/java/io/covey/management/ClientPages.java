@@ -1,11 +1,11 @@
 package io.covey.management;
 
-import io.covey.broker.ClientsAnswer;
+import io.covey.broker.ClientsCallback;
 import io.covey.broker.Node;
 import io.covey.bucket.Result.SessionLine;
 import io.covey.bucket.SessionFilter;
-import io.covey.management.ClientContacts.Candidates;
-import io.covey.management.Questions.Answers;
+import io.covey.management.ClientEndpointLookup.Candidates;
+import io.covey.management.ClusterRpc.Answers;
 import io.covey.observability.Health;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
@@ -31,10 +31,10 @@ final class ClientPages {
 
     private final Vertx vertx;
     private final RunningBroker broker;
-    private final ClientContacts contacts;
+    private final ClientEndpointLookup contacts;
     private final Health health;
 
-    ClientPages(Vertx vertx, RunningBroker broker, ClientContacts contacts, Health health) {
+    ClientPages(Vertx vertx, RunningBroker broker, ClientEndpointLookup contacts, Health health) {
         this.vertx = vertx;
         this.broker = broker;
         this.contacts = contacts;
@@ -107,7 +107,7 @@ final class ClientPages {
                 refuse("this node does not serve at the moment");
                 return;
             }
-            node.findClients(sessions, from, count, new ClientsAnswer() {
+            node.findClients(sessions, from, count, new ClientsCallback() {
                 @Override
                 public void found(List<SessionLine> lines, @Nullable String next, int missing) {
                     own.runOnContext(back -> {

@@ -28,21 +28,21 @@ public final class ClientRoutes implements Routes {
     private static final int UNAVAILABLE = 503;
 
     private final ClientPages pages;
-    private final OneClient one;
+    private final ClientDetails one;
     private final ClientActions actions;
 
     /** @param vertx the event loop of the management port */
     public ClientRoutes(
             Vertx vertx,
             RunningBroker broker,
-            Questions questions,
+            ClusterRpc clusterRpc,
             ClientHistory own,
             ClientHistories histories,
             Health health) {
-        ClientContacts contacts = new ClientContacts(vertx, broker, questions, own, health);
+        ClientEndpointLookup contacts = new ClientEndpointLookup(vertx, broker, clusterRpc, own, health);
         this.pages = new ClientPages(vertx, broker, contacts, health);
-        this.one = new OneClient(broker, contacts, histories, health);
-        this.actions = new ClientActions(vertx, broker, questions);
+        this.one = new ClientDetails(broker, contacts, histories, health);
+        this.actions = new ClientActions(vertx, broker, clusterRpc);
     }
 
     @Override
@@ -75,8 +75,8 @@ public final class ClientRoutes implements Routes {
 
     private void actOnOne(RoutingContext context) {
         ClientAction action = ClientAction.of(context.body().asJsonObject());
-        String clientId = OneClient.clientId(context);
-        Audit.setWhat(context, action.words() + " of " + clientId);
+        String clientId = ClientDetails.clientId(context);
+        AuditLog.setWhat(context, action.words() + " of " + clientId);
         one.ifThere(
                 context,
                 () -> act(
@@ -85,18 +85,18 @@ public final class ClientRoutes implements Routes {
                         List.of(clientId),
                         null,
                         false,
-                        Responses.missing(new Questions.Answers(List.of(), List.of()), 0)));
+                        Responses.missing(new ClusterRpc.Answers(List.of(), List.of()), 0)));
     }
 
     private void actOnAll(RoutingContext context) {
         Parameters given = Parameters.of(context);
         if (!ClientFilter.isGiven(given)) {
-            throw new RefusedRequest("select the clients by a parameter; clientId=* means all");
+            throw new ApiException("select the clients by a parameter; clientId=* means all");
         }
         ClientAction action = ClientAction.of(context.body().asJsonObject());
         String after = Objects.requireNonNullElse(given.text("after"), "");
         boolean dryRun = ParameterCheck.isDryRun(context);
-        Audit.setWhat(context, action.words() + " of all that are selected");
+        AuditLog.setWhat(context, action.words() + " of all that are selected");
         select(context, ClientFilter.of(given), after, new ArrayList<>(), selection -> {
             act(
                     context,

@@ -3,7 +3,7 @@ package io.covey.management;
 import io.covey.broker.Node;
 import io.covey.control.NodeState;
 import io.covey.observability.BrokerMetrics;
-import io.covey.observability.Build;
+import io.covey.observability.BuildInfo;
 import io.covey.observability.Health;
 import io.covey.observability.Meters;
 import io.covey.observability.Metric;
@@ -31,7 +31,7 @@ public final class ClusterRoutes implements Routes {
 
     private final String clusterName;
     private final RunningBroker broker;
-    private final Questions questions;
+    private final ClusterRpc clusterRpc;
     private final BrokerMetrics metrics;
     private final Health health;
     private final Drain drain;
@@ -44,23 +44,23 @@ public final class ClusterRoutes implements Routes {
             Vertx vertx,
             String clusterName,
             RunningBroker broker,
-            Questions questions,
+            ClusterRpc clusterRpc,
             BrokerMetrics metrics,
             Health health,
             Drain drain,
             Supplier<List<BridgeStatus>> bridges) {
         this.clusterName = clusterName;
         this.broker = broker;
-        this.questions = questions;
+        this.clusterRpc = clusterRpc;
         this.metrics = metrics;
         this.health = health;
         this.drain = drain;
         this.history = new LoadHistory(metrics);
         this.bridges = bridges;
         vertx.setPeriodic(TimeUnit.SECONDS.toMillis(LoadHistory.SECONDS_PER_POINT), timer -> history.look());
-        questions.on("nodes", (asked, answer) -> answer.accept(describe()));
-        questions.on("history", (asked, answer) -> answer.accept(history.last(asked.getInteger("minutes"))));
-        questions.on("bridges", (asked, answer) -> answer.accept(new JsonObject().put("bridges", describeBridges())));
+        clusterRpc.on("nodes", (asked, answer) -> answer.accept(describe()));
+        clusterRpc.on("history", (asked, answer) -> answer.accept(history.last(asked.getInteger("minutes"))));
+        clusterRpc.on("bridges", (asked, answer) -> answer.accept(new JsonObject().put("bridges", describeBridges())));
     }
 
     @Override
@@ -80,8 +80,8 @@ public final class ClusterRoutes implements Routes {
         boolean drains = !drain.drainProgress().state().equals("serving");
         JsonObject json = new JsonObject()
                 .put("id", node == null ? "" : Long.toString(node.state().node()))
-                .put("version", Build.running().version())
-                .put("commit", Build.running().commit())
+                .put("version", BuildInfo.running().version())
+                .put("commit", BuildInfo.running().commit())
                 .put("state", drains ? "draining" : reasons.isEmpty() ? "ready" : "notReady")
                 .put("reasons", new JsonArray(reasons))
                 .put("uptimeSeconds", TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startedNanos))
@@ -102,7 +102,7 @@ public final class ClusterRoutes implements Routes {
     }
 
     private void nodes(RoutingContext context) {
-        questions.ask("nodes", new JsonObject(), answers -> {
+        clusterRpc.ask("nodes", new JsonObject(), answers -> {
             List<JsonObject> all = new ArrayList<>();
             Set<String> present = new HashSet<>(answers.silent());
             answers.all().forEach(answer -> {
@@ -134,7 +134,7 @@ public final class ClusterRoutes implements Routes {
         List<String> names = new ArrayList<>();
         List<Long> departed = state.members().departed();
         for (int i = departed.size() - 1; i >= 0 && names.size() < missing; i--) {
-            String name = questions.name(departed.get(i));
+            String name = clusterRpc.name(departed.get(i));
             if (!present.contains(name) && !names.contains(name)) {
                 names.add(name);
             }
@@ -148,7 +148,7 @@ public final class ClusterRoutes implements Routes {
 
     private void history(RoutingContext context) {
         int minutes = (int) Parameters.of(context).number("minutes", MINUTES, 1, MINUTES_MAX);
-        questions.ask(
+        clusterRpc.ask(
                 "history",
                 new JsonObject().put("minutes", minutes),
                 answers -> Responses.json(
@@ -186,7 +186,7 @@ public final class ClusterRoutes implements Routes {
     }
 
     private void bridges(RoutingContext context) {
-        questions.ask("bridges", new JsonObject(), answers -> {
+        clusterRpc.ask("bridges", new JsonObject(), answers -> {
             Map<String, JsonObject> all = new TreeMap<>();
             for (JsonObject answer : answers.all()) {
                 answer.getJsonArray("bridges")

@@ -1,13 +1,13 @@
 package io.covey.management;
 
 import io.covey.broker.Node;
-import io.covey.broker.ReceiversAnswer;
-import io.covey.broker.RetainedAnswer;
-import io.covey.broker.SessionAnswer;
+import io.covey.broker.ReceiversCallback;
+import io.covey.broker.RetainedCallback;
+import io.covey.broker.SessionCallback;
 import io.covey.broker.SessionReport;
-import io.covey.broker.TopicClue;
+import io.covey.broker.TopicDiagnostics;
 import io.covey.bucket.Result;
-import io.covey.management.Questions.Answers;
+import io.covey.management.ClusterRpc.Answers;
 import io.covey.observability.BrokerMetrics;
 import io.covey.observability.Sessions;
 import io.covey.protocol.Message;
@@ -31,29 +31,29 @@ public final class ExplainRoutes implements Routes {
     private static final int RECEIVERS_MAX = 1_000;
 
     private final Vertx vertx;
-    private final Questions questions;
+    private final ClusterRpc clusterRpc;
     private final ClientHistories histories;
     private final Sessions sessions;
     private final RunningBroker broker;
     private final BrokerMetrics metrics;
-    private final NearClients near;
+    private final SimilarClientIds near;
 
     /** From now on this node answers when others explain something. */
     public ExplainRoutes(
             Vertx vertx,
-            Questions questions,
+            ClusterRpc clusterRpc,
             ClientHistories histories,
             Sessions sessions,
             RunningBroker broker,
             BrokerMetrics metrics) {
         this.vertx = vertx;
-        this.questions = questions;
+        this.clusterRpc = clusterRpc;
         this.histories = histories;
         this.sessions = sessions;
         this.broker = broker;
         this.metrics = metrics;
-        this.near = new NearClients(vertx, questions, sessions, metrics.history());
-        questions.on(CLUES, this::tellClues);
+        this.near = new SimilarClientIds(vertx, clusterRpc, sessions, metrics.history());
+        clusterRpc.on(CLUES, this::tellClues);
     }
 
     @Override
@@ -63,9 +63,9 @@ public final class ExplainRoutes implements Routes {
 
     private void explain(RoutingContext context) {
         Parameters given = Parameters.of(context);
-        ClientFacts facts = new ClientFacts(given.required("client"), given.text("topic"));
+        ClientDiagnostics facts = new ClientDiagnostics(given.required("client"), given.text("topic"));
         if (facts.topic != null && !TopicFilters.isValidName(facts.topic)) {
-            throw new RefusedRequest("topic takes a Topic Name without + and #, not '" + facts.topic + "'");
+            throw new ApiException("topic takes a Topic Name without + and #, not '" + facts.topic + "'");
         }
         Node node = broker.demanded();
         Gathering gathering = new Gathering(facts, () -> conclude(context, facts));
@@ -79,7 +79,7 @@ public final class ExplainRoutes implements Routes {
         gathering.asked();
     }
 
-    private void conclude(RoutingContext context, ClientFacts facts) {
+    private void conclude(RoutingContext context, ClientDiagnostics facts) {
         if (facts.session == null && facts.sessionTrouble.isEmpty() && facts.events.isEmpty()) {
             near.find(facts.client, found -> {
                 facts.near = found;
@@ -90,7 +90,7 @@ public final class ExplainRoutes implements Routes {
         }
     }
 
-    private void tell(RoutingContext context, ClientFacts facts) {
+    private void tell(RoutingContext context, ClientDiagnostics facts) {
         long offset = System.currentTimeMillis() - broker.firstLoop().clusterMillis();
         LongFunction<String> time =
                 millis -> Instant.ofEpochMilli(millis + offset).toString();
@@ -99,12 +99,12 @@ public final class ExplainRoutes implements Routes {
 
     /** Questions under way for one explanation. Each has its own time limit. */
     private final class Gathering {
-        private final ClientFacts facts;
+        private final ClientDiagnostics facts;
         private final Runnable complete;
         private final Context own = vertx.getOrCreateContext();
         private int open = 1;
 
-        Gathering(ClientFacts facts, Runnable complete) {
+        Gathering(ClientDiagnostics facts, Runnable complete) {
             this.facts = facts;
             this.complete = complete;
         }
@@ -128,7 +128,7 @@ public final class ExplainRoutes implements Routes {
 
         void askSession() {
             open++;
-            sessions.describe(facts.client, new SessionAnswer() {
+            sessions.describe(facts.client, new SessionCallback() {
                 @Override
                 public void found(SessionReport report) {
                     answered(() -> facts.session = report);
@@ -161,7 +161,7 @@ public final class ExplainRoutes implements Routes {
         void askClues() {
             open++;
             JsonObject question = new JsonObject().put("client", facts.client).put("topic", facts.topic);
-            questions.ask(CLUES, question, answers -> {
+            clusterRpc.ask(CLUES, question, answers -> {
                 noteSilent(answers);
                 answers.all().forEach(this::take);
                 asked();
@@ -180,7 +180,7 @@ public final class ExplainRoutes implements Routes {
 
         void askReceivers(Node node, String topic) {
             open++;
-            node.findReceivers(topic, RECEIVERS_MAX, new ReceiversAnswer() {
+            node.findReceivers(topic, RECEIVERS_MAX, new ReceiversCallback() {
                 @Override
                 public void found(int selected, List<Result.Receiver> first, int partitionsMissing) {
                     answered(() -> {
@@ -199,7 +199,7 @@ public final class ExplainRoutes implements Routes {
         private void askTransientReceivers(String topic, List<Result.Receiver> durable) {
             open++;
             JsonObject question = new JsonObject().put("topic", topic).put("max", RECEIVERS_MAX);
-            questions.ask(TopicRoutes.RECEIVERS, question, answers -> {
+            clusterRpc.ask(TopicRoutes.RECEIVERS, question, answers -> {
                 List<JsonObject> all = new ArrayList<>();
                 durable.forEach(receiver -> all.add(TopicRoutes.json(receiver)));
                 answers.all().forEach(answer -> answer.getJsonArray(TopicRoutes.RECEIVERS)
@@ -211,7 +211,7 @@ public final class ExplainRoutes implements Routes {
 
         void askRetained(Node node, String topic) {
             open++;
-            node.listRetained(topic, message -> true, "", 1, new RetainedAnswer() {
+            node.listRetained(topic, message -> true, "", 1, new RetainedCallback() {
                 @Override
                 public void found(List<Message> messages, @Nullable String next, int partitionsMissing) {
                     answered(() -> {
@@ -253,7 +253,7 @@ public final class ExplainRoutes implements Routes {
                 }));
     }
 
-    private static void add(TopicClue clue, JsonObject told, JsonArray alike) {
+    private static void add(TopicDiagnostics clue, JsonObject told, JsonArray alike) {
         if (clue.hasConnection()) {
             told.put("connected", true)
                     .put("subscribeForbidden", clue.subscribeForbidden())

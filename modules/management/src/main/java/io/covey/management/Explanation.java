@@ -26,7 +26,7 @@ final class Explanation {
 
     private static final Duration LEAVES_WITHIN = Duration.ofSeconds(5);
 
-    private final ClientFacts facts;
+    private final ClientDiagnostics facts;
     private final LongFunction<String> time;
     private final String topic;
     private final List<Found> all = new ArrayList<>();
@@ -34,7 +34,7 @@ final class Explanation {
     private record Found(Finding finding, Map<String, String> values) {}
 
     /** @param time writes cluster time for the operator */
-    Explanation(ClientFacts facts, LongFunction<String> time) {
+    Explanation(ClientDiagnostics facts, LongFunction<String> time) {
         this.facts = facts;
         this.time = time;
         this.topic = Objects.requireNonNullElse(facts.topic, "");

@@ -79,7 +79,7 @@ public final class ManagementServer {
      * @param hosts the addresses to listen on, all with the same port
      * @param connectionsMax how many connections may be open, at most 256; one more closes the oldest
      * @param access who may ask for more than health
-     * @param questions asks the management interfaces of the other nodes
+     * @param clusterRpc asks the management interfaces of the other nodes
      * @param more further parts of the interface
      * @param vertx handles all requests on one of its event loops. No MQTT clients should use that loop, since a page of metrics takes milliseconds
      */
@@ -93,7 +93,7 @@ public final class ManagementServer {
             Health health,
             Sessions sessions,
             Drain drain,
-            Questions questions,
+            ClusterRpc clusterRpc,
             List<Routes> more) {
         Router router = Router.router(vertx);
         AccessGuard guard = new AccessGuard(access, metrics);
@@ -107,11 +107,11 @@ public final class ManagementServer {
         open(router, "/health/started").handler(context -> started(context, health));
         open(router, "/health*").handler(context -> Responses.refuse(context, NOT_FOUND, OTHER_HEALTH));
         router.route().handler(guard::check); // all routes that follow
-        Audit audit = new Audit(questions);
+        AuditLog audit = new AuditLog(clusterRpc);
         router.route().handler(audit::watch);
         router.route()
                 .handler(BodyHandler.create(false).setMergeFormAttributes(false).setBodyLimit(BODY_BYTES_MAX));
-        router.route().handler(new ParameterCheck(ContractRoutes.document().toJsonObject())::check);
+        router.route().handler(new ParameterCheck(OpenApiRoutes.document().toJsonObject())::check);
         audit.mount(router);
         SessionRoutes.mount(router, sessions, health);
         router.get(DrainRoutes.PATH).handler(context -> DrainRoutes.show(context, drain));
@@ -155,7 +155,7 @@ public final class ManagementServer {
     /** Answers a request that a handler has refused, that came while the node stops, or in which a defect has come up. */
     private static void failed(RoutingContext context) {
         Throwable failure = context.failure();
-        if (failure instanceof RefusedRequest refused) {
+        if (failure instanceof ApiException refused) {
             Responses.refuse(context, refused.status(), refused.why());
         } else if (failure instanceof DecodeException notJson) {
             Responses.refuse(context, BAD_REQUEST, "the body is no JSON object: " + notJson.getMessage());

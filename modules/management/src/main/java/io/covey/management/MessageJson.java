@@ -94,11 +94,11 @@ final class MessageJson {
         return user.isEmpty() ? json : json.put("userProperties", user);
     }
 
-    /** Reads a message that an operator wants to publish. Throws {@link RefusedRequest} for a mistake in it. */
+    /** Reads a message that an operator wants to publish. Throws {@link ApiException} for a mistake in it. */
     static Publish read(JsonObject json) {
         String topic = text(json, "topic", "");
         if (topic.isEmpty() || !TopicFilters.isValidName(topic) || TopicFilters.hasWildcard(topic)) {
-            throw new RefusedRequest("topic takes a Topic Name without + and #, not '" + topic + "'");
+            throw new ApiException("topic takes a Topic Name without + and #, not '" + topic + "'");
         }
         long qos = number(json, "qos", 1, 2);
         Properties.Builder properties = Properties.builder();
@@ -146,7 +146,7 @@ final class MessageJson {
         return switch (encoding) {
             case "text" -> payload.getBytes(StandardCharsets.UTF_8);
             case "base64" -> decoded(payload, "payload");
-            default -> throw new RefusedRequest("encoding takes text or base64, not '" + encoding + "'");
+            default -> throw new ApiException("encoding takes text or base64, not '" + encoding + "'");
         };
     }
 
@@ -154,7 +154,7 @@ final class MessageJson {
         try {
             return Base64.getDecoder().decode(text);
         } catch (IllegalArgumentException malformed) {
-            throw new RefusedRequest(name + " is no Base64: " + malformed.getMessage());
+            throw new ApiException(name + " is no Base64: " + malformed.getMessage());
         }
     }
 
@@ -166,7 +166,7 @@ final class MessageJson {
         if (value instanceof String text) {
             return text;
         }
-        throw new RefusedRequest(name + " takes a text in quotes, not " + value);
+        throw new ApiException(name + " takes a text in quotes, not " + value);
     }
 
     static long number(JsonObject json, String name, long otherwise, long max) {
@@ -177,6 +177,6 @@ final class MessageJson {
         if (value instanceof Number number && number.longValue() >= 0 && number.longValue() <= max) {
             return number.longValue();
         }
-        throw new RefusedRequest(name + " takes a number from 0 to " + max + ", not " + value);
+        throw new ApiException(name + " takes a number from 0 to " + max + ", not " + value);
     }
 }

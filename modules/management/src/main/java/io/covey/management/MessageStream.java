@@ -53,7 +53,7 @@ final class MessageStream implements OperatorClient.Owner {
         Parameters parameters = Parameters.of(context);
         String filter = parameters.required("filter");
         if (!TopicFilters.isValid(filter)) {
-            throw new RefusedRequest(
+            throw new ApiException(
                     "filter takes a Topic Filter such as sensors/+/state or sensors/#, not '" + filter + "'");
         }
         long seconds = parameters.number("seconds", SECONDS_MAX, 1, SECONDS_MAX);

@@ -3,8 +3,8 @@ package io.covey.management;
 import io.covey.broker.ClientName;
 import io.covey.broker.DropReason;
 import io.covey.broker.Tracer;
+import io.covey.bucket.QuotaReason;
 import io.covey.bucket.SelfTestClient;
-import io.covey.bucket.Shortage;
 import io.covey.connection.ConnectionEvent;
 import io.covey.management.TraceStep.Kind;
 import io.covey.observability.Redaction;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** Puts into words what the core tells of messages and connections. From any thread. */
 final class NodeTracer implements Tracer {
     private final Sink steps;
-    private final OpenPackets open = new OpenPackets();
+    private final PendingPacketIds open = new PendingPacketIds();
     private final long startedMicros;
     private final long startedNanos = System.nanoTime();
 
@@ -89,9 +89,9 @@ final class NodeTracer implements Tracer {
                         TraceStep.NO_QOS,
                         word(reason),
                         "may not connect: {}",
-                        detail.isEmpty() ? TraceWords.of(reason) : Redaction.tokens(detail));
+                        detail.isEmpty() ? TraceReasons.of(reason) : Redaction.tokens(detail));
             case DISCONNECTED ->
-                step(Kind.DISCONNECTED, client, "", TraceStep.NO_QOS, word(reason), "{}", TraceWords.ofEnd(reason));
+                step(Kind.DISCONNECTED, client, "", TraceStep.NO_QOS, word(reason), "{}", TraceReasons.ofEnd(reason));
             case VIOLATION ->
                 step(
                         Kind.REFUSED,
@@ -100,7 +100,7 @@ final class NodeTracer implements Tracer {
                         TraceStep.NO_QOS,
                         word(reason),
                         "breaks the protocol: {}",
-                        TraceWords.of(reason));
+                        TraceReasons.of(reason));
             default -> {} // told with the message or the subscription
         }
     }
@@ -143,7 +143,7 @@ final class NodeTracer implements Tracer {
                     false,
                     refused ? word(reason) : "",
                     refused ? "the client does not want it: {}" : words,
-                    refused ? TraceWords.of(reason) : ""));
+                    refused ? TraceReasons.of(reason) : ""));
         }
     }
 
@@ -161,7 +161,7 @@ final class NodeTracer implements Tracer {
                             TraceStep.NO_QOS,
                             word(reason),
                             "may not subscribe: {}",
-                            TraceWords.of(reason));
+                            TraceReasons.of(reason));
                 } else {
                     step(Kind.SUBSCRIBED, client, filters.get(i), reason.value(), "", "subscribed", "");
                 }
@@ -211,7 +211,7 @@ final class NodeTracer implements Tracer {
         String words = event == ConnectionEvent.PUBLISH_REFUSED
                 ? "may not publish: {}"
                 : "publishes more than mqtt.client.message-rate or .byte-rate allows";
-        step(Kind.REFUSED, client, topic, qos.value(), word(reason), words, TraceWords.of(reason));
+        step(Kind.REFUSED, client, topic, qos.value(), word(reason), words, TraceReasons.of(reason));
     }
 
     @Override
@@ -231,12 +231,12 @@ final class NodeTracer implements Tracer {
                     message,
                     reason == ReasonCode.SUCCESS ? "" : word(reason),
                     words,
-                    reason.isError() ? TraceWords.of(reason) : "");
+                    reason.isError() ? TraceReasons.of(reason) : "");
         }
     }
 
     @Override
-    public void retained(String publisher, Message message, @Nullable Shortage refused) {
+    public void retained(String publisher, Message message, @Nullable QuotaReason refused) {
         if (refused == null) {
             String words = message.payload().length == 0
                     ? "the retained message of its topic is deleted"
@@ -248,7 +248,7 @@ final class NodeTracer implements Tracer {
     }
 
     @Override
-    public void stored(String publisher, Message message, int receivers, @Nullable Shortage refused) {
+    public void stored(String publisher, Message message, int receivers, @Nullable QuotaReason refused) {
         if (refused != null) {
             noRoom(publisher, message, refused);
         } else if (receivers > 0) {
@@ -263,13 +263,13 @@ final class NodeTracer implements Tracer {
         }
     }
 
-    private void noRoom(String publisher, Message message, Shortage refused) {
+    private void noRoom(String publisher, Message message, QuotaReason refused) {
         publishing(Kind.DROPPED, publisher, "", message, word(refused), "no room: the limit is {}", word(refused));
     }
 
     @Override
     public void dropped(String publisher, Message message, DropReason reason) {
-        publishing(Kind.DROPPED, publisher, "", message, word(reason), "dropped: {}", TraceWords.of(reason));
+        publishing(Kind.DROPPED, publisher, "", message, word(reason), "dropped: {}", TraceReasons.of(reason));
     }
 
     // Messages on the side of their receivers.
@@ -338,7 +338,7 @@ final class NodeTracer implements Tracer {
     @Override
     public void dropped(String receiver, Message message, Loss loss) {
         boolean group = TopicFilters.isShared(receiver);
-        receiving(Kind.DROPPED, group ? "" : receiver, "", message, message.qos(), word(loss), TraceWords.of(loss));
+        receiving(Kind.DROPPED, group ? "" : receiver, "", message, message.qos(), word(loss), TraceReasons.of(loss));
     }
 
     @Override
@@ -368,6 +368,6 @@ final class NodeTracer implements Tracer {
                 message,
                 message.qos(),
                 word(event).substring("dropped_".length()),
-                TraceWords.of(event));
+                TraceReasons.of(event));
     }
 }

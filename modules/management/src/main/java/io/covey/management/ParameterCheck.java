@@ -94,7 +94,7 @@ final class ParameterCheck {
     void check(RoutingContext context) {
         String method = context.request().method().name();
         String path = context.normalizedPath();
-        boolean changes = !BrowserRequest.isRead(context.request());
+        boolean changes = !CsrfCheck.isRead(context.request());
         Operation operation = operations.stream()
                 .filter(each -> each.method.equalsIgnoreCase(method)
                         && each.path.matcher(path).matches())
@@ -106,7 +106,7 @@ final class ParameterCheck {
             }
             check(context, operation.schemas, changes);
         } else if (path.startsWith("/api/")) { // a route that the document lacks must not run unchecked
-            throw new RefusedRequest(NOT_FOUND, "no such path");
+            throw new ApiException(NOT_FOUND, "no such path");
         }
         context.next();
     }
@@ -118,11 +118,11 @@ final class ParameterCheck {
             return;
         }
         if (fields.isEmpty()) {
-            throw new RefusedRequest("this request takes no body; put its parameters into the URL");
+            throw new ApiException("this request takes no body; put its parameters into the URL");
         }
         for (String name : new JsonObject(text).fieldNames()) {
             if (!fields.contains(name)) {
-                throw new RefusedRequest("no field '" + name + "' in the body; there are " + String.join(", ", fields)
+                throw new ApiException("no field '" + name + "' in the body; there are " + String.join(", ", fields)
                         + "; parameters go into the URL");
             }
         }
@@ -138,11 +138,11 @@ final class ParameterCheck {
                 throw unknown(name, schemas.keySet(), changes);
             }
             if (given.getAll(name).size() > 1) {
-                throw new RefusedRequest("the parameter " + name + " is given more than once");
+                throw new ApiException("the parameter " + name + " is given more than once");
             }
             // Usually an unset shell variable. An empty cursor asks for the first page.
             if (changes && each.getValue().isEmpty() && !name.equals("after")) {
-                throw new RefusedRequest("the parameter " + name + " is empty; give a value or omit it");
+                throw new ApiException("the parameter " + name + " is empty; give a value or omit it");
             }
             checkValue(parameters, name, schema);
         }
@@ -161,13 +161,13 @@ final class ParameterCheck {
         }
     }
 
-    private static RefusedRequest unknown(String name, Set<String> known, boolean changes) {
+    private static ApiException unknown(String name, Set<String> known, boolean changes) {
         if (changes && name.equals(DRY_RUN)) {
-            return new RefusedRequest("this request has no dry run; nothing was changed");
+            return new ApiException("this request has no dry run; nothing was changed");
         }
         String near = Spelling.nearest(name, known, CHANGED_LETTERS_MAX);
         String choices = known.isEmpty() ? "this request takes none" : "there are " + String.join(", ", known);
-        return new RefusedRequest(
+        return new ApiException(
                 "no parameter '" + name + "'; " + (near.isEmpty() ? choices : "did you mean " + near + "?"));
     }
 }

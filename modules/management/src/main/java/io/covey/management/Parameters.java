@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** The query parameters of a request. All methods throw {@link RefusedRequest} for a value that is not allowed, with what is. */
+/** The query parameters of a request. All methods throw {@link ApiException} for a value that is not allowed, with what is. */
 final class Parameters {
     private final MultiMap given;
 
@@ -30,7 +30,7 @@ final class Parameters {
     String required(String name) {
         String value = text(name);
         if (value == null) {
-            throw new RefusedRequest("the parameter " + name + " is missing");
+            throw new ApiException("the parameter " + name + " is missing");
         }
         return value;
     }
@@ -48,7 +48,7 @@ final class Parameters {
         } catch (NumberFormatException notANumber) {
             // told below
         }
-        throw new RefusedRequest(name + " takes a number from " + min + " to " + max + ", not '" + value + "'");
+        throw new ApiException(name + " takes a number from " + min + " to " + max + ", not '" + value + "'");
     }
 
     /** Whether the parameter is {@code true}; {@code false}, or its absence, means no. */
@@ -70,7 +70,7 @@ final class Parameters {
         }
         String word = value.strip().toLowerCase(Locale.ROOT);
         if (!words.contains(word)) {
-            throw new RefusedRequest(name + " takes " + String.join(", ", words) + ", not '" + value + "'");
+            throw new ApiException(name + " takes " + String.join(", ", words) + ", not '" + value + "'");
         }
         return word;
     }

@@ -1,6 +1,6 @@
 package io.covey.management;
 
-import io.covey.management.Questions.Answers;
+import io.covey.management.ClusterRpc.Answers;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -42,12 +42,12 @@ public final class Roster {
     }
 
     /** Records the names of the members from now on. {@code members} returns their incarnations. */
-    public void follow(Vertx vertx, Questions questions, Supplier<List<Long>> members) {
+    public void follow(Vertx vertx, ClusterRpc clusterRpc, Supplier<List<Long>> members) {
         vertx.setPeriodic(
                 POLL_MILLIS,
                 timer -> update(members.get().stream()
-                        .filter(questions::hasAnswered)
-                        .map(questions::name)
+                        .filter(clusterRpc::hasAnswered)
+                        .map(clusterRpc::name)
                         .toList()));
     }
 

@@ -17,7 +17,7 @@ public interface RunningBroker {
     default Node demanded() {
         Node node = serving();
         if (node == null) {
-            throw new RefusedRequest(UNAVAILABLE, "this node does not serve at the moment; ask another one");
+            throw new ApiException(UNAVAILABLE, "this node does not serve at the moment; ask another one");
         }
         return node;
     }

@@ -1,11 +1,11 @@
 package io.covey.management;
 
-import io.covey.broker.SessionAnswer;
+import io.covey.broker.SessionCallback;
 import io.covey.broker.SessionReport;
-import io.covey.broker.SessionsAnswer;
+import io.covey.broker.SessionsCallback;
+import io.covey.bucket.MaintenanceCommand;
 import io.covey.bucket.Result;
 import io.covey.bucket.SessionSelection;
-import io.covey.bucket.UpkeepCommand;
 import io.covey.observability.Health;
 import io.covey.observability.Sessions;
 import io.vertx.core.Context;
@@ -44,7 +44,7 @@ final class SessionRoutes {
     private static void describe(RoutingContext context, Sessions sessions, Health health) {
         Context own = context.vertx().getOrCreateContext();
         String clientId = Objects.requireNonNull(context.pathParam("clientId"), "the path has it");
-        sessions.describe(clientId, new SessionAnswer() {
+        sessions.describe(clientId, new SessionCallback() {
             @Override
             public void found(SessionReport report) {
                 on(OK, SessionJson.of(report, ManagementServer.clusterMillis(health), System.currentTimeMillis()));
@@ -72,13 +72,14 @@ final class SessionRoutes {
 
     private static void list(RoutingContext context, Sessions sessions, Health health) {
         HttpServerRequest request = context.request();
-        UpkeepCommand.Order order = order(request.getParam("order"));
+        MaintenanceCommand.Order order = order(request.getParam("order"));
         long max = number(request.getParam("limit"), LISTED);
         long absentSeconds = number(request.getParam("absentSeconds"), SessionSelection.ALSO_CONNECTED);
         if (order == null) {
             Responses.refuse(context, BAD_REQUEST, "order takes absent or queue");
-        } else if (max < 1 || max > UpkeepCommand.ListSessions.MAX) {
-            Responses.refuse(context, BAD_REQUEST, "limit takes a number from 1 to " + UpkeepCommand.ListSessions.MAX);
+        } else if (max < 1 || max > MaintenanceCommand.ListSessions.MAX) {
+            Responses.refuse(
+                    context, BAD_REQUEST, "limit takes a number from 1 to " + MaintenanceCommand.ListSessions.MAX);
         } else if (absentSeconds < SessionSelection.ALSO_CONNECTED) {
             Responses.refuse(context, BAD_REQUEST, "absentSeconds takes a number of seconds");
         } else {
@@ -109,7 +110,7 @@ final class SessionRoutes {
 
     private static void end(RoutingContext context, SessionSelection selection, Sessions sessions, Health health) {
         if (ParameterCheck.isDryRun(context)) {
-            sessions.list(selection, UpkeepCommand.Order.ABSENT, LISTED, new Answer(context, health, "selected"));
+            sessions.list(selection, MaintenanceCommand.Order.ABSENT, LISTED, new Answer(context, health, "selected"));
         } else {
             sessions.end(selection, new Answer(context, health, "ended"));
         }
@@ -121,11 +122,11 @@ final class SessionRoutes {
         return new SessionSelection(match == null ? "*" : match, true, absentMillis);
     }
 
-    private static UpkeepCommand.@Nullable Order order(@Nullable String given) {
+    private static MaintenanceCommand.@Nullable Order order(@Nullable String given) {
         if (given == null) {
-            return UpkeepCommand.Order.ABSENT;
+            return MaintenanceCommand.Order.ABSENT;
         }
-        for (UpkeepCommand.Order order : UpkeepCommand.Order.values()) {
+        for (MaintenanceCommand.Order order : MaintenanceCommand.Order.values()) {
             if (order.name().toLowerCase(Locale.ROOT).equals(given)) {
                 return order;
             }
@@ -147,7 +148,7 @@ final class SessionRoutes {
     }
 
     /** Answers an HTTP request when the buckets have answered. */
-    private static final class Answer implements SessionsAnswer {
+    private static final class Answer implements SessionsCallback {
         private final RoutingContext context;
         private final Context loop;
         private final Health health;

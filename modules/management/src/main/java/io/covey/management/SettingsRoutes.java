@@ -2,7 +2,7 @@ package io.covey.management;
 
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
-import io.covey.management.Questions.Answers;
+import io.covey.management.ClusterRpc.Answers;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -34,7 +34,7 @@ public final class SettingsRoutes implements Routes {
 
     private final Vertx vertx;
     private final String nodeName;
-    private final Questions questions;
+    private final ClusterRpc clusterRpc;
     private final Roster roster;
     private final RunningSettings settings;
 
@@ -42,13 +42,14 @@ public final class SettingsRoutes implements Routes {
     private final String origin = UUID.randomUUID().toString();
 
     /** @param vertx the event loop of the management port */
-    public SettingsRoutes(Vertx vertx, String nodeName, Questions questions, Roster roster, RunningSettings settings) {
+    public SettingsRoutes(
+            Vertx vertx, String nodeName, ClusterRpc clusterRpc, Roster roster, RunningSettings settings) {
         this.vertx = vertx;
         this.nodeName = nodeName;
-        this.questions = questions;
+        this.clusterRpc = clusterRpc;
         this.roster = roster;
         this.settings = settings;
-        questions.on("configuration", (asked, answer) -> answer.accept(describe()));
+        clusterRpc.on("configuration", (asked, answer) -> answer.accept(describe()));
         onChange(CHANGE_SETTINGS, asked -> {
             settings.change(texts(asked.getJsonObject(CHANGES)));
             return new JsonObject();
@@ -63,7 +64,7 @@ public final class SettingsRoutes implements Routes {
     }
 
     private void onChange(String kind, UnaryOperator<JsonObject> change) {
-        questions.on(kind, (asked, answer) -> {
+        clusterRpc.on(kind, (asked, answer) -> {
             if (origin.equals(asked.getString(ORIGIN))) {
                 answer.accept(new JsonObject().put(ORIGIN, origin)); // applied before the broadcast
             } else {
@@ -104,7 +105,7 @@ public final class SettingsRoutes implements Routes {
 
     /** Broadcasts a change that this node has applied with the result {@code own}, even if it is isolated. */
     private void applyOnOthers(String kind, JsonObject request, JsonObject own, Consumer<ChangeResult> done) {
-        questions.ask(kind, request.put(ORIGIN, origin), answers -> {
+        clusterRpc.ask(kind, request.put(ORIGIN, origin), answers -> {
             List<JsonObject> all = new ArrayList<>(answers.all());
             List<String> silent = new ArrayList<>(answers.silent());
             if (!all.removeIf(reply -> reply.containsKey(ORIGIN))) {
@@ -121,7 +122,7 @@ public final class SettingsRoutes implements Routes {
             if (done.succeeded()) {
                 then.accept(done.result());
             } else if (done.cause() instanceof ConfigurationException mistake) {
-                context.fail(new RefusedRequest(String.valueOf(mistake.getMessage())));
+                context.fail(new ApiException(String.valueOf(mistake.getMessage())));
             } else {
                 context.fail(done.cause());
             }
@@ -148,7 +149,7 @@ public final class SettingsRoutes implements Routes {
             Responses.json(context, describe().put("node", nodeName));
             return;
         }
-        questions.ask("configuration", new JsonObject(), answers -> answers.all().stream()
+        clusterRpc.ask("configuration", new JsonObject(), answers -> answers.all().stream()
                 .filter(answer -> wanted.equals(answer.getString("node")))
                 .findFirst()
                 .ifPresentOrElse(
@@ -166,11 +167,11 @@ public final class SettingsRoutes implements Routes {
     private void change(RoutingContext context) {
         JsonObject body = context.body().asJsonObject();
         if (body == null || body.isEmpty()) {
-            throw new RefusedRequest(
+            throw new ApiException(
                     "the body takes a JSON object of keys and values, such as {\"log.level\": \"debug\"}");
         }
         Map<String, String> changes = texts(body);
-        Audit.setWhat(context, "changes " + String.join(", ", changes.keySet()));
+        AuditLog.setWhat(context, "changes " + String.join(", ", changes.keySet()));
         // Here first: a mistake is to change nothing anywhere.
         after(
                 context,
@@ -229,20 +230,20 @@ public final class SettingsRoutes implements Routes {
         JsonObject body = context.body().asJsonObject();
         String password = body == null ? "" : MessageJson.text(body, "password", "");
         if (password.isEmpty()) {
-            throw new RefusedRequest("the body takes a JSON object with the password, such as {\"password\": \"...\"}");
+            throw new ApiException("the body takes a JSON object with the password, such as {\"password\": \"...\"}");
         }
         // Other nodes get the hash, since not every cluster encrypts what its nodes tell each other.
         after(
                 context,
                 () -> settings.hash(user, password),
-                hash -> questions.ask(
+                hash -> clusterRpc.ask(
                         "set-user", new JsonObject().put(USER, user).put("hash", hash), answers -> result(answers)
                                 .send(context, new JsonObject())));
     }
 
     private void deleteUser(RoutingContext context) {
         String user = user(context);
-        questions.ask("delete-user", new JsonObject().put(USER, user), answers -> {
+        clusterRpc.ask("delete-user", new JsonObject().put(USER, user), answers -> {
             // An unknown user is an error only if no node knew it: this may be a retry, or nodes may share the file.
             if (result(answers).applied().stream().allMatch(reply -> reply.getBoolean(UNKNOWN_USER, false))) {
                 answers.all().stream()

@@ -32,7 +32,7 @@ final class StepRecorder {
     /** Whether a followed message was published by a followed client. Then all its steps count, else not those at other receivers. */
     private final Map<Long, Boolean> followed = new ConcurrentHashMap<>();
 
-    private final RecentSteps[] others = new RecentSteps[RINGS];
+    private final TraceRingBuffer[] others = new TraceRingBuffer[RINGS];
     private final TraceFilter filter;
 
     // Guarded by this.
@@ -47,7 +47,7 @@ final class StepRecorder {
     StepRecorder(TraceFilter filter) {
         this.filter = filter;
         for (int i = 0; i < RINGS; i++) {
-            others[i] = new RecentSteps();
+            others[i] = new TraceRingBuffer();
         }
     }
 
@@ -125,7 +125,7 @@ final class StepRecorder {
                 .forEach(message -> followed.putIfAbsent(((Number) message).longValue(), false));
         news.getJsonArray("published", new JsonArray()).forEach(message -> note(((Number) message).longValue(), true));
         if (filter.isOfClients()) {
-            for (RecentSteps ring : others) {
+            for (TraceRingBuffer ring : others) {
                 List<TraceStep> found = new ArrayList<>();
                 ring.take(this::isFollowed, found::add);
                 found.forEach(this::keep);

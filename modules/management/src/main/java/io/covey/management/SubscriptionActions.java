@@ -1,7 +1,7 @@
 package io.covey.management;
 
 import io.covey.broker.Node;
-import io.covey.broker.SessionAnswer;
+import io.covey.broker.SessionCallback;
 import io.covey.broker.SessionReport;
 import io.covey.connection.SubscriptionChange;
 import io.covey.protocol.ReasonCode;
@@ -25,13 +25,13 @@ final class SubscriptionActions {
 
     private final Vertx vertx;
     private final RunningBroker broker;
-    private final Questions questions;
+    private final ClusterRpc clusterRpc;
 
-    SubscriptionActions(Vertx vertx, RunningBroker broker, Questions questions) {
+    SubscriptionActions(Vertx vertx, RunningBroker broker, ClusterRpc clusterRpc) {
         this.vertx = vertx;
         this.broker = broker;
-        this.questions = questions;
-        questions.on(CHANGE, this::answer);
+        this.clusterRpc = clusterRpc;
+        clusterRpc.on(CHANGE, this::answer);
     }
 
     /** @param done gets null, or why it was not possible */
@@ -48,7 +48,7 @@ final class SubscriptionActions {
         Context own = vertx.getOrCreateContext();
         Consumer<@Nullable ReasonCode> changed =
                 reason -> own.runOnContext(back -> changed(clientId, action, tries, reason, done));
-        node.describe(clientId, new SessionAnswer() {
+        node.describe(clientId, new SessionCallback() {
             @Override
             public void found(SessionReport report) {
                 own.runOnContext(back -> changeFound(node, report, action, changed));
@@ -76,7 +76,7 @@ final class SubscriptionActions {
             return;
         }
         JsonObject asked = action.toJson().put("clientId", clientId).put("shard", owner.shard());
-        questions.ask(owner.node(), CHANGE, asked, answers -> {
+        clusterRpc.ask(owner.node(), CHANGE, asked, answers -> {
             String reason =
                     answers.all().isEmpty() ? null : answers.all().get(0).getString(REASON);
             changed.accept(reason == null ? null : ReasonCode.valueOf(reason));

@@ -1,10 +1,10 @@
 package io.covey.management;
 
 import io.covey.broker.Node;
-import io.covey.broker.ReceiversAnswer;
-import io.covey.broker.RetainedAnswer;
+import io.covey.broker.ReceiversCallback;
+import io.covey.broker.RetainedCallback;
 import io.covey.bucket.Result;
-import io.covey.management.Questions.Answers;
+import io.covey.management.ClusterRpc.Answers;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.Publish;
@@ -45,13 +45,13 @@ public final class TopicRoutes implements Routes {
     private static final byte[] NOTHING = {};
 
     private final RunningBroker broker;
-    private final Questions questions;
+    private final ClusterRpc clusterRpc;
 
     /** @param vertx the event loop of the management port */
-    public TopicRoutes(Vertx vertx, RunningBroker broker, Questions questions) {
+    public TopicRoutes(Vertx vertx, RunningBroker broker, ClusterRpc clusterRpc) {
         this.broker = broker;
-        this.questions = questions;
-        questions.on(RECEIVERS, (asked, answer) -> transientReceivers(vertx, asked, answer));
+        this.clusterRpc = clusterRpc;
+        clusterRpc.on(RECEIVERS, (asked, answer) -> transientReceivers(vertx, asked, answer));
     }
 
     @Override
@@ -70,11 +70,11 @@ public final class TopicRoutes implements Routes {
         Parameters parameters = Parameters.of(context);
         String topic = parameters.required("topic");
         if (TopicFilters.hasWildcard(topic)) {
-            throw new RefusedRequest("topic takes a Topic Name without + and #, not '" + topic + "'");
+            throw new ApiException("topic takes a Topic Name without + and #, not '" + topic + "'");
         }
         int max = (int) parameters.number("limit", LISTED, 1, LISTED_MAX);
         Context own = context.vertx().getOrCreateContext();
-        broker.demanded().findReceivers(topic, max, new ReceiversAnswer() {
+        broker.demanded().findReceivers(topic, max, new ReceiversCallback() {
             @Override
             public void found(int selected, List<Result.Receiver> first, int partitionsMissing) {
                 own.runOnContext(back -> askShards(context, topic, max, selected, first, partitionsMissing));
@@ -95,7 +95,7 @@ public final class TopicRoutes implements Routes {
             int durable,
             List<Result.Receiver> first,
             int partitionsMissing) {
-        questions.ask(RECEIVERS, new JsonObject().put("topic", topic).put("max", max), answers -> {
+        clusterRpc.ask(RECEIVERS, new JsonObject().put("topic", topic).put("max", max), answers -> {
             Set<JsonObject> all = new LinkedHashSet<>();
             first.forEach(receiver -> all.add(json(receiver)));
             int known = all.size();
@@ -178,7 +178,7 @@ public final class TopicRoutes implements Routes {
     private static String filter(@Nullable String given) {
         String filter = given == null ? "#" : given;
         if (!TopicFilters.isValidFilter(filter)) {
-            throw new RefusedRequest(
+            throw new ApiException(
                     "filter takes a Topic Filter such as sensors/+/state or sensors/#, not '" + filter + "'");
         }
         return filter;
@@ -194,7 +194,7 @@ public final class TopicRoutes implements Routes {
             int max,
             Consumer<Page> done) {
         Context own = context.vertx().getOrCreateContext();
-        broker.demanded().listRetained(filter, wanted, after == null ? "" : after, max, new RetainedAnswer() {
+        broker.demanded().listRetained(filter, wanted, after == null ? "" : after, max, new RetainedCallback() {
             @Override
             public void found(List<Message> messages, @Nullable String next, int partitionsMissing) {
                 own.runOnContext(back -> done.accept(new Page(messages, next, partitionsMissing)));
@@ -249,10 +249,10 @@ public final class TopicRoutes implements Routes {
     private void publish(RoutingContext context) {
         JsonObject body = context.body().asJsonObject();
         if (body == null) {
-            throw new RefusedRequest("the body takes a JSON object with topic and payload");
+            throw new ApiException("the body takes a JSON object with topic and payload");
         }
         Publish message = MessageJson.read(body);
-        Audit.setWhat(context, "publishes to " + message.topic());
+        AuditLog.setWhat(context, "publishes to " + message.topic());
         publish(context, List.of(message), outcome -> {
             ReasonCode reason = outcome.reasons().get(0);
             if (reason.isError()) {
@@ -271,9 +271,9 @@ public final class TopicRoutes implements Routes {
         });
     }
 
-    private void publish(RoutingContext context, List<Publish> messages, Consumer<Publishing.Outcome> done) {
+    private void publish(RoutingContext context, List<Publish> messages, Consumer<OperatorPublisher.Outcome> done) {
         Context own = context.vertx().getOrCreateContext();
-        Publishing.begin(
+        OperatorPublisher.begin(
                 broker.demanded(),
                 broker.firstLoop(),
                 new ArrayList<>(messages),

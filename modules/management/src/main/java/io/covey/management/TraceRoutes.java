@@ -19,18 +19,18 @@ public final class TraceRoutes implements Routes {
     private static final int UNAVAILABLE = 503;
 
     private final Vertx vertx;
-    private final Questions questions;
+    private final ClusterRpc clusterRpc;
     private final TraceSource source;
     private final String nodeName;
     private int readers;
 
     /** From now on this node takes part in traces of all nodes. */
-    public TraceRoutes(Vertx vertx, Questions questions, TraceSource source, String nodeName) {
+    public TraceRoutes(Vertx vertx, ClusterRpc clusterRpc, TraceSource source, String nodeName) {
         this.vertx = vertx;
-        this.questions = questions;
+        this.clusterRpc = clusterRpc;
         this.source = source;
         this.nodeName = nodeName;
-        new Traces(vertx, questions, source);
+        new Traces(vertx, clusterRpc, source);
     }
 
     @Override
@@ -44,16 +44,16 @@ public final class TraceRoutes implements Routes {
         int seconds = (int) given.number("seconds", SECONDS, 1, SECONDS_MAX);
         boolean events = "events".equals(given.oneOf("format", "events", List.of("events", "lines")));
         if (source.nodes().isEmpty()) {
-            throw new RefusedRequest(UNAVAILABLE, "this node does not serve at the moment; ask another one");
+            throw new ApiException(UNAVAILABLE, "this node does not serve at the moment; ask another one");
         }
         if (readers >= READERS_MAX) {
-            throw new RefusedRequest(
+            throw new ApiException(
                     UNAVAILABLE, "this node has " + READERS_MAX + " traces at a time; end one, or ask another node");
         }
         readers++;
         new TraceStream(
                         vertx,
-                        questions,
+                        clusterRpc,
                         source,
                         nodeName,
                         context.response(),
@@ -66,7 +66,7 @@ public final class TraceRoutes implements Routes {
 
     private static @Nullable String topic(@Nullable String given) {
         if (given != null && !TopicFilters.isValid(given)) {
-            throw new RefusedRequest(
+            throw new ApiException(
                     "topic takes a Topic Filter, where + and # stand alone between slashes and # is last, not '" + given
                             + "'");
         }

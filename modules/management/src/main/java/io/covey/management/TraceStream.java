@@ -1,6 +1,6 @@
 package io.covey.management;
 
-import io.covey.management.Questions.Answers;
+import io.covey.management.ClusterRpc.Answers;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonArray;
@@ -40,7 +40,7 @@ final class TraceStream {
     private static final int NUMBERED_MAX = 50_000;
 
     private final Vertx vertx;
-    private final Questions questions;
+    private final ClusterRpc clusterRpc;
     private final TraceSource source;
     private final String nodeName;
     private final HttpServerResponse response;
@@ -74,7 +74,7 @@ final class TraceStream {
      */
     TraceStream(
             Vertx vertx,
-            Questions questions,
+            ClusterRpc clusterRpc,
             TraceSource source,
             String nodeName,
             HttpServerResponse response,
@@ -83,7 +83,7 @@ final class TraceStream {
             boolean events,
             Runnable ended) {
         this.vertx = vertx;
-        this.questions = questions;
+        this.clusterRpc = clusterRpc;
         this.source = source;
         this.nodeName = nodeName;
         this.response = response;
@@ -132,7 +132,7 @@ final class TraceStream {
             JsonObject asked = question.copy().put("published", news.published).put("received", news.received);
             news.published = new JsonArray();
             news.received = new JsonArray();
-            questions.ask(node, Traces.KIND, asked, answers -> answered(node, news, answers));
+            clusterRpc.ask(node, Traces.KIND, asked, answers -> answered(node, news, answers));
         }
     }
 
@@ -141,7 +141,7 @@ final class TraceStream {
         if (over) {
             return;
         }
-        String name = questions.name(node);
+        String name = clusterRpc.name(node);
         if (answers.all().isEmpty()) {
             if (nodes.containsKey(node) && silent.add(name)) {
                 tell("missing", "node " + name + " does not answer: its steps are missing");
@@ -257,7 +257,7 @@ final class TraceStream {
             over = true;
             vertx.cancelTimer(timer);
             for (@Nullable Long node : nodes.keySet()) {
-                questions.ask(node, Traces.KIND, question.copy().put("end", true), answers -> {});
+                clusterRpc.ask(node, Traces.KIND, question.copy().put("end", true), answers -> {});
             }
             ended.run();
         }

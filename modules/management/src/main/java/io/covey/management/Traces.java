@@ -39,10 +39,10 @@ final class Traces implements NodeTracer.Sink {
         }
     }
 
-    Traces(Vertx vertx, Questions questions, TraceSource source) {
+    Traces(Vertx vertx, ClusterRpc clusterRpc, TraceSource source) {
         this.vertx = vertx;
         this.source = source;
-        questions.on(KIND, this::answer);
+        clusterRpc.on(KIND, this::answer);
     }
 
     private void answer(JsonObject asked, Consumer<JsonObject> answer) {

@@ -48,7 +48,7 @@ class AccessGuardTest {
         Router router = Router.router(vertx);
         router.get("/metrics").handler(guard::checkMetrics).handler(context -> context.end("metrics"));
         router.route().handler(guard::check);
-        new ContractRoutes("node", "cluster").mount(router);
+        new OpenApiRoutes("node", "cluster").mount(router);
         router.route().handler(context -> context.end("done"));
         HttpServer server = vertx.createHttpServer()
                 .requestHandler(router)
@@ -136,7 +136,7 @@ class AccessGuardTest {
     @Test
     void whoGuessesWaitsAndNobodyElse() throws Exception {
         int port = listen(named, true);
-        for (int i = 0; i < FailedLogins.FREE; i++) {
+        for (int i = 0; i < LoginRateLimiter.FREE; i++) {
             assertThat(status(port, "GET /api", basic("anna:guess" + i))).isEqualTo(401);
         }
 

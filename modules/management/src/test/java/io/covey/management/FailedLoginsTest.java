@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 class FailedLoginsTest {
-    private final FailedLogins failures = new FailedLogins();
+    private final LoginRateLimiter failures = new LoginRateLimiter();
 
     @Test
     void waitsDoubleUpToAMinuteAndEnd() {
-        for (int i = 1; i < FailedLogins.FREE; i++) {
+        for (int i = 1; i < LoginRateLimiter.FREE; i++) {
             failures.failed("a", 0);
             assertThat(failures.waitMillis("a", 0)).isZero();
         }
@@ -26,7 +26,7 @@ class FailedLoginsTest {
 
     @Test
     void theOldestAreForgottenWhenThereAreMany() {
-        for (int i = 0; i < FailedLogins.FREE; i++) {
+        for (int i = 0; i < LoginRateLimiter.FREE; i++) {
             failures.failed("a", 0);
         }
         for (int i = 0; i < 999; i++) {

@@ -3,13 +3,13 @@ package io.covey.management;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.LiveConnection;
-import io.covey.broker.SessionAnswer;
+import io.covey.broker.SessionCallback;
 import io.covey.broker.SessionReport;
-import io.covey.broker.SessionsAnswer;
+import io.covey.broker.SessionsCallback;
+import io.covey.bucket.MaintenanceCommand;
 import io.covey.bucket.Result.QueueFigures;
 import io.covey.bucket.Result.SessionDescription;
 import io.covey.bucket.SessionSelection;
-import io.covey.bucket.UpkeepCommand;
 import io.covey.connection.ConnectionEvent;
 import io.covey.connection.ConnectionView;
 import io.covey.control.EventLoop;
@@ -67,7 +67,7 @@ class ManagementServerTest {
         private boolean started;
         private volatile int drainSeconds;
         private volatile Consumer<String> consulted = what -> {};
-        private Consumer<SessionAnswer> answer = SessionAnswer::unknown;
+        private Consumer<SessionCallback> answer = SessionCallback::unknown;
 
         @Override
         public List<Condition> conditions() {
@@ -98,17 +98,17 @@ class ManagementServerTest {
         }
 
         @Override
-        public void list(SessionSelection selection, UpkeepCommand.Order order, int max, SessionsAnswer to) {
+        public void list(SessionSelection selection, MaintenanceCommand.Order order, int max, SessionsCallback to) {
             loops.get(0).submit(() -> to.found(0, List.of(), 0));
         }
 
         @Override
-        public void end(SessionSelection selection, SessionsAnswer to) {
+        public void end(SessionSelection selection, SessionsCallback to) {
             throw new AssertionError("not asked for");
         }
 
         @Override
-        public void describe(String clientId, SessionAnswer to) {
+        public void describe(String clientId, SessionCallback to) {
             asked.set(clientId);
             // Answers on another thread, as shards do.
             Thread answering = new Thread(() -> answer.accept(to));
@@ -184,7 +184,7 @@ class ManagementServerTest {
                         node,
                         node,
                         node,
-                        LonelyCluster.questions(vertx),
+                        LonelyCluster.clusterRpc(vertx),
                         List.of())
                 .toCompletionStage()
                 .toCompletableFuture()
@@ -222,7 +222,7 @@ class ManagementServerTest {
                         node,
                         node,
                         node,
-                        LonelyCluster.questions(vertx),
+                        LonelyCluster.clusterRpc(vertx),
                         List.of())
                 .toCompletionStage()
                 .toCompletableFuture()

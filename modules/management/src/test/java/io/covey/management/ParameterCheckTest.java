@@ -26,7 +26,7 @@ class ParameterCheckTest {
 
     static List<Operation> all() {
         List<Operation> all = new ArrayList<>();
-        JsonObject paths = ContractRoutes.document().toJsonObject().getJsonObject("paths");
+        JsonObject paths = OpenApiRoutes.document().toJsonObject().getJsonObject("paths");
         for (String path : paths.fieldNames()) {
             paths.getJsonObject(path)
                     .forEach(method -> all.add(new Operation(

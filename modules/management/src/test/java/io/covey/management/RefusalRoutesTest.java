@@ -14,7 +14,7 @@ class RefusalRoutesTest {
     @BeforeEach
     void open() throws Exception {
         ClientHistories histories = new ClientHistories(
-                management.vertx, management.questions, management.metrics.history(), management.health);
+                management.vertx, management.clusterRpc, management.metrics.history(), management.health);
         management.open(new NamedOperators(), new RefusalRoutes(histories));
         management.metrics.reportNotReached(
                 "web", "10.0.0.1:7", "websocket_path", "it asked for /x", "/mqtt is served");

@@ -2,7 +2,7 @@ package io.covey.management;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.covey.management.Questions.Answers;
+import io.covey.management.ClusterRpc.Answers;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -21,7 +21,7 @@ class RoutesTest {
 
     private static void echo(Router router) {
         router.post("/echo").handler(context -> {
-            Audit.setWhat(context, "says it again");
+            AuditLog.setWhat(context, "says it again");
             int times = (int) Parameters.of(context).number("times", 1, 1, 9);
             JsonObject body = context.body().asJsonObject();
             Responses.json(

@@ -2,11 +2,11 @@ package io.covey.management;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.covey.broker.SessionAnswer;
-import io.covey.broker.SessionsAnswer;
+import io.covey.broker.SessionCallback;
+import io.covey.broker.SessionsCallback;
+import io.covey.bucket.MaintenanceCommand;
 import io.covey.bucket.Result;
 import io.covey.bucket.SessionSelection;
-import io.covey.bucket.UpkeepCommand;
 import io.covey.control.EventLoop;
 import io.covey.observability.Health;
 import io.covey.observability.Sessions;
@@ -40,13 +40,13 @@ class SessionRoutesTest {
 
     private final Sessions sessions = new Sessions() {
         @Override
-        public void describe(String clientId, SessionAnswer answer) {
+        public void describe(String clientId, SessionCallback answer) {
             throw new AssertionError("not asked for");
         }
 
         @Override
-        public void list(SessionSelection selection, UpkeepCommand.Order order, int max, SessionsAnswer answer) {
-            asked.add(new UpkeepCommand.ListSessions(selection, order, max));
+        public void list(SessionSelection selection, MaintenanceCommand.Order order, int max, SessionsCallback answer) {
+            asked.add(new MaintenanceCommand.ListSessions(selection, order, max));
             if (unavailable.isEmpty()) {
                 answer.found(7, List.of(new Result.SessionLine("c", false, 0, 0xFFFF_FFFFL, 1, 2, 300, 4)), 1);
             } else {
@@ -55,7 +55,7 @@ class SessionRoutesTest {
         }
 
         @Override
-        public void end(SessionSelection selection, SessionsAnswer answer) {
+        public void end(SessionSelection selection, SessionsCallback answer) {
             asked.add(selection);
             answer.found(3, List.of(), 0);
         }
@@ -111,7 +111,8 @@ class SessionRoutesTest {
         JsonObject answer = ask(200, "GET", "");
 
         assertThat(asked)
-                .containsExactly(new UpkeepCommand.ListSessions(SessionSelection.ALL, UpkeepCommand.Order.ABSENT, 50));
+                .containsExactly(
+                        new MaintenanceCommand.ListSessions(SessionSelection.ALL, MaintenanceCommand.Order.ABSENT, 50));
         Object disconnectedAt = answer.getJsonArray("sessions").getJsonObject(0).remove("disconnectedAt");
         assertThat(Instant.parse((CharSequence) disconnectedAt))
                 .isBetween(Instant.EPOCH, Instant.EPOCH.plusSeconds(60));
@@ -137,8 +138,8 @@ class SessionRoutesTest {
         ask(200, "GET", "?order=queue&limit=3&match=a%2A%20b&absentSeconds=60");
 
         assertThat(asked)
-                .containsExactly(new UpkeepCommand.ListSessions(
-                        new SessionSelection("a* b", true, 60_000), UpkeepCommand.Order.QUEUE, 3));
+                .containsExactly(new MaintenanceCommand.ListSessions(
+                        new SessionSelection("a* b", true, 60_000), MaintenanceCommand.Order.QUEUE, 3));
     }
 
     @Test

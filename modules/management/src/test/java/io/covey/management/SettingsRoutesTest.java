@@ -2,7 +2,7 @@ package io.covey.management;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.covey.broker.PollResult;
+import io.covey.broker.ScatterGatherResult;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.ConfigurationLoader;
@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Cluster-wide changes, sent to node a of a cluster in which b runs and c is down. */
 class SettingsRoutesTest {
     private final TestPort port = new TestPort();
-    private final List<Questions> members = new ArrayList<>();
+    private final List<ClusterRpc> members = new ArrayList<>();
     private final AtomicBoolean serving = new AtomicBoolean(true);
     private final Node a = new Node();
     private final Node b = new Node();
@@ -93,24 +93,24 @@ class SettingsRoutesTest {
     }
 
     private SettingsRoutes routes(String name, Node node) {
-        Questions questions = new Questions(port.vertx, name, this::broadcast);
-        members.add(questions);
+        ClusterRpc clusterRpc = new ClusterRpc(port.vertx, name, this::broadcast);
+        members.add(clusterRpc);
         Roster roster = new Roster(name + ":1", List.of(), () -> 3);
         roster.update(List.of("a", "b", "c"));
-        return new SettingsRoutes(port.vertx, name, questions, roster, node);
+        return new SettingsRoutes(port.vertx, name, clusterRpc, roster, node);
     }
 
-    private void broadcast(@Nullable Long node, byte[] request, int millisMax, Consumer<PollResult> done) {
+    private void broadcast(@Nullable Long node, byte[] request, int millisMax, Consumer<ScatterGatherResult> done) {
         Map<Long, byte[]> replies = new LinkedHashMap<>();
         if (!serving.get()) {
-            done.accept(new PollResult(replies, List.of()));
+            done.accept(new ScatterGatherResult(replies, List.of()));
             return;
         }
-        for (Questions member : members) {
+        for (ClusterRpc member : members) {
             member.answer(request, reply -> {
                 replies.put((long) members.indexOf(member), reply);
                 if (replies.size() == members.size()) {
-                    done.accept(new PollResult(replies, List.of()));
+                    done.accept(new ScatterGatherResult(replies, List.of()));
                 }
             });
         }

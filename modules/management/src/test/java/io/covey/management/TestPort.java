@@ -1,9 +1,9 @@
 package io.covey.management;
 
-import io.covey.broker.SessionAnswer;
-import io.covey.broker.SessionsAnswer;
+import io.covey.broker.SessionCallback;
+import io.covey.broker.SessionsCallback;
+import io.covey.bucket.MaintenanceCommand;
 import io.covey.bucket.SessionSelection;
-import io.covey.bucket.UpkeepCommand;
 import io.covey.control.EventLoop;
 import io.covey.management.ManagementAccess.LocalTrust;
 import io.covey.observability.BrokerMetrics;
@@ -26,7 +26,7 @@ final class TestPort {
     private static final long PATIENCE_SECONDS = 30;
 
     final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
-    final Questions questions = LonelyCluster.questions(vertx);
+    final ClusterRpc clusterRpc = LonelyCluster.clusterRpc(vertx);
     final BrokerMetrics metrics = new BrokerMetrics();
     private final HttpClient client = HttpClient.newHttpClient();
 
@@ -54,17 +54,17 @@ final class TestPort {
         }
 
         @Override
-        public void describe(String clientId, SessionAnswer answer) {
+        public void describe(String clientId, SessionCallback answer) {
             answer.unknown();
         }
 
         @Override
-        public void list(SessionSelection selection, UpkeepCommand.Order order, int max, SessionsAnswer answer) {
+        public void list(SessionSelection selection, MaintenanceCommand.Order order, int max, SessionsCallback answer) {
             answer.unavailable("not asked for");
         }
 
         @Override
-        public void end(SessionSelection selection, SessionsAnswer answer) {
+        public void end(SessionSelection selection, SessionsCallback answer) {
             changes.add("end");
             answer.unavailable("not asked for");
         }
@@ -94,7 +94,7 @@ final class TestPort {
                         node,
                         node,
                         node,
-                        questions,
+                        clusterRpc,
                         List.of(routes))
                 .toCompletionStage()
                 .toCompletableFuture()

@@ -37,7 +37,7 @@ class TopicRoutesTest {
 
     @Test
     void aNodeThatHasNotServedYetSaysSo() throws Exception {
-        port.open(new NamedOperators(), new TopicRoutes(port.vertx, new StartingBroker(), port.questions));
+        port.open(new NamedOperators(), new TopicRoutes(port.vertx, new StartingBroker(), port.clusterRpc));
 
         for (String path : List.of("retained", "retained?olderSeconds=5", "subscribe?filter=a")) {
             assertThat(port.get("/api/v1/" + path).getString("error"))

@@ -86,7 +86,7 @@ class TraceRoutesTest {
     }
 
     private void open() throws Exception {
-        port.open(new NamedOperators(), new TraceRoutes(port.vertx, port.questions, source, "kitchen"));
+        port.open(new NamedOperators(), new TraceRoutes(port.vertx, port.clusterRpc, source, "kitchen"));
     }
 
     private Stream<String> read(String query) throws Exception {
@@ -163,7 +163,7 @@ class TraceRoutesTest {
     void aNodeThatIsNotAskedAnyMoreForgetsTheTrace() throws Exception {
         open();
 
-        port.questions.ask(Traces.KIND, new JsonObject().put("id", "of a dead node"), answers -> {});
+        port.clusterRpc.ask(Traces.KIND, new JsonObject().put("id", "of a dead node"), answers -> {});
         await(() -> source.tracer != null);
 
         await(() -> source.tracer == null);

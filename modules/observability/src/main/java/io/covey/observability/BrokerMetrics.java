@@ -5,10 +5,10 @@ import io.covey.broker.BrokerEvents;
 import io.covey.broker.ClientName;
 import io.covey.broker.DropReason;
 import io.covey.broker.NodeEvents;
-import io.covey.bucket.AbsentLosses;
-import io.covey.bucket.BucketFigures;
+import io.covey.bucket.BucketStatistics;
 import io.covey.bucket.Drop;
-import io.covey.bucket.Shortage;
+import io.covey.bucket.OfflineDropCounts;
+import io.covey.bucket.QuotaReason;
 import io.covey.connection.ConnectionEvent;
 import io.covey.protocol.ReasonCode;
 import io.micrometer.core.instrument.Meter;
@@ -77,8 +77,8 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         meters.show(
                 Metric.BUILD_INFO,
                 () -> 1,
-                Build.running().version(),
-                Build.running().commit(),
+                BuildInfo.running().version(),
+                BuildInfo.running().commit(),
                 Integer.toString(Runtime.version().feature()));
         registry.getPrometheusRegistry().register(meters);
         registry.config().meterFilter(MeterFilter.denyNameStartsWith("process.cpu.time")); // counts in nanoseconds
@@ -128,7 +128,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
      * @param heldBytesMax the bytes beyond which the node refuses publishes
      */
     public void addBuckets(
-            Supplier<BucketFigures> owned,
+            Supplier<BucketStatistics> owned,
             DoubleSupplier oldestQueuedSeconds,
             LongSupplier heldBytes,
             long heldBytesMax) {
@@ -428,7 +428,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         return name.toLowerCase(Locale.ROOT);
     }
 
-    void publishRefused(ReasonCode reason, @Nullable Shortage shortage) {
+    void publishRefused(ReasonCode reason, @Nullable QuotaReason shortage) {
         String why = shortage == null ? reason.name() : shortage.name() + "_FULL";
         meters.counter(Metric.PUBLISHES_REFUSED, lower(why)).increment();
     }
@@ -439,7 +439,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     }
 
     /** Counts messages that were evicted from offline sessions, and notes their filters for the log. */
-    public void reportAbsentLosses(AbsentLosses lost) {
+    public void reportAbsentLosses(OfflineDropCounts lost) {
         drops[DropReason.ABSENT_SESSION.ordinal()].add(lost.messages());
         dropLog.noteEvicted(lost);
     }

@@ -67,7 +67,7 @@ public final class ClientHistory {
      * @param times how often it has happened
      */
     public record Event(
-            Kind kind, String reason, String why, String remedy, ClientContact contact, long ageMillis, int times) {}
+            Kind kind, String reason, String why, String remedy, ClientEndpoint contact, long ageMillis, int times) {}
 
     /**
      * A client and its newest connection.
@@ -75,14 +75,14 @@ public final class ClientHistory {
      * @param connected whether this node has the connection
      * @param ageMillis how long ago the connection began
      */
-    public record Seen(String clientId, ClientContact contact, boolean connected, long ageMillis) {}
+    public record Seen(String clientId, ClientEndpoint contact, boolean connected, long ageMillis) {}
 
     /** A client id with one of its events. */
     public record ClientEvent(String clientId, Event event) {}
 
     /** Clients whose ids have the same remainder. Each stripe has a lock of its own, so that event loops seldom wait for each other. */
     private static final class Stripe {
-        private final Map<String, RememberedClient> connected = new HashMap<>();
+        private final Map<String, ClientHistoryEntry> connected = new HashMap<>();
         private final RecentClients away;
         private final RecentClients neverConnected;
 
@@ -93,21 +93,21 @@ public final class ClientHistory {
         }
 
         @Nullable
-        RememberedClient find(String key) {
-            RememberedClient present = connected.get(key);
+        ClientHistoryEntry find(String key) {
+            ClientHistoryEntry present = connected.get(key);
             present = present == null ? away.find(key) : present;
             return present == null ? neverConnected.find(key) : present;
         }
 
         /** Takes a client out, so that {@link #put} can place it according to what has happened. */
-        RememberedClient take(String key) {
-            RememberedClient present = connected.remove(key);
+        ClientHistoryEntry take(String key) {
+            ClientHistoryEntry present = connected.remove(key);
             present = present == null ? away.remove(key) : present;
             present = present == null ? neverConnected.remove(key) : present;
-            return present == null ? new RememberedClient() : present;
+            return present == null ? new ClientHistoryEntry() : present;
         }
 
-        void put(String key, RememberedClient client) {
+        void put(String key, ClientHistoryEntry client) {
             if (client.isConnected()) {
                 connected.put(key, client);
             } else if (client.contact() != null) {
@@ -117,7 +117,7 @@ public final class ClientHistory {
             }
         }
 
-        void each(BiConsumer<String, RememberedClient> action) {
+        void each(BiConsumer<String, ClientHistoryEntry> action) {
             connected.forEach(action);
             away.each(action);
             neverConnected.each(action);
@@ -143,14 +143,14 @@ public final class ClientHistory {
     }
 
     void connected(ClientName client) {
-        ClientContact contact = ClientContact.of(client);
+        ClientEndpoint contact = ClientEndpoint.of(client);
         change(client.clientId(), remembered -> remembered.connected(contact, millis.getAsLong()));
     }
 
     /** Notes that a client or its subscription was refused, or that its connection has ended. */
     void turnedAway(ClientName client, ConnectionEvent event, ReasonCode reason, String detail) {
         Kind kind = kind(event, reason);
-        ClientContact contact = ClientContact.of(client);
+        ClientEndpoint contact = ClientEndpoint.of(client);
         Refusal words = Refusal.inWords(event, reason, detail);
         String key = client.clientId().isEmpty() ? nameless(contact) : client.clientId();
         change(key, remembered -> {
@@ -163,16 +163,16 @@ public final class ClientHistory {
 
     /** Notes a connection that was closed before MQTT began. */
     void notReached(String listener, String remoteAddress, String reason, Refusal refusal) {
-        ClientContact contact = new ClientContact("", remoteAddress, listener, null);
+        ClientEndpoint contact = new ClientEndpoint("", remoteAddress, listener, null);
         change(
                 nameless(contact),
                 remembered -> remembered.add(Kind.REFUSED, reason, refusal, contact, millis.getAsLong()));
     }
 
-    private void change(String key, Consumer<RememberedClient> change) {
+    private void change(String key, Consumer<ClientHistoryEntry> change) {
         Stripe stripe = stripe(key);
         synchronized (stripe) {
-            RememberedClient client = stripe.take(key);
+            ClientHistoryEntry client = stripe.take(key);
             change.accept(client);
             stripe.put(key, client);
         }
@@ -187,7 +187,7 @@ public final class ClientHistory {
         };
     }
 
-    private static String nameless(ClientContact contact) {
+    private static String nameless(ClientEndpoint contact) {
         return NAMELESS + contact.listener() + NAMELESS + ClientLog.host(contact.address());
     }
 
@@ -200,7 +200,7 @@ public final class ClientHistory {
         Stripe stripe = stripe(clientId);
         long now = millis.getAsLong();
         synchronized (stripe) {
-            RememberedClient client = stripe.find(clientId);
+            ClientHistoryEntry client = stripe.find(clientId);
             return client == null ? List.of() : client.events(now);
         }
     }
@@ -212,7 +212,7 @@ public final class ClientHistory {
         for (String clientId : clientIds) {
             Stripe stripe = stripe(clientId);
             synchronized (stripe) {
-                RememberedClient client = stripe.find(clientId);
+                ClientHistoryEntry client = stripe.find(clientId);
                 if (client != null && client.contact() != null) {
                     all.add(client.seen(clientId, now));
                 }

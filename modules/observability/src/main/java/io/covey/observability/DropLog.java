@@ -1,7 +1,7 @@
 package io.covey.observability;
 
-import io.covey.bucket.AbsentLosses;
 import io.covey.bucket.Drop;
+import io.covey.bucket.OfflineDropCounts;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -57,7 +57,7 @@ final class DropLog {
     private final Consumer<String> warn;
     private final Map<Kind, Map<String, Pending>> sessions = new LinkedHashMap<>();
     private final Map<Kind, Pending> summaries = new HashMap<>();
-    private AbsentLosses evicted = new AbsentLosses();
+    private OfflineDropCounts evicted = new OfflineDropCounts();
     private volatile ToLongFunction<String> limits = key -> Long.MAX_VALUE;
 
     DropLog(Consumer<String> warn) {
@@ -110,7 +110,7 @@ final class DropLog {
     }
 
     /** Notes the subscriptions of evicted sessions. They identify a fleet whose client ids are random. */
-    synchronized void noteEvicted(AbsentLosses losses) {
+    synchronized void noteEvicted(OfflineDropCounts losses) {
         evicted.add(losses);
     }
 
@@ -120,7 +120,7 @@ final class DropLog {
         sessions.values().removeIf(Map::isEmpty);
         logDue(summaries.values().iterator(), nowNanos);
         if (evicted.messages() > 0 && summaries.keySet().stream().noneMatch(DropLog::isEviction)) {
-            evicted = new AbsentLosses();
+            evicted = new OfflineDropCounts();
         }
     }
 
@@ -182,7 +182,7 @@ final class DropLog {
         String filters = evicted.most(FILTERS_MAX).stream()
                 .map(filter -> ClientLog.shown(filter.getKey()))
                 .collect(Collectors.joining(",", " filters=", ""));
-        evicted = new AbsentLosses();
+        evicted = new OfflineDropCounts();
         return filters;
     }
 }

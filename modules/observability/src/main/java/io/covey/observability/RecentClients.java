@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Clients within a number of bytes. Those that were put here first are forgotten first. */
 final class RecentClients {
-    private final Map<String, RememberedClient> clients = new LinkedHashMap<>();
+    private final Map<String, ClientHistoryEntry> clients = new LinkedHashMap<>();
     private final long bytesMax;
     private long bytes;
 
@@ -17,31 +17,31 @@ final class RecentClients {
     }
 
     @Nullable
-    RememberedClient find(String key) {
+    ClientHistoryEntry find(String key) {
         return clients.get(key);
     }
 
     @Nullable
-    RememberedClient remove(String key) {
-        RememberedClient removed = clients.remove(key);
+    ClientHistoryEntry remove(String key) {
+        ClientHistoryEntry removed = clients.remove(key);
         bytes -= removed == null ? 0 : removed.bytes(key);
         return removed;
     }
 
     /** Adds a client that is not here. It must not change until it is removed, since it is counted with its present size. */
-    void put(String key, RememberedClient client) {
+    void put(String key, ClientHistoryEntry client) {
         clients.put(key, client);
         bytes += client.bytes(key);
-        Iterator<Map.Entry<String, RememberedClient>> oldest =
+        Iterator<Map.Entry<String, ClientHistoryEntry>> oldest =
                 clients.entrySet().iterator();
         while (bytes > bytesMax && oldest.hasNext()) {
-            Map.Entry<String, RememberedClient> forgotten = oldest.next();
+            Map.Entry<String, ClientHistoryEntry> forgotten = oldest.next();
             bytes -= forgotten.getValue().bytes(forgotten.getKey());
             oldest.remove();
         }
     }
 
-    void each(BiConsumer<String, RememberedClient> action) {
+    void each(BiConsumer<String, ClientHistoryEntry> action) {
         clients.forEach(action);
     }
 }

@@ -4,7 +4,7 @@ import io.covey.broker.BrokerEvents;
 import io.covey.broker.ClientName;
 import io.covey.broker.DropReason;
 import io.covey.bucket.Drop;
-import io.covey.bucket.Shortage;
+import io.covey.bucket.QuotaReason;
 import io.covey.connection.ConnectionEvent;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
@@ -173,7 +173,7 @@ final class ShardMetrics implements BrokerEvents {
     }
 
     @Override
-    public void publishRefused(ReasonCode reason, @Nullable Shortage shortage) {
+    public void publishRefused(ReasonCode reason, @Nullable QuotaReason shortage) {
         node.publishRefused(reason, shortage);
     }
 

@@ -1,7 +1,7 @@
 package io.covey.observability;
 
 import io.covey.storage.StorageEvents;
-import io.covey.storage.StorageFigures;
+import io.covey.storage.StorageStatistics;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
@@ -54,7 +54,7 @@ public final class StorageMetrics implements StorageEvents {
     }
 
     /** Adds the sizes of the directory. */
-    public void watch(Supplier<StorageFigures> figures) {
+    public void watch(Supplier<StorageStatistics> figures) {
         meters.show(Metric.STORAGE_LOG_BYTES, () -> figures.get().logBytes());
         meters.show(Metric.STORAGE_SNAPSHOT_BYTES, () -> figures.get().snapshotBytes());
         meters.show(Metric.STORAGE_SNAPSHOT_AGE_SECONDS, () -> figures.get().oldestSnapshotMillis() / 1000.0);

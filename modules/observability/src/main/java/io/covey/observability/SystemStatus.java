@@ -18,7 +18,7 @@ public final class SystemStatus {
     private static final long MILLIS_PER_SECOND = 1_000;
 
     /** The place of the connected bridges, one bit each, behind the figures. */
-    private static final int BRIDGES = Figure.values().length;
+    private static final int BRIDGES = ClusterStatistic.values().length;
 
     private final BrokerMetrics metrics;
     private final Tree broker = new Tree("$SYS/broker/");
@@ -27,7 +27,7 @@ public final class SystemStatus {
     /** The topics below one prefix, with the averages that must be remembered between two calls. */
     private static final class Tree {
         private final String root;
-        private final Map<Figure, Load> loads = new EnumMap<>(Figure.class);
+        private final Map<ClusterStatistic, LoadAverage> loads = new EnumMap<>(ClusterStatistic.class);
         private long lastMillis;
         private long connectedMax;
 
@@ -43,8 +43,8 @@ public final class SystemStatus {
 
     /** The counts of this node, for the sums of the cluster. Any thread may ask. */
     public long[] figures() {
-        long[] values = new long[Figure.values().length + 1];
-        for (Figure figure : Figure.values()) {
+        long[] values = new long[ClusterStatistic.values().length + 1];
+        for (ClusterStatistic figure : ClusterStatistic.values()) {
             values[figure.ordinal()] = figure.of(metrics.meters());
         }
         values[BRIDGES] = metrics.connectedBridges();
@@ -61,7 +61,7 @@ public final class SystemStatus {
     public List<Message> messages(List<long[]> members, long uptimeMillis, long clusterMillis) {
         List<Message> messages = new ArrayList<>();
         Tree own = broker;
-        tell(own.root + "version", "covey version " + Build.running().version(), clusterMillis, messages);
+        tell(own.root + "version", "covey version " + BuildInfo.running().version(), clusterMillis, messages);
         tell(own.root + "uptime", uptimeMillis / MILLIS_PER_SECOND + " seconds", clusterMillis, messages);
         Runtime runtime = Runtime.getRuntime();
         tell(own.root + "heap/current", runtime.totalMemory() - runtime.freeMemory(), clusterMillis, messages);
@@ -86,7 +86,7 @@ public final class SystemStatus {
     }
 
     private static long[] sum(List<long[]> members) {
-        long[] sum = new long[Figure.values().length];
+        long[] sum = new long[ClusterStatistic.values().length];
         for (long[] values : members) {
             for (int i = 0; i < Math.min(sum.length, values.length); i++) {
                 sum[i] += values[i];
@@ -98,18 +98,18 @@ public final class SystemStatus {
     private static void tell(Tree tree, long[] values, long uptimeMillis, long clusterMillis, List<Message> to) {
         long elapsedMillis = uptimeMillis - tree.lastMillis;
         tree.lastMillis = uptimeMillis;
-        tree.connectedMax = Math.max(tree.connectedMax, values[Figure.CLIENTS_CONNECTED.ordinal()]);
+        tree.connectedMax = Math.max(tree.connectedMax, values[ClusterStatistic.CLIENTS_CONNECTED.ordinal()]);
         tell(tree.root + "clients/maximum", tree.connectedMax, clusterMillis, to);
-        for (Figure figure : Figure.values()) {
+        for (ClusterStatistic figure : ClusterStatistic.values()) {
             long value = values[figure.ordinal()];
             figure.topics().forEach(topic -> tell(tree.root + topic, value, clusterMillis, to));
             if (figure.load().isEmpty()) {
                 continue;
             }
-            Load load = tree.loads.computeIfAbsent(figure, first -> new Load(value));
+            LoadAverage load = tree.loads.computeIfAbsent(figure, first -> new LoadAverage(value));
             load.next(value, elapsedMillis);
-            for (int i = 0; i < Load.averages(); i++) {
-                String topic = tree.root + "load/" + figure.load() + "/" + Load.minutes(i) + "min";
+            for (int i = 0; i < LoadAverage.averages(); i++) {
+                String topic = tree.root + "load/" + figure.load() + "/" + LoadAverage.minutes(i) + "min";
                 tell(topic, String.format(Locale.ROOT, "%.2f", load.perMinute(i)), clusterMillis, to);
             }
         }

@@ -1,6 +1,6 @@
 package io.covey.observability;
 
-import io.covey.broker.SessionAnswer;
+import io.covey.broker.SessionCallback;
 import io.covey.broker.SessionReport;
 import java.util.HashMap;
 import java.util.Map;
@@ -49,7 +49,7 @@ final class TakeoverLog {
             }
             return;
         }
-        known.describe(clientId, new SessionAnswer() {
+        known.describe(clientId, new SessionCallback() {
             @Override
             public void found(SessionReport report) {
                 String address = report.live() == null ? "" : report.live().remoteAddress();

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.BrokerEvents;
 import io.covey.broker.DropReason;
-import io.covey.bucket.BucketFigures;
-import io.covey.bucket.Shortage;
+import io.covey.bucket.BucketStatistics;
+import io.covey.bucket.QuotaReason;
 import io.covey.connection.ConnectionEvent;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
@@ -20,7 +20,7 @@ class BrokerMetricsTest {
         metrics.connection("tcp", "client-1", ConnectionEvent.CONNECTED, ReasonCode.SUCCESS);
         metrics.ofShard(0).publishReceived(QoS.AT_LEAST_ONCE, 100);
         metrics.countDropped(DropReason.QUEUE_FULL, 3);
-        metrics.publishRefused(ReasonCode.QUOTA_EXCEEDED, Shortage.BUCKET);
+        metrics.publishRefused(ReasonCode.QUOTA_EXCEEDED, QuotaReason.BUCKET);
         metrics.publishRefused(ReasonCode.NOT_AUTHORIZED, null);
         metrics.lease(true);
 
@@ -91,12 +91,12 @@ class BrokerMetricsTest {
 
     @Test
     void whatBucketsHoldIsShown() {
-        BucketFigures figures = new BucketFigures(
-                new BucketFigures.Sessions(1, 2, 16),
-                new BucketFigures.Subscriptions(3, 15),
-                new BucketFigures.Queues(4, 5),
-                new BucketFigures.Retained(6, 7),
-                new BucketFigures.Losses(10, 11, 12, 13, 14),
+        BucketStatistics figures = new BucketStatistics(
+                new BucketStatistics.Sessions(1, 2, 16),
+                new BucketStatistics.Subscriptions(3, 15),
+                new BucketStatistics.Queues(4, 5),
+                new BucketStatistics.Retained(6, 7),
+                new BucketStatistics.Losses(10, 11, 12, 13, 14),
                 8,
                 9);
         metrics.addBuckets(() -> figures.plus(figures), () -> 2.5, () -> 99, 100);

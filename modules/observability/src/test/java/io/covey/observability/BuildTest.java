@@ -11,14 +11,14 @@ class BuildTest {
     void theCommitIsThatOfTheArchiveOrOfTheClone() {
         String archive = "# a comment\ncommit=0123456789abcdef0123456789abcdef01234567\ntime=1798000000\n";
 
-        assertThat(Build.commit(archive, "")).isEqualTo("0123456789ab");
-        assertThat(Build.commit(TEMPLATE, "0123456789ab-changed\n")).isEqualTo("0123456789ab-changed");
-        assertThat(Build.commit(TEMPLATE, "")).isEqualTo("unknown");
+        assertThat(BuildInfo.commit(archive, "")).isEqualTo("0123456789ab");
+        assertThat(BuildInfo.commit(TEMPLATE, "0123456789ab-changed\n")).isEqualTo("0123456789ab-changed");
+        assertThat(BuildInfo.commit(TEMPLATE, "")).isEqualTo("unknown");
     }
 
     /** An archive may be unpacked within a clone of something else. */
     @Test
     void theCommitOfTheArchiveIsTheStrongerOne() {
-        assertThat(Build.commit("commit=0123456789abcdef", "fedcba987654")).isEqualTo("0123456789ab");
+        assertThat(BuildInfo.commit("commit=0123456789abcdef", "fedcba987654")).isEqualTo("0123456789ab");
     }
 }

@@ -57,14 +57,14 @@ class ClientHistoryTest {
     @Test
     void ofRefusedSubscriptionsTheNewestIsRemembered() {
         history.connected(lamp(1));
-        for (int i = 1; i <= RememberedClient.EVENTS_MAX; i++) {
+        for (int i = 1; i <= ClientHistoryEntry.EVENTS_MAX; i++) {
             history.turnedAway(lamp(1), ConnectionEvent.SUBSCRIPTION_REFUSED, ReasonCode.NOT_AUTHORIZED, "secret/" + i);
         }
 
         List<Event> events = history.events("lamp");
         assertThat(events).extracting(Event::kind).containsExactly(Kind.SUBSCRIPTION_REFUSED, Kind.CONNECTED);
-        assertThat(events.get(0).why()).endsWith("'secret/" + RememberedClient.EVENTS_MAX + "'");
-        assertThat(events.get(0).times()).isEqualTo(RememberedClient.EVENTS_MAX);
+        assertThat(events.get(0).why()).endsWith("'secret/" + ClientHistoryEntry.EVENTS_MAX + "'");
+        assertThat(events.get(0).times()).isEqualTo(ClientHistoryEntry.EVENTS_MAX);
         assertThat(history.refusals(each -> true, 10)).isEmpty();
     }
 

@@ -2,9 +2,9 @@ package io.covey.observability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.covey.bucket.AbsentLosses;
 import io.covey.bucket.Drop;
 import io.covey.bucket.Drop.Cause;
+import io.covey.bucket.OfflineDropCounts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -103,7 +103,7 @@ class DropLogTest {
 
     @Test
     void theSummaryOfEvictionsNamesTheFilters() {
-        AbsentLosses losses = new AbsentLosses();
+        OfflineDropCounts losses = new OfflineDropCounts();
         losses.count(List.of("plant/#"), 30);
         log.noteEvicted(losses);
         for (int i = 0; i < 30; i++) {

@@ -2,7 +2,7 @@ package io.covey.observability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.covey.storage.StorageFigures;
+import io.covey.storage.StorageStatistics;
 import org.junit.jupiter.api.Test;
 
 class StorageMetricsTest {
@@ -11,7 +11,7 @@ class StorageMetricsTest {
 
     @Test
     void theDiskShowsInTheNodesPage() {
-        metrics.watch(() -> new StorageFigures(100, 200, 3_000, 400, 500, false));
+        metrics.watch(() -> new StorageStatistics(100, 200, 3_000, 400, 500, false));
         metrics.recovered(29, 1, 2);
         metrics.watchRecovery(() -> true);
         metrics.watchLost(() -> 2);

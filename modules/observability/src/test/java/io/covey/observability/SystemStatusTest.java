@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.covey.broker.DropReason;
-import io.covey.bucket.BucketFigures;
+import io.covey.bucket.BucketStatistics;
 import io.covey.connection.ConnectionEvent;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
@@ -100,17 +100,17 @@ class SystemStatusTest {
                 .containsEntry("$SYS/broker/uptime", "61 seconds")
                 .containsEntry(
                         "$SYS/broker/version",
-                        "covey version " + Build.running().version());
+                        "covey version " + BuildInfo.running().version());
     }
 
     @Test
     void valuesAreThoseOfTheMetricsAndOfAllMembersTogether() {
-        BucketFigures figures = new BucketFigures(
-                new BucketFigures.Sessions(9, 4, 0),
-                new BucketFigures.Subscriptions(30, 6),
-                new BucketFigures.Queues(100, 1_000),
-                new BucketFigures.Retained(5, 50),
-                BucketFigures.NONE.losses(),
+        BucketStatistics figures = new BucketStatistics(
+                new BucketStatistics.Sessions(9, 4, 0),
+                new BucketStatistics.Subscriptions(30, 6),
+                new BucketStatistics.Queues(100, 1_000),
+                new BucketStatistics.Retained(5, 50),
+                BucketStatistics.NONE.losses(),
                 0,
                 0);
         metrics.addBuckets(() -> figures, () -> 0, () -> 0, 1);
@@ -153,7 +153,7 @@ class SystemStatusTest {
     @Test
     void anotherReleaseMayCountMoreOrLess() {
         long[] fewer = {5};
-        long[] more = new long[Figure.values().length + 3];
+        long[] more = new long[ClusterStatistic.values().length + 3];
 
         assertThat(told(List.of(status.figures(), fewer, more), 1_000))
                 .containsEntry("$SYS/cluster/clients/connected", "5")
@@ -162,7 +162,7 @@ class SystemStatusTest {
 
     @Test
     void loadIsPerMinuteAndFadesWithTime() {
-        Load load = new Load(100);
+        LoadAverage load = new LoadAverage(100);
         load.next(200, 60_000);
         assertThat(load.perMinute(0)).isCloseTo(100 * (1 - Math.exp(-1)), within(0.001));
         assertThat(load.perMinute(2)).isCloseTo(100 * (1 - Math.exp(-1 / 15.0)), within(0.001));

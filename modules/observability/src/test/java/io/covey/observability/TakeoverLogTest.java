@@ -3,13 +3,13 @@ package io.covey.observability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.LiveConnection;
-import io.covey.broker.SessionAnswer;
+import io.covey.broker.SessionCallback;
 import io.covey.broker.SessionReport;
-import io.covey.broker.SessionsAnswer;
+import io.covey.broker.SessionsCallback;
+import io.covey.bucket.MaintenanceCommand;
 import io.covey.bucket.Result.QueueFigures;
 import io.covey.bucket.Result.SessionDescription;
 import io.covey.bucket.SessionSelection;
-import io.covey.bucket.UpkeepCommand;
 import io.covey.connection.ConnectionView;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.routing.ShardAddress;
@@ -29,7 +29,7 @@ class TakeoverLogTest {
     void ask() {
         log.ask(new Sessions() {
             @Override
-            public void describe(String clientId, SessionAnswer answer) {
+            public void describe(String clientId, SessionCallback answer) {
                 asked++;
                 if (holder.isEmpty()) {
                     answer.unknown();
@@ -39,12 +39,13 @@ class TakeoverLogTest {
             }
 
             @Override
-            public void list(SessionSelection selection, UpkeepCommand.Order order, int max, SessionsAnswer answer) {
+            public void list(
+                    SessionSelection selection, MaintenanceCommand.Order order, int max, SessionsCallback answer) {
                 throw new AssertionError("not asked for");
             }
 
             @Override
-            public void end(SessionSelection selection, SessionsAnswer answer) {
+            public void end(SessionSelection selection, SessionsCallback answer) {
                 throw new AssertionError("not asked for");
             }
         });

@@ -1,6 +1,6 @@
 package io.covey.outbound;
 
-import io.covey.tls.RemoteAuthorities;
+import io.covey.tls.RemoteTrustManager;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
@@ -73,7 +73,7 @@ public final class HttpEndpoint implements AutoCloseable {
         this.releaseVertx = releaseVertx;
         this.context = vertx.getOrCreateContext();
         this.client = vertx.createHttpClient(options(settings), new PoolOptions().setHttp1MaxSize(connections));
-        RemoteAuthorities trusted = settings.trusted;
+        RemoteTrustManager trusted = settings.trusted;
         this.reloadTimer = trusted == null
                 ? -1
                 : vertx.setPeriodic(

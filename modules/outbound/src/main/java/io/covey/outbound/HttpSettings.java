@@ -3,7 +3,7 @@ package io.covey.outbound;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.tls.CertificateException;
-import io.covey.tls.RemoteAuthorities;
+import io.covey.tls.RemoteTrustManager;
 import io.vertx.core.net.ProxyOptions;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class HttpSettings {
     final HttpUrl url;
     final int timeoutMillis;
-    final @Nullable RemoteAuthorities trusted;
+    final @Nullable RemoteTrustManager trusted;
 
     /** The value of the Authorization header, or the empty string. */
     final String authorization;
@@ -61,10 +61,10 @@ public final class HttpSettings {
         return proxy;
     }
 
-    private static @Nullable RemoteAuthorities trusted(Configuration configuration, String key) {
+    private static @Nullable RemoteTrustManager trusted(Configuration configuration, String key) {
         String file = configuration.text(key);
         try {
-            return file.isEmpty() ? null : RemoteAuthorities.read(Path.of(file));
+            return file.isEmpty() ? null : RemoteTrustManager.read(Path.of(file));
         } catch (CertificateException unusable) {
             throw configuration.unusable(key, unusable);
         }

@@ -42,7 +42,7 @@ record RouteNode(
     }
 
     /** A copy of this trie with other destinations for a filter, of which {@code from} is the next level; null removes the filter. */
-    RouteNode with(String filter, int from, @Nullable Destinations destinations, Common<RouteNode> common) {
+    RouteNode with(String filter, int from, @Nullable Destinations destinations, Interner<RouteNode> common) {
         int added = destinations == null ? 0 : 1;
         if (from > filter.length()) {
             return new RouteNode(children, plus, destinations, rest, filters + added - (own == null ? 0 : 1));

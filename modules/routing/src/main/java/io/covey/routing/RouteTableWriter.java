@@ -34,9 +34,9 @@ public final class RouteTableWriter {
     private RouteTable current = RouteTable.EMPTY;
     private boolean changed;
     /** Most filters have the same few destinations as many others. */
-    private final Common<Destinations> commonDestinations = new Common<>();
+    private final Interner<Destinations> commonDestinations = new Interner<>();
 
-    private final Common<RouteNode> commonNodes = new Common<>();
+    private final Interner<RouteNode> commonNodes = new Interner<>();
 
     /** The routes of one partition or shard: its filters. Their flags are in the table's {@link Destinations}. */
     private static final class Source {

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class RouteNodeTest {
     private static final Destinations PARTITION = Destinations.NONE.withPartition(1);
 
-    private final Common<RouteNode> common = new Common<>();
+    private final Interner<RouteNode> common = new Interner<>();
     private RouteNode root = RouteNode.EMPTY;
 
     private void put(String filter, Destinations destinations) {

@@ -2,7 +2,7 @@ package io.covey.server;
 
 import io.covey.broker.BucketGateway;
 import io.covey.broker.Node;
-import io.covey.cluster.HandOver;
+import io.covey.cluster.PartitionDrain;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeLink;
 import io.covey.control.SteadyClock;
@@ -73,7 +73,7 @@ interface Backend {
     byte @Nullable [] backupOf(int partition) throws InterruptedException;
 
     /** Moves the buckets to other nodes; null for a node without a cluster. */
-    default @Nullable HandOver handOver() {
+    default @Nullable PartitionDrain handOver() {
         return null;
     }
 

@@ -11,7 +11,7 @@ final class CertificateWatch {
 
     private final ServerSettings settings;
     private final NodeBridges bridges;
-    private final ExpiryLog log = new ExpiryLog(InstantSource.system());
+    private final CertificateExpiryLog log = new CertificateExpiryLog(InstantSource.system());
 
     private CertificateWatch(ServerSettings settings, NodeBridges bridges) {
         this.settings = settings;

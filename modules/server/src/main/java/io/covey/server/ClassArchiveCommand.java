@@ -60,7 +60,7 @@ final class ClassArchiveCommand implements Runnable {
         try {
             Path data = Files.createTempDirectory("covey-class-archive");
             List<Map<String, String>> all = settings(data);
-            Companions others = new Companions(data, all.subList(1, nodes));
+            WarmUpNodes others = new WarmUpNodes(data, all.subList(1, nodes));
             ServerProcess process =
                     new ServerProcess(ServerSettings.of(ConfigurationLoader.load(all.get(0), "covey class-archive")));
             Runtime.getRuntime().addShutdownHook(new Thread(() -> {
@@ -124,7 +124,7 @@ final class ClassArchiveCommand implements Runnable {
         return ports;
     }
 
-    private static void endOnceStarted(CoveyServer server, Companions others, List<Map<String, String>> all) {
+    private static void endOnceStarted(CoveyServer server, WarmUpNodes others, List<Map<String, String>> all) {
         try {
             for (int node = 0; node < others.count(); node++) {
                 others.awaitPort(node, TCP_PORT); // first, since this node does not start without them
@@ -133,11 +133,11 @@ final class ClassArchiveCommand implements Runnable {
                 Thread.sleep(POLL_MILLIS);
             }
             int port = port(all.get(0));
-            new Rehearsal(port, port(all.get(all.size() - 1))).run(USED_MILLIS);
+            new WarmUp(port, port(all.get(all.size() - 1))).run(USED_MILLIS);
             for (int node = 0; node < others.count(); node++) {
                 others.kill(node);
                 int survivor = others.count() - node;
-                new Rehearsal(port, port(all.get(survivor))).run(TAKEOVER_MILLIS);
+                new WarmUp(port, port(all.get(survivor))).run(TAKEOVER_MILLIS);
                 others.start(node);
                 others.awaitPort(node, TCP_PORT);
             }

@@ -6,7 +6,7 @@ import io.covey.bucket.Bucket;
 import io.covey.cluster.ClusterListener;
 import io.covey.cluster.ClusterNode;
 import io.covey.cluster.ClusterSettings;
-import io.covey.cluster.HandOver;
+import io.covey.cluster.PartitionDrain;
 import io.covey.config.ConfigurationException;
 import io.covey.control.EventLoop;
 import io.covey.control.MembershipView;
@@ -265,7 +265,7 @@ final class ClusterBackend implements Backend {
     }
 
     @Override
-    public @Nullable HandOver handOver() {
+    public @Nullable PartitionDrain handOver() {
         ClusterNode running = member;
         return running == null ? null : running.handOver();
     }

@@ -1,8 +1,8 @@
 package io.covey.server;
 
 import io.covey.access.AccessRules;
-import io.covey.auth.LogIn;
-import io.covey.auth.VerifiedPasswords;
+import io.covey.auth.AuthenticatorChain;
+import io.covey.auth.VerifiedPasswordCache;
 import io.covey.broker.Authenticator;
 import io.covey.broker.Node;
 import io.covey.cluster.ClusterSettings;
@@ -60,7 +60,7 @@ final class CoveyServer implements Drain, Reload.Target {
     }
 
     private final ServerSettings settings;
-    private final Surroundings surroundings;
+    private final Environment environment;
     private final BrokerMetrics metrics = new BrokerMetrics();
     /** Has an event loop of its own, so that requests to the management port do not delay clients. */
     private final Vertx managementVertx;
@@ -70,27 +70,27 @@ final class CoveyServer implements Drain, Reload.Target {
     private final FileDescriptors descriptors;
     private final RunningNode running;
     private final Backend backend;
-    private final Leaving leaving;
-    private final Answers answers = new Answers(System::nanoTime);
+    private final GracefulLeave gracefulLeave;
+    private final ReadinessProbe readinessProbe = new ReadinessProbe(System::nanoTime);
     private final NodeHealth health;
-    private final NodeFigures figures;
-    private final VerifiedPasswords passwords;
+    private final NodeStatistics figures;
+    private final VerifiedPasswordCache passwords;
     private final ManagementPort management;
     private final SecureRandom random = new SecureRandom();
     private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
     private final CountDownLatch ended = new CountDownLatch(1);
 
     private volatile SessionSettings sessions;
-    private volatile @Nullable LogIn logIn;
+    private volatile @Nullable AuthenticatorChain logIn;
     private volatile @Nullable NodeBridges bridges;
     private volatile @Nullable Thread runner;
     private volatile boolean failed;
 
-    CoveyServer(ServerSettings settings, Surroundings surroundings) {
+    CoveyServer(ServerSettings settings, Environment environment) {
         this.settings = settings;
         this.sessions = settings.node().session();
-        this.surroundings = surroundings;
-        this.managementVertx = LocalBackend.vertx(1, 1, !surroundings.hasManagementPort());
+        this.environment = environment;
+        this.managementVertx = LocalBackend.vertx(1, 1, !environment.hasManagementPort());
         this.load = new BucketLoad(
                 settings.partitions(),
                 settings.bucketMemoryBytes(),
@@ -105,12 +105,12 @@ final class CoveyServer implements Drain, Reload.Target {
         this.descriptors = FileDescriptors.ofProcess(gate);
         this.running =
                 new RunningNode(settings.node().membership().minimumMembers(), load::watchBy, this::clusterMillis);
-        this.passwords = PasswordNews.passwords(settings.cluster());
+        this.passwords = AuthCacheSync.passwords(settings.cluster());
         this.management = new ManagementPort(managementVertx, settings, metrics, passwords);
-        this.backend = surroundings.backend(settings, load, metrics);
-        this.leaving = new Leaving(backend, gate::connections, surroundings::tell);
-        this.health = new NodeHealth(running, backend, leaving, answers);
-        this.figures = new NodeFigures(settings, metrics, load, gate, running, backend);
+        this.backend = environment.backend(settings, load, metrics);
+        this.gracefulLeave = new GracefulLeave(backend, gate::connections, environment::tell);
+        this.health = new NodeHealth(running, backend, gracefulLeave, readinessProbe);
+        this.figures = new NodeStatistics(settings, metrics, load, gate, running, backend);
     }
 
     /** Returns the active value of a limit, which differs from the configured one if it is derived or was reloaded. */
@@ -130,15 +130,15 @@ final class CoveyServer implements Drain, Reload.Target {
     /** Runs the node until {@link #stop}. Throws if the node cannot start or go on. */
     void run() {
         runner = Thread.currentThread();
-        figures.show(health, answers);
+        figures.show(health, readinessProbe);
         try {
             settings.management().check(settings.configuration());
-            LogIn byMethods = settings.auth()
+            AuthenticatorChain byMethods = settings.auth()
                     .open(AccessRules.open(settings.configuration(), metrics::reportNotPermitted), passwords);
             logIn = byMethods;
             long incarnation = random.nextLong() >>> 1;
             backend.begin(incarnation);
-            if (surroundings.hasManagementPort()) { // first, so that operators can see why the next steps take long
+            if (environment.hasManagementPort()) { // first, so that operators can see why the next steps take long
                 await(management.open(
                         descriptors.managementConnectionsMax(),
                         health,
@@ -148,7 +148,7 @@ final class CoveyServer implements Drain, Reload.Target {
                         new NodeBackup(settings.partitions(), backend, running)));
             }
             if (settings.cluster() != null) {
-                surroundings.waitsForOthers(); // whoever starts several nodes in turn is not to wait here
+                environment.waitsForOthers(); // whoever starts several nodes in turn is not to wait here
             }
             managementVertx.setPeriodic(REPETITIONS_MILLIS, timer -> metrics.logRepetitions());
             Vertx vertx = backend.start();
@@ -162,9 +162,9 @@ final class CoveyServer implements Drain, Reload.Target {
             health.watch(opened);
             figures.publishFromNowOn(vertx);
             watchClock();
-            managementVertx.setPeriodic(Answers.LOOK_MILLIS, timer -> {
-                if (leaving.takesClients()) { // a node that leaves refuses its own test too
-                    answers.look();
+            managementVertx.setPeriodic(ReadinessProbe.LOOK_MILLIS, timer -> {
+                if (gracefulLeave.takesClients()) { // a node that leaves refuses its own test too
+                    readinessProbe.look();
                 }
             });
             CertificateWatch.begin(settings, opened, metrics, managementVertx);
@@ -183,18 +183,18 @@ final class CoveyServer implements Drain, Reload.Target {
             }
             LOG.info("told to stop before it was ready: {}", failure.toString());
         } finally {
-            leaving.hurry(STOP_TIME); // sets a deadline if the node ends without SIGTERM
+            gracefulLeave.hurry(STOP_TIME); // sets a deadline if the node ends without SIGTERM
             // Until its port closes, the management interface still asks event loops and members that end now.
             managementVertx.exceptionHandler(late -> LOG.debug("something was asked too late; the node ends", late));
-            backend.stop(Math.max(1_000, leaving.millisLeft()));
+            backend.stop(Math.max(1_000, gracefulLeave.millisLeft()));
             close();
-            surroundings.tell("stopped; node=" + settings.nodeName());
+            environment.tell("stopped; node=" + settings.nodeName());
             ended.countDown();
         }
     }
 
     private void close() {
-        LogIn users = logIn;
+        AuthenticatorChain users = logIn;
         if (users != null) {
             users.close();
         }
@@ -216,7 +216,7 @@ final class CoveyServer implements Drain, Reload.Target {
         int takeovers = settings.configuration().integer("mqtt.takeover-rate");
         return takeovers == 0
                 ? authenticator
-                : new SlowedTakeovers(
+                : new FlappingThrottle(
                         takeovers,
                         metrics::takeoversLately,
                         (seconds, task) ->
@@ -225,7 +225,7 @@ final class CoveyServer implements Drain, Reload.Target {
                         authenticator);
     }
 
-    private void watchRevocations(LogIn users) {
+    private void watchRevocations(AuthenticatorChain users) {
         RevocationWatch watch = new RevocationWatch(
                 () -> users.revision() + ListenerCertificates.revision(settings.listeners()), () -> {
                     Node current = running.node();
@@ -237,12 +237,12 @@ final class CoveyServer implements Drain, Reload.Target {
     }
 
     private void watchClock() {
-        WallClock clock = new WallClock(
+        ClockSkewMonitor clock = new ClockSkewMonitor(
                 System::currentTimeMillis, backend.clock()::millis, System::nanoTime, backend::recordClockAhead);
         health.watch(clock);
         metrics.addClockOffset(clock::offsetSeconds);
         managementVertx.setPeriodic(
-                WallClock.LOOK_MILLIS,
+                ClockSkewMonitor.LOOK_MILLIS,
                 timer -> managementVertx.executeBlocking(() -> {
                     clock.look();
                     return clock;
@@ -262,7 +262,7 @@ final class CoveyServer implements Drain, Reload.Target {
     @Override
     public void readUsersAgain() {
         management.refresh();
-        LogIn users = logIn;
+        AuthenticatorChain users = logIn;
         if (users != null) {
             users.refresh();
         }
@@ -285,7 +285,7 @@ final class CoveyServer implements Drain, Reload.Target {
 
     @Override
     public void changeRules(Configuration configuration) {
-        LogIn users = logIn;
+        AuthenticatorChain users = logIn;
         if (users == null) {
             throw new ConfigurationException("the node is still starting; retry when it is ready");
         }
@@ -316,7 +316,7 @@ final class CoveyServer implements Drain, Reload.Target {
     /** Asks {@link #run} to end. */
     void tellToStop() {
         running.markStopping();
-        leaving.hurry(STOP_TIME);
+        gracefulLeave.hurry(STOP_TIME);
         events.add(Event.STOP);
         Thread main = runner;
         if (!health.hasStarted() && main != null) {
@@ -354,22 +354,22 @@ final class CoveyServer implements Drain, Reload.Target {
             if (event == null || event == Event.SERVING) {
                 if (event != null) {
                     backend.clock().hold();
-                    answers.ask(current);
+                    readinessProbe.ask(current);
                 }
                 health.replicasBehind(backend.replicasBehind());
-                answers.look();
-                boolean complete = health.hasReplicas() && answers.hasAnswered();
-                mayOpen = !complete && leaving.takesClients() && !running.isStopping();
-                if (complete && leaving.takesClients() && !running.isStopping()) {
+                readinessProbe.look();
+                boolean complete = health.hasReplicas() && readinessProbe.hasAnswered();
+                mayOpen = !complete && gracefulLeave.takesClients() && !running.isStopping();
+                if (complete && gracefulLeave.takesClients() && !running.isStopping()) {
                     bridges().serve(current);
                     descriptors.measure();
                     listeners = await(MqttListeners.open(
-                            loops, settings.listeners(), surroundings.acceptor(current, loops.loops()), gate));
+                            loops, settings.listeners(), environment.acceptor(current, loops.loops()), gate));
                     reportReady(listeners);
                 }
             } else if (event == Event.DRAIN) {
                 drain(current, listeners);
-            } else if (event == Event.STOP || !leaving.isDrained()) {
+            } else if (event == Event.STOP || !gracefulLeave.isDrained()) {
                 endIncarnation(event, current, listeners);
                 // Drops late events of this incarnation, which would confuse the next one.
                 events.removeIf(late -> late != Event.STOP && late != Event.DRAIN);
@@ -385,19 +385,20 @@ final class CoveyServer implements Drain, Reload.Target {
                 : Math.max(
                         settings.node().membership().minimumMembers(),
                         cluster.buckets().backupCount() + 1);
-        if (leaving.drain(current, listeners, nodesMin, bridges()::rest)) { // another node goes on with the bridges
+        if (gracefulLeave.drain(
+                current, listeners, nodesMin, bridges()::rest)) { // another node goes on with the bridges
             health.listening(false);
-            answers.ask(null);
+            readinessProbe.ask(null);
             stop(current);
             backend.leaveForGood();
-            leaving.markDrained();
+            gracefulLeave.markDrained();
         }
     }
 
     private void stop(Node current) throws InterruptedException {
         CountDownLatch stopped = new CountDownLatch(1);
         current.stop(stopped::countDown);
-        if (!stopped.await(Math.max(1_000, leaving.millisLeft()), TimeUnit.MILLISECONDS)) {
+        if (!stopped.await(Math.max(1_000, gracefulLeave.millisLeft()), TimeUnit.MILLISECONDS)) {
             LOG.warn("not everything was recorded before the end");
         }
     }
@@ -440,23 +441,23 @@ final class CoveyServer implements Drain, Reload.Target {
         }
         health.listening(true);
         figures.publish();
-        surroundings.ready(settings, listeners::port, management.address(), figures.uptimeMillis());
+        environment.ready(settings, listeners::port, management.address(), figures.uptimeMillis());
     }
 
     /** Ends an incarnation. Before a stop it disconnects clients and lets buckets record that; without a lease that is not allowed. */
     private void endIncarnation(Event event, Node incarnation, @Nullable MqttListeners listeners)
             throws InterruptedException {
         health.listening(false);
-        answers.ask(null);
+        readinessProbe.ask(null);
         bridges().rest();
         if (event == Event.RESTART) {
-            surroundings.waitsForOthers();
+            environment.waitsForOthers();
         }
-        if (event == Event.STOP && !leaving.isDrained()) {
-            surroundings.tell("stopping; node=" + settings.nodeName());
-            leaving.sendAway(incarnation, listeners);
+        if (event == Event.STOP && !gracefulLeave.isDrained()) {
+            environment.tell("stopping; node=" + settings.nodeName());
+            gracefulLeave.sendAway(incarnation, listeners);
             if (incarnation.state().serving()) {
-                String problem = leaving.moveData();
+                String problem = gracefulLeave.moveData();
                 if (!problem.isEmpty()) {
                     LOG.warn("the node leaves although its data has not moved: {}", problem);
                 }
@@ -487,12 +488,12 @@ final class CoveyServer implements Drain, Reload.Target {
 
     @Override
     public Progress drainProgress() {
-        return leaving.progress();
+        return gracefulLeave.progress();
     }
 
     @Override
     public Progress drain(int deadlineSeconds) {
-        if (!running.isStopping() && leaving.begin(Duration.ofSeconds(deadlineSeconds))) {
+        if (!running.isStopping() && gracefulLeave.begin(Duration.ofSeconds(deadlineSeconds))) {
             events.add(Event.DRAIN);
         }
         return drainProgress();

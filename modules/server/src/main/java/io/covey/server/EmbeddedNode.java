@@ -145,7 +145,7 @@ public final class EmbeddedNode {
                         || current.state().routes().match(topic, false, new Matches(), anyone));
     }
 
-    private final class OtherProgram implements Surroundings {
+    private final class OtherProgram implements Environment {
         @Override
         public Backend backend(ServerSettings same, BucketLoad load, BrokerMetrics metrics) {
             return new LocalBackend(same, load, metrics, buckets, true, (reason, cause) -> {

@@ -6,7 +6,7 @@ import io.covey.config.ConfigurationException;
 import io.covey.observability.BrokerMetrics;
 import io.covey.tls.CertificateException;
 import io.covey.tls.CertificateFiles;
-import io.covey.tls.ClientAuthorities;
+import io.covey.tls.ClientTrustManager;
 import io.covey.tls.ServerCertificate;
 import io.vertx.core.buffer.Buffer;
 import java.io.ByteArrayOutputStream;
@@ -50,7 +50,7 @@ final class EventBusCertificate {
             throw missing(configuration, AUTHORITIES, CERTIFICATE, "the path of the authorities' certificates");
         }
         ServerCertificate certificate = certificate(configuration);
-        ClientAuthorities authorities = authorities(configuration);
+        ClientTrustManager authorities = authorities(configuration);
         String alias = Objects.requireNonNull(alias(certificate));
         X509Certificate[] chain = Objects.requireNonNull(certificate.getCertificateChain(alias));
         check(configuration, chain, authorities);
@@ -66,7 +66,7 @@ final class EventBusCertificate {
     }
 
     /** Has the log warn of a certificate that expires soon, or has expired. */
-    static void warn(@Nullable ClusterSettings cluster, Configuration configuration, ExpiryLog log) {
+    static void warn(@Nullable ClusterSettings cluster, Configuration configuration, CertificateExpiryLog log) {
         ClusterSettings.EventBusTls tls = cluster == null ? null : cluster.tls();
         if (tls != null) {
             String files = configuration.text(CERTIFICATE) + " (read at the start of a node only)";
@@ -93,9 +93,9 @@ final class EventBusCertificate {
         }
     }
 
-    private static ClientAuthorities authorities(Configuration configuration) {
+    private static ClientTrustManager authorities(Configuration configuration) {
         try {
-            return ClientAuthorities.read(Path.of(configuration.text(AUTHORITIES)));
+            return ClientTrustManager.read(Path.of(configuration.text(AUTHORITIES)));
         } catch (CertificateException mistake) {
             throw configuration.unusable(AUTHORITIES, mistake);
         }
@@ -112,7 +112,7 @@ final class EventBusCertificate {
     }
 
     /** Refuses at the start what the other nodes would refuse at each connection. */
-    private static void check(Configuration configuration, X509Certificate[] chain, ClientAuthorities authorities) {
+    private static void check(Configuration configuration, X509Certificate[] chain, ClientTrustManager authorities) {
         String why;
         try {
             authorities.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
@@ -131,7 +131,7 @@ final class EventBusCertificate {
     }
 
     private static ClusterSettings.EventBusTls stores(
-            PrivateKey key, X509Certificate[] chain, ClientAuthorities authorities) {
+            PrivateKey key, X509Certificate[] chain, ClientTrustManager authorities) {
         String password = UUID.randomUUID().toString();
         try {
             KeyStore identity = empty();

@@ -113,12 +113,12 @@ final class LimitReader {
         long configured = configuration.number("mqtt.output-bytes");
         return configured > 0
                 ? configured
-                : Math.min(Runtime.getRuntime().maxMemory() / 4, MemoryDivision.buffersBytesMax() / 2);
+                : Math.min(Runtime.getRuntime().maxMemory() / 4, MemoryLayout.buffersBytesMax() / 2);
     }
 
     private static long inputLimit(Configuration configuration) {
         long configured = configuration.number("mqtt.input-bytes");
-        return configured > 0 ? configured : MemoryDivision.buffersBytesMax() / 4;
+        return configured > 0 ? configured : MemoryLayout.buffersBytesMax() / 4;
     }
 
     private static long largePublishLimit(Configuration configuration) {

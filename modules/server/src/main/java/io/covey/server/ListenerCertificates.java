@@ -6,7 +6,7 @@ import io.covey.observability.BrokerMetrics;
 import io.covey.tls.CertificateException;
 import io.covey.tls.CertificateField;
 import io.covey.tls.CertificateFiles;
-import io.covey.tls.ClientAuthorities;
+import io.covey.tls.ClientTrustManager;
 import io.covey.tls.ServerCertificate;
 import io.covey.tls.ServerCertificates;
 import io.covey.wire.CertificateIdentity;
@@ -49,7 +49,7 @@ final class ListenerCertificates {
                     + listener.type() + " (from " + configuration.source(prefix + "type")
                     + "); it takes the path of a certificate, as PEM or PKCS#12");
         }
-        ClientAuthorities authorities = authorities(configuration, prefix);
+        ClientTrustManager authorities = authorities(configuration, prefix);
         ServerCertificates certificates = certificates(configuration, prefix, certificate, key);
         boolean javaTls = configuration.text(prefix + "tls-library").equals("java");
         return new TlsSettings(
@@ -132,7 +132,7 @@ final class ListenerCertificates {
         }
     }
 
-    private static @Nullable ClientAuthorities authorities(Configuration configuration, String prefix) {
+    private static @Nullable ClientTrustManager authorities(Configuration configuration, String prefix) {
         String file = configuration.text(prefix + "client-ca-file");
         String lists = configuration.text(prefix + "crl-file");
         if (file.isEmpty()) {
@@ -143,9 +143,9 @@ final class ListenerCertificates {
             }
             return null;
         }
-        ClientAuthorities authorities;
+        ClientTrustManager authorities;
         try {
-            authorities = ClientAuthorities.read(Path.of(file));
+            authorities = ClientTrustManager.read(Path.of(file));
         } catch (CertificateException mistake) {
             throw configuration.unusable(prefix + "client-ca-file", mistake);
         }
@@ -178,14 +178,14 @@ final class ListenerCertificates {
     }
 
     /** Has the log warn of certificates that expire soon, or have expired. */
-    static void warn(List<ListenerSettings> listeners, ExpiryLog log) {
+    static void warn(List<ListenerSettings> listeners, CertificateExpiryLog log) {
         certificates(listeners).forEach((listener, certificates) -> {
             for (ServerCertificate each : certificates.each()) {
                 log.look("listener " + listener, each.files(), each.expires(), "clients refuse it");
             }
         });
         for (ListenerSettings listener : listeners) {
-            if (listener.tls() != null && listener.tls().authorities() instanceof ClientAuthorities authorities) {
+            if (listener.tls() != null && listener.tls().authorities() instanceof ClientTrustManager authorities) {
                 log.look(
                         "a client CA of listener " + listener.name(),
                         "listeners." + listener.name() + ".client-ca-file",
@@ -201,7 +201,7 @@ final class ListenerCertificates {
                 .forEach((listener, certificates) -> metrics.addCertificate(listener, certificates::expires));
         for (ListenerSettings listener : listeners) {
             if (listener.tls() != null
-                    && listener.tls().authorities() instanceof ClientAuthorities authorities
+                    && listener.tls().authorities() instanceof ClientTrustManager authorities
                     && authorities.listsExpire() != null) {
                 metrics.addRevocationLists(
                         listener.name(), () -> Objects.requireNonNullElse(authorities.listsExpire(), Instant.MAX));
@@ -213,7 +213,7 @@ final class ListenerCertificates {
     static int revision(List<ListenerSettings> listeners) {
         int revision = 0;
         for (ListenerSettings listener : listeners) {
-            if (listener.tls() != null && listener.tls().authorities() instanceof ClientAuthorities authorities) {
+            if (listener.tls() != null && listener.tls().authorities() instanceof ClientTrustManager authorities) {
                 revision += authorities.revision();
             }
         }
@@ -224,7 +224,7 @@ final class ListenerCertificates {
     static void refresh(List<ListenerSettings> listeners) {
         certificates(listeners).values().forEach(ServerCertificates::refresh);
         for (ListenerSettings listener : listeners) {
-            if (listener.tls() != null && listener.tls().authorities() instanceof ClientAuthorities authorities) {
+            if (listener.tls() != null && listener.tls().authorities() instanceof ClientTrustManager authorities) {
                 authorities.refresh();
             }
         }

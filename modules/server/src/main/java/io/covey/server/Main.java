@@ -6,7 +6,7 @@ import io.covey.config.ConfigurationException;
 import io.covey.config.ConfigurationFile;
 import io.covey.config.ConfigurationLoader;
 import io.covey.config.Spelling;
-import io.covey.observability.Build;
+import io.covey.observability.BuildInfo;
 import io.covey.storage.StorageException;
 import io.covey.wire.ListenerFailure;
 import java.nio.file.Path;
@@ -70,7 +70,7 @@ public final class Main {
             System.setProperty(
                     "java.util.concurrent.ForkJoinPool.common.parallelism", Integer.toString(COMMON_PARALLELISM_MIN));
         }
-        NameLookups.keepFresh();
+        DnsCacheSettings.keepFresh();
         int status = commandLine(args).execute(args);
         if (status != 0) {
             System.exit(status);
@@ -118,7 +118,7 @@ public final class Main {
     }
 
     private static void withHelp(CommandLine command) {
-        command.getCommandSpec().mixinStandardHelpOptions(true).version("covey " + Build.running());
+        command.getCommandSpec().mixinStandardHelpOptions(true).version("covey " + BuildInfo.running());
     }
 
     private static String typingError(CommandLine.ParameterException mistake) {

@@ -1,6 +1,6 @@
 package io.covey.server;
 
-import io.covey.auth.VerifiedPasswords;
+import io.covey.auth.VerifiedPasswordCache;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.management.BackupRoutes;
@@ -8,13 +8,13 @@ import io.covey.management.BridgeStatus;
 import io.covey.management.ClientHistories;
 import io.covey.management.ClientRoutes;
 import io.covey.management.ClusterRoutes;
-import io.covey.management.ContractRoutes;
+import io.covey.management.ClusterRpc;
 import io.covey.management.DashboardRoutes;
 import io.covey.management.Drain;
 import io.covey.management.ExplainRoutes;
 import io.covey.management.ManagementAccess;
 import io.covey.management.ManagementServer;
-import io.covey.management.Questions;
+import io.covey.management.OpenApiRoutes;
 import io.covey.management.RefusalRoutes;
 import io.covey.management.Roster;
 import io.covey.management.Routes;
@@ -41,7 +41,7 @@ final class ManagementPort {
     private final Vertx vertx;
     private final ServerSettings settings;
     private final BrokerMetrics metrics;
-    private final VerifiedPasswords passwords;
+    private final VerifiedPasswordCache passwords;
     private final LocalToken localToken;
     private volatile @Nullable ManagementUsers users;
     private volatile @Nullable RunningSettings changeable;
@@ -51,7 +51,7 @@ final class ManagementPort {
      * @param vertx the event loop of the port
      * @param passwords what the node's log-in remembers
      */
-    ManagementPort(Vertx vertx, ServerSettings settings, BrokerMetrics metrics, VerifiedPasswords passwords) {
+    ManagementPort(Vertx vertx, ServerSettings settings, BrokerMetrics metrics, VerifiedPasswordCache passwords) {
         this.passwords = passwords;
         this.vertx = vertx;
         this.settings = settings;
@@ -85,7 +85,7 @@ final class ManagementPort {
                     management.refreshCertificate();
                     return null;
                 }));
-        Questions questions = questions(node);
+        ClusterRpc questions = questions(node);
         String host = settings.configuration().text("management.host");
         int wanted = settings.configuration().integer("management.port");
         return ManagementServer.listen(
@@ -130,7 +130,7 @@ final class ManagementPort {
     }
 
     private List<Routes> routes(
-            Questions questions,
+            ClusterRpc questions,
             Health health,
             RunningNode node,
             Drain drain,
@@ -142,7 +142,7 @@ final class ManagementPort {
                 new DashboardRoutes(),
                 new TraceRoutes(vertx, questions, node, settings.nodeName()),
                 new ExplainRoutes(vertx, questions, histories, node, node, metrics),
-                new ContractRoutes(settings.nodeName(), cluster),
+                new OpenApiRoutes(settings.nodeName(), cluster),
                 new ClusterRoutes(vertx, cluster, node, questions, metrics, health, drain, bridges),
                 new TopicRoutes(vertx, node, questions),
                 new BackupRoutes(vertx, backup),
@@ -155,7 +155,7 @@ final class ManagementPort {
         return all;
     }
 
-    private Roster roster(Questions questions, RunningNode node) {
+    private Roster roster(ClusterRpc questions, RunningNode node) {
         Configuration configuration = settings.configuration();
         boolean clustered = settings.cluster() != null;
         int configured = clustered ? ClusterReader.expectedMembers(configuration) : 1;
@@ -167,12 +167,12 @@ final class ManagementPort {
         return roster;
     }
 
-    private Questions questions(RunningNode node) {
-        Questions questions = new Questions(vertx, settings.nodeName(), node::ask);
+    private ClusterRpc questions(RunningNode node) {
+        ClusterRpc questions = new ClusterRpc(vertx, settings.nodeName(), node::ask);
         node.answerBy(questions);
         questions.learnNames(node::nodes);
         if (passwords.areShared()) {
-            new PasswordNews(passwords, questions, node::nodes).begin(vertx);
+            new AuthCacheSync(passwords, questions, node::nodes).begin(vertx);
         }
         return questions;
     }

@@ -1,7 +1,7 @@
 package io.covey.server;
 
+import io.covey.auth.ApiTokenFile;
 import io.covey.auth.PasswordFile;
-import io.covey.auth.TokenFile;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.UnusableFileException;
@@ -100,7 +100,7 @@ record ManagementSettings(
     }
 
     /** Has the log warn of a certificate that expires soon, or has expired. */
-    void warn(ExpiryLog log) {
+    void warn(CertificateExpiryLog log) {
         if (certificate != null) {
             log.look(
                     "the management port",
@@ -135,7 +135,7 @@ record ManagementSettings(
         }
         try {
             if (tokensFile != null) {
-                TokenFile.read(tokensFile);
+                ApiTokenFile.read(tokensFile);
             }
         } catch (UnusableFileException mistake) {
             throw configuration.unusable("management.tokens-file", mistake);

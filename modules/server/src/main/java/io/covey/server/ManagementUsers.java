@@ -1,7 +1,7 @@
 package io.covey.server;
 
-import io.covey.auth.LogIn;
-import io.covey.auth.TokenFile;
+import io.covey.auth.ApiTokenFile;
+import io.covey.auth.AuthenticatorChain;
 import io.covey.broker.Peer;
 import io.covey.config.ConfigurationException;
 import io.covey.config.UnusableFileException;
@@ -23,15 +23,15 @@ final class ManagementUsers implements Operators {
     /** How many passwords may wait to be compared. */
     private static final int WAITING_MAX = 16;
 
-    private final @Nullable LogIn users;
+    private final @Nullable AuthenticatorChain users;
     private final Set<String> operators;
-    private final @Nullable WatchedFile<TokenFile> tokens;
+    private final @Nullable WatchedFile<ApiTokenFile> tokens;
     private final LocalToken localToken;
 
     private ManagementUsers(
-            @Nullable LogIn users,
+            @Nullable AuthenticatorChain users,
             Set<String> operators,
-            @Nullable WatchedFile<TokenFile> tokens,
+            @Nullable WatchedFile<ApiTokenFile> tokens,
             LocalToken localToken) {
         this.localToken = localToken;
         this.users = users;
@@ -43,9 +43,9 @@ final class ManagementUsers implements Operators {
     static ManagementUsers open(ManagementSettings settings, LocalToken localToken) {
         try {
             return new ManagementUsers(
-                    settings.usersFile() == null ? null : LogIn.ofUsers(settings.usersFile(), WAITING_MAX),
+                    settings.usersFile() == null ? null : AuthenticatorChain.ofUsers(settings.usersFile(), WAITING_MAX),
                     settings.operators(),
-                    settings.tokensFile() == null ? null : TokenFile.watch(settings.tokensFile()),
+                    settings.tokensFile() == null ? null : ApiTokenFile.watch(settings.tokensFile()),
                     localToken);
         } catch (UnusableFileException changedSince) {
             throw new ConfigurationException(String.valueOf(changedSince.getMessage()));

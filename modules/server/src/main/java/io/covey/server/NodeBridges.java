@@ -14,7 +14,7 @@ import io.covey.management.BridgeStatus;
 import io.covey.observability.BridgeMetrics;
 import io.covey.observability.BrokerMetrics;
 import io.covey.observability.Health;
-import io.covey.tls.OwnCertificate;
+import io.covey.tls.ClientCertificate;
 import io.covey.wire.RemoteBrokers;
 import io.covey.wire.VertxEventLoops;
 import io.vertx.core.Vertx;
@@ -68,10 +68,10 @@ final class NodeBridges {
     }
 
     /** Reads passwords and certificates again, for the next connections, and has the log warn of certificates that expire. Blocks on the disk. */
-    void refresh(ExpiryLog log) {
+    void refresh(CertificateExpiryLog log) {
         bridges.refresh();
         for (BridgeSettings bridge : present) {
-            OwnCertificate certificate = bridge.certificate();
+            ClientCertificate certificate = bridge.certificate();
             if (certificate != null) {
                 log.look(
                         "bridge " + bridge.name(),
@@ -171,7 +171,7 @@ final class NodeBridges {
     private void showCertificates(List<BridgeSettings> before, List<BridgeSettings> now) {
         before.forEach(bridge -> metrics.removeCertificate(CERTIFICATE_LABEL + bridge.name()));
         for (BridgeSettings bridge : now) {
-            OwnCertificate certificate = bridge.certificate();
+            ClientCertificate certificate = bridge.certificate();
             if (certificate != null) {
                 metrics.addCertificate(CERTIFICATE_LABEL + bridge.name(), certificate::expires);
             }

@@ -12,20 +12,20 @@ final class NodeHealth implements Health {
 
     private final RunningNode running;
     private final Backend backend;
-    private final Leaving leaving;
-    private final Answers answers;
+    private final GracefulLeave gracefulLeave;
+    private final ReadinessProbe readinessProbe;
     private volatile List<EventLoop> loops = List.of();
-    private volatile @Nullable WallClock clock;
+    private volatile @Nullable ClockSkewMonitor clock;
     private volatile @Nullable NodeBridges bridges;
     private volatile String replicasBehind = NOT_JOINED;
     private volatile boolean listening;
     private volatile boolean started;
 
-    NodeHealth(RunningNode running, Backend backend, Leaving leaving, Answers answers) {
+    NodeHealth(RunningNode running, Backend backend, GracefulLeave gracefulLeave, ReadinessProbe readinessProbe) {
         this.running = running;
         this.backend = backend;
-        this.leaving = leaving;
-        this.answers = answers;
+        this.gracefulLeave = gracefulLeave;
+        this.readinessProbe = readinessProbe;
     }
 
     /** The event loops run from now on. */
@@ -33,7 +33,7 @@ final class NodeHealth implements Health {
         loops = ofShards;
     }
 
-    void watch(WallClock ofNode) {
+    void watch(ClockSkewMonitor ofNode) {
         clock = ofNode;
     }
 
@@ -88,7 +88,7 @@ final class NodeHealth implements Health {
         int needed = running.membersNeeded();
         String waitsFor = backend.waitsFor();
         String behind = replicasBehind;
-        WallClock watched = clock;
+        ClockSkewMonitor watched = clock;
         NodeBridges opened = bridges;
         return List.of(
                 runningCondition(),
@@ -102,7 +102,7 @@ final class NodeHealth implements Health {
                         behind.isEmpty(),
                         behind.isEmpty() ? "had their copies when this node joined" : behind),
                 new Condition("listeners", listening, listening ? "open" : "not open"),
-                answers.condition(),
+                readinessProbe.condition(),
                 watched == null ? new Condition("clock", true, "not looked at yet") : watched.condition(),
                 opened == null ? new Condition("bridges", true, "not begun yet") : opened.condition());
     }
@@ -116,10 +116,10 @@ final class NodeHealth implements Health {
 
     private Condition runningCondition() {
         boolean stopping = running.isStopping();
-        boolean draining = !leaving.takesClients(); // a node that refused to be drained serves on
+        boolean draining = !gracefulLeave.takesClients(); // a node that refused to be drained serves on
         return new Condition(
                 "running",
                 !stopping && !draining,
-                stopping ? "stopping" : draining ? "drain: " + leaving.state() : "neither stopping nor draining");
+                stopping ? "stopping" : draining ? "drain: " + gracefulLeave.state() : "neither stopping nor draining");
     }
 }

@@ -1,13 +1,13 @@
 package io.covey.server;
 
 import io.covey.bucket.Bucket;
-import io.covey.bucket.BucketFigures;
+import io.covey.bucket.BucketStatistics;
 import io.covey.cluster.ClusterStorage;
 import io.covey.local.ProcessClock;
 import io.covey.observability.BrokerMetrics;
 import io.covey.observability.StorageMetrics;
 import io.covey.storage.DiskJournal;
-import io.covey.storage.RecoveredCopy;
+import io.covey.storage.RecoveredReplica;
 import io.covey.storage.StorageDirectory;
 import io.covey.storage.StorageEvents;
 import io.covey.storage.StorageException;
@@ -33,7 +33,7 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
     private final ServerSettings settings;
     private final StorageMetrics metrics;
     private final StorageDirectory directory;
-    private final List<RecoveredCopy> copies;
+    private final List<RecoveredReplica> copies;
     private final DiskJournal journal;
     private final StorageSettings storage;
     private final Consumer<String> startStep;
@@ -62,7 +62,7 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
         logContents(path);
         this.metrics.watch(journal::figures);
         this.metrics.recovered(
-                copies.stream().filter(RecoveredCopy::isSound).count(),
+                copies.stream().filter(RecoveredReplica::isSound).count(),
                 copies.stream().filter(copy -> copy.damage() != null).count(),
                 copies.stream()
                         .filter(copy -> copy.bucket() == null && copy.damage() == null)
@@ -71,8 +71,8 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
 
     /** Logs what the directory has. So the operator notices a wrong path or a missing volume, which would look like lost data. */
     private void logContents(Path path) {
-        BucketFigures held = BucketFigures.NONE;
-        for (RecoveredCopy copy : copies) {
+        BucketStatistics held = BucketStatistics.NONE;
+        for (RecoveredReplica copy : copies) {
             Bucket bucket = copy.bucket();
             held = bucket == null ? held : held.plus(bucket.figures());
         }
@@ -88,18 +88,18 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
     /** Sets the time of this process, before any part uses it. */
     private void beginTime() {
         long storedMillis = copies.stream()
-                .map(RecoveredCopy::bucket)
+                .map(RecoveredReplica::bucket)
                 .mapToLong(bucket -> bucket == null ? 0 : bucket.timeMillis())
                 .max()
                 .orElse(0);
         ProcessClock.time()
-                .set(WallClock.startMillis(System.currentTimeMillis(), directory.clockAhead(), storedMillis));
+                .set(ClockSkewMonitor.startMillis(System.currentTimeMillis(), directory.clockAhead(), storedMillis));
     }
 
     /** Writes to the disk how far this machine's clock is ahead of the cluster's time, if that has changed much. */
     void recordClockAhead(long millis) {
         try {
-            if (Math.abs(millis - directory.clockAhead()) >= WallClock.OFF_MILLIS) {
+            if (Math.abs(millis - directory.clockAhead()) >= ClockSkewMonitor.OFF_MILLIS) {
                 directory.recordClockAhead(millis);
             }
         } catch (StorageException notNow) {
@@ -135,7 +135,7 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
      */
     List<Bucket> buckets() {
         List<Bucket> buckets = new ArrayList<>();
-        for (RecoveredCopy copy : copies) {
+        for (RecoveredReplica copy : copies) {
             Bucket bucket = copy.bucket();
             if (copy.damage() != null && !salvages(settings)) {
                 journal.close();

@@ -1,14 +1,14 @@
 package io.covey.server;
 
 import io.covey.broker.Node;
-import io.covey.broker.PollResult;
-import io.covey.broker.Respondent;
-import io.covey.broker.SessionAnswer;
-import io.covey.broker.SessionsAnswer;
+import io.covey.broker.RpcHandler;
+import io.covey.broker.ScatterGatherResult;
+import io.covey.broker.SessionCallback;
+import io.covey.broker.SessionsCallback;
 import io.covey.broker.Tracer;
-import io.covey.bucket.QueueWatch;
+import io.covey.bucket.MaintenanceCommand;
+import io.covey.bucket.QueueObserver;
 import io.covey.bucket.SessionSelection;
-import io.covey.bucket.UpkeepCommand;
 import io.covey.control.EventLoop;
 import io.covey.management.RunningBroker;
 import io.covey.management.TraceSource;
@@ -27,10 +27,10 @@ final class RunningNode implements Sessions, RunningBroker, TraceSource {
     private static final Logger LOG = LoggerFactory.getLogger(RunningNode.class);
 
     private final int minimumMembers;
-    private final Consumer<@Nullable QueueWatch> buckets;
+    private final Consumer<@Nullable QueueObserver> buckets;
     private final LongSupplier clusterMillis;
     private volatile @Nullable Node node;
-    private volatile @Nullable Respondent respondent;
+    private volatile @Nullable RpcHandler respondent;
     private volatile List<EventLoop> loops = List.of();
     private volatile @Nullable Tracer tracer;
     private volatile boolean stopping;
@@ -39,7 +39,7 @@ final class RunningNode implements Sessions, RunningBroker, TraceSource {
      * @param buckets takes who hears what becomes of messages in this node's buckets
      * @param clusterMillis the cluster's time
      */
-    RunningNode(int minimumMembers, Consumer<@Nullable QueueWatch> buckets, LongSupplier clusterMillis) {
+    RunningNode(int minimumMembers, Consumer<@Nullable QueueObserver> buckets, LongSupplier clusterMillis) {
         this.minimumMembers = minimumMembers;
         this.buckets = buckets;
         this.clusterMillis = clusterMillis;
@@ -48,7 +48,7 @@ final class RunningNode implements Sessions, RunningBroker, TraceSource {
     void use(Node node, List<EventLoop> loopsOfShards) {
         loops = loopsOfShards;
         this.node = node;
-        Respondent answering = respondent;
+        RpcHandler answering = respondent;
         if (answering != null) {
             node.answerBy(answering);
         }
@@ -79,15 +79,15 @@ final class RunningNode implements Sessions, RunningBroker, TraceSource {
     }
 
     /** Answers questions of operators from here, in this incarnation of the node and all later ones. To be called before the first. */
-    void answerBy(Respondent answering) {
+    void answerBy(RpcHandler answering) {
         respondent = answering;
     }
 
     /** Asks one node of the cluster, or all. While this node does not serve, the result has no answers. */
-    void ask(@Nullable Long wanted, byte[] question, int millisMax, Consumer<PollResult> done) {
+    void ask(@Nullable Long wanted, byte[] question, int millisMax, Consumer<ScatterGatherResult> done) {
         Node current = serving();
         if (current == null) {
-            done.accept(new PollResult(Map.of(), List.of()));
+            done.accept(new ScatterGatherResult(Map.of(), List.of()));
         } else {
             current.ask(wanted, question, millisMax, done);
         }
@@ -145,7 +145,7 @@ final class RunningNode implements Sessions, RunningBroker, TraceSource {
     }
 
     @Override
-    public void describe(String clientId, SessionAnswer answer) {
+    public void describe(String clientId, SessionCallback answer) {
         Node current = serving();
         if (current == null) {
             answer.unavailable(NOT_SERVING);
@@ -155,7 +155,7 @@ final class RunningNode implements Sessions, RunningBroker, TraceSource {
     }
 
     @Override
-    public void list(SessionSelection selection, UpkeepCommand.Order order, int max, SessionsAnswer answer) {
+    public void list(SessionSelection selection, MaintenanceCommand.Order order, int max, SessionsCallback answer) {
         Node current = serving();
         if (current == null) {
             answer.unavailable(NOT_SERVING);
@@ -165,7 +165,7 @@ final class RunningNode implements Sessions, RunningBroker, TraceSource {
     }
 
     @Override
-    public void end(SessionSelection selection, SessionsAnswer answer) {
+    public void end(SessionSelection selection, SessionsCallback answer) {
         Node current = serving();
         if (current == null) {
             answer.unavailable(NOT_SERVING);

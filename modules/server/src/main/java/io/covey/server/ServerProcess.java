@@ -4,7 +4,7 @@ import io.covey.broker.Node;
 import io.covey.control.EventLoop;
 import io.covey.local.BucketLoad;
 import io.covey.observability.BrokerMetrics;
-import io.covey.observability.Build;
+import io.covey.observability.BuildInfo;
 import io.covey.wire.ConnectionAcceptor;
 import io.covey.wire.ListenerSettings;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ final class ServerProcess {
     private final ServerSettings settings;
     private final CoveyServer server;
     private final AtomicBoolean toldToStop = new AtomicBoolean();
-    private final ServiceNotice notice = new ServiceNotice(System.getenv());
+    private final SystemdNotifier notice = new SystemdNotifier(System.getenv());
 
     ServerProcess(ServerSettings settings) {
         this.settings = settings;
@@ -38,15 +38,15 @@ final class ServerProcess {
     void run() {
         LOG.info(
                 "starting; version={} commit={} node={} pid={} java={} processors={} heapMaxMiB={}",
-                Build.running().version(),
-                Build.running().commit(),
+                BuildInfo.running().version(),
+                BuildInfo.running().commit(),
                 settings.nodeName(),
                 ProcessHandle.current().pid(),
                 Runtime.version(),
                 Runtime.getRuntime().availableProcessors(),
                 Runtime.getRuntime().maxMemory() >> 20);
         LOG.info("limits; {}", settings.limits());
-        MemoryDivision memory = MemoryDivision.of(settings);
+        MemoryLayout memory = MemoryLayout.of(settings);
         LOG.info("memory; {}", memory.sentence());
         if (!memory.warning().isEmpty()) {
             LOG.warn("{}", memory.warning());
@@ -61,7 +61,7 @@ final class ServerProcess {
         if (!toldToStop.getAndSet(true) && drainSeconds > 0 && server.health().isLeased()) {
             notice.drains(drainSeconds);
             try {
-                new LastDrain(server).run(drainSeconds);
+                new ShutdownDrain(server).run(drainSeconds);
             } catch (InterruptedException sooner) {
                 Thread.currentThread().interrupt();
             }
@@ -78,7 +78,7 @@ final class ServerProcess {
         }
     }
 
-    private final class OwnProcess implements Surroundings {
+    private final class OwnProcess implements Environment {
         private boolean wasReady;
 
         @Override

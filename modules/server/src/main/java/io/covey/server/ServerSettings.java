@@ -1,10 +1,10 @@
 package io.covey.server;
 
-import io.covey.auth.LogInSettings;
+import io.covey.auth.AuthSettings;
 import io.covey.bridge.BridgeSettings;
 import io.covey.broker.NodeSettings;
-import io.covey.bucket.AbsentLosses;
 import io.covey.bucket.BucketLimits;
+import io.covey.bucket.OfflineDropCounts;
 import io.covey.bucket.QueueOverflow;
 import io.covey.cluster.ClusterSettings;
 import io.covey.config.Configuration;
@@ -50,7 +50,7 @@ record ServerSettings(
         BucketLimits buckets,
         long bucketMemoryBytes,
         ManagementSettings management,
-        LogInSettings auth,
+        AuthSettings auth,
         @Nullable StorageSettings storage,
         @Nullable ClusterSettings cluster,
         List<BridgeSettings> bridges) {
@@ -62,7 +62,7 @@ record ServerSettings(
 
     /** @param passwords the passwords of users who may log in beside those of the configuration */
     static ServerSettings of(Configuration configuration, Map<String, String> passwords) {
-        SharedPorts.refuse(configuration);
+        PortConflicts.refuse(configuration);
         List<ListenerSettings> listeners = ListenerReader.read(configuration);
         if (passwords.isEmpty()) {
             ListenerReader.refuseUnprotected(configuration, listeners);
@@ -92,7 +92,7 @@ record ServerSettings(
                 buckets,
                 LimitReader.bucketMemory(configuration),
                 ManagementSettings.of(configuration),
-                LogInSettings.of(configuration, passwords),
+                AuthSettings.of(configuration, passwords),
                 storage(configuration),
                 configuration.isOn("cluster.enabled") ? ClusterReader.read(configuration, partitions, buckets) : null,
                 BridgeSettings.all(configuration, ""));
@@ -152,7 +152,7 @@ record ServerSettings(
     }
 
     /** What the node does with messages of clients without a connection when memory is short. */
-    BucketLoad.Upkeep sessionUpkeep(Consumer<AbsentLosses> lost) {
+    BucketLoad.Upkeep sessionUpkeep(Consumer<OfflineDropCounts> lost) {
         // An operator who refuses publishes instead of dropping messages from a full queue does not want messages
         // dropped for want of memory either.
         boolean makesRoom = configuration.text("mqtt.memory-overflow").equals("drop-longest-absent")

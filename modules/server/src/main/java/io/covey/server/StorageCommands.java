@@ -4,7 +4,7 @@ import io.covey.config.ConfigurationException;
 import io.covey.storage.BackupContents;
 import io.covey.storage.BackupFile;
 import io.covey.storage.BackupRestore;
-import io.covey.storage.Doctor;
+import io.covey.storage.StorageCheck;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,7 +34,7 @@ final class StorageCommands {
 
         @Override
         public Integer call() {
-            Doctor doctor = Doctor.examine(data);
+            StorageCheck doctor = StorageCheck.examine(data);
             doctor.lines().forEach(out(spec)::println);
             return doctor.isSound() ? 0 : 1;
         }

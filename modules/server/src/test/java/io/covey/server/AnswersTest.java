@@ -6,9 +6,9 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.covey.broker.BucketGateway;
+import io.covey.broker.NoOpEvents;
 import io.covey.broker.Node;
 import io.covey.broker.NodeSettings;
-import io.covey.broker.SilentEvents;
 import io.covey.bucket.Batch;
 import io.covey.bucket.BucketLimits;
 import io.covey.connection.AuthenticationStep;
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 class AnswersTest {
     private static final int PARTITIONS = 7;
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger(Answers.class);
+    private final Logger logger = (Logger) LoggerFactory.getLogger(ReadinessProbe.class);
     private final ListAppender<ILoggingEvent> told = new ListAppender<>();
     private final LocalBuckets buckets = new LocalBuckets(
             PARTITIONS,
@@ -51,7 +51,7 @@ class AnswersTest {
     private final Queue<Runnable> held = new ConcurrentLinkedQueue<>();
     private volatile IntPredicate silent = partition -> false;
     private long seconds;
-    private final Answers answers = new Answers(() -> TimeUnit.SECONDS.toNanos(seconds));
+    private final ReadinessProbe readinessProbe = new ReadinessProbe(() -> TimeUnit.SECONDS.toNanos(seconds));
 
     @BeforeEach
     @Timeout(120)
@@ -79,13 +79,13 @@ class AnswersTest {
                 shard -> gateway(loops.loops().get(shard)),
                 (target, message) -> {},
                 (connect, address, answer) -> answer.accept(AuthenticationStep.of(ReasonCode.NOT_AUTHORIZED)),
-                new SilentEvents(),
+                new NoOpEvents(),
                 lifecycle);
         node.ownedPartitions(buckets.ownedPartitions());
         node.start(buckets.begin(1));
         assertThat(serving.await(30, TimeUnit.SECONDS)).isTrue();
-        answers.ask(node);
-        await(answers::hasAnswered);
+        readinessProbe.ask(node);
+        await(readinessProbe::hasAnswered);
     }
 
     /** A gateway that holds the batches of silent partitions back. Any thread may release a batch, which then goes on from its shard's loop. */
@@ -110,16 +110,16 @@ class AnswersTest {
 
     @AfterEach
     void stop() throws Exception {
-        answers.ask(null);
+        readinessProbe.ask(null);
         logger.detachAppender(told);
         vertx.close().await(30, TimeUnit.SECONDS);
         buckets.close();
     }
 
-    /** Waits for answers while the clock of {@link Answers} stands still. */
+    /** Waits for answers while the clock of {@link ReadinessProbe} stands still. */
     private void await(BooleanSupplier condition) throws InterruptedException {
         while (!condition.getAsBoolean()) {
-            answers.look();
+            readinessProbe.look();
             TimeUnit.MILLISECONDS.sleep(2);
         }
     }
@@ -127,23 +127,25 @@ class AnswersTest {
     private void pass(int count) {
         for (int i = 0; i < count; i++) {
             seconds++;
-            answers.look();
+            readinessProbe.look();
         }
     }
 
     @Test
     void aGatewayThatNeverAnswersTakesReadinessAwayAfterTheTimeThatATakeoverMayTake() {
-        assertThat(answers.condition().met()).isTrue();
+        assertThat(readinessProbe.condition().met()).isTrue();
         silent = partition -> true;
-        pass(Answers.PATIENCE_SECONDS - 1);
-        assertThat(answers.condition().met()).as("a takeover, or a busy node").isTrue();
+        pass(ReadinessProbe.PATIENCE_SECONDS - 1);
+        assertThat(readinessProbe.condition().met())
+                .as("a takeover, or a busy node")
+                .isTrue();
         assertThat(told.list).isEmpty();
 
         pass(10);
-        assertThat(answers.condition().met()).isFalse();
-        assertThat(answers.condition().detail())
+        assertThat(readinessProbe.condition().met()).isFalse();
+        assertThat(readinessProbe.condition().detail())
                 .containsPattern("nothing was answered for 3\\d s, last a CONNECT at event loop \\d for partition \\d");
-        assertThat(answers.silentSeconds()).isGreaterThanOrEqualTo(Answers.PATIENCE_SECONDS);
+        assertThat(readinessProbe.silentSeconds()).isGreaterThanOrEqualTo(ReadinessProbe.PATIENCE_SECONDS);
         pass(100);
         assertThat(told.list).as("said once").hasSize(1);
     }
@@ -153,15 +155,15 @@ class AnswersTest {
         silent = partition -> true;
         pass(60);
         await(() -> !held.isEmpty());
-        assertThat(answers.condition().met()).isFalse();
+        assertThat(readinessProbe.condition().met()).isFalse();
         silent = partition -> false;
         await(() -> {
             for (Runnable late = held.poll(); late != null; late = held.poll()) {
                 late.run();
             }
-            return answers.condition().met();
+            return readinessProbe.condition().met();
         });
-        assertThat(answers.silentSeconds()).isZero();
+        assertThat(readinessProbe.silentSeconds()).isZero();
         assertThat(told.list).hasSize(2);
     }
 
@@ -171,8 +173,8 @@ class AnswersTest {
         for (int i = 0; i < 300; i++) {
             pass(1);
             // On a busy machine the event loops need more real time to answer than the test lets pass.
-            await(() -> answers.silentSeconds() < Answers.PATIENCE_SECONDS / 2);
-            assertThat(answers.condition().met()).isTrue();
+            await(() -> readinessProbe.silentSeconds() < ReadinessProbe.PATIENCE_SECONDS / 2);
+            assertThat(readinessProbe.condition().met()).isTrue();
         }
         assertThat(told.list).isEmpty();
     }
@@ -181,8 +183,8 @@ class AnswersTest {
     void aProcessThatStoodStillDoesNotCountThatTime() throws Exception {
         pass(3);
         seconds += 3_600;
-        answers.look();
-        assertThat(answers.condition().met()).isTrue();
-        await(() -> answers.silentSeconds() == 0);
+        readinessProbe.look();
+        assertThat(readinessProbe.condition().met()).isTrue();
+        await(() -> readinessProbe.silentSeconds() == 0);
     }
 }

@@ -16,10 +16,10 @@ import org.slf4j.LoggerFactory;
 class ExpiryLogTest {
     private static final Instant EXPIRES = Instant.parse("2030-01-31T00:00:00Z");
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger(ExpiryLog.class);
+    private final Logger logger = (Logger) LoggerFactory.getLogger(CertificateExpiryLog.class);
     private final ListAppender<ILoggingEvent> told = new ListAppender<>();
     private Instant now = EXPIRES;
-    private final ExpiryLog log = new ExpiryLog(() -> now);
+    private final CertificateExpiryLog log = new CertificateExpiryLog(() -> now);
 
     @BeforeEach
     void listen() {

@@ -43,7 +43,7 @@ class LastDrainTest {
     void aNodeServesOnWhileOthersAreDown() throws InterruptedException {
         node.ends.addAll(List.of(progress("failed", 1), progress("drained", 0)));
 
-        new LastDrain(node).run(60);
+        new ShutdownDrain(node).run(60);
 
         assertThat(node.ends).isEmpty();
         assertThat(node.begun).hasSize(2).first().isEqualTo(60);
@@ -55,7 +55,7 @@ class LastDrainTest {
     void aNodeThatCannotBeDrainedStopsAtOnce() throws InterruptedException {
         node.ends.add(progress("failed", 0));
 
-        new LastDrain(node).run(60);
+        new ShutdownDrain(node).run(60);
 
         assertThat(node.begun).hasSize(1);
     }
@@ -64,7 +64,7 @@ class LastDrainTest {
     void theTimeHasAnEnd() throws InterruptedException {
         long begun = System.nanoTime();
 
-        new LastDrain(node).run(5);
+        new ShutdownDrain(node).run(5);
 
         assertThat(node.begun).hasSize(1);
         assertThat(System.nanoTime() - begun).isBetween(4_900_000_000L, 20_000_000_000L);

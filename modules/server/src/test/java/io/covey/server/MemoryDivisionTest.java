@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class MemoryDivisionTest {
     @Test
     void theSentenceNamesEachPartAndWhatChangesIt() {
-        MemoryDivision division = new MemoryDivision(256, 107, 25, 53);
+        MemoryLayout division = new MemoryLayout(256, 107, 25, 53);
 
         assertThat(division.sentence())
                 .isEqualTo(
@@ -19,7 +19,7 @@ class MemoryDivisionTest {
 
     @Test
     void withoutTheLauncherOnlyTheJvmsPartIsKnown() {
-        MemoryDivision division = new MemoryDivision(0, 512, 512, 256);
+        MemoryLayout division = new MemoryLayout(0, 512, 512, 256);
 
         assertThat(division.sentence()).startsWith("512 MiB heap").doesNotContain("left");
         assertThat(division.warning()).isEmpty();
@@ -27,26 +27,26 @@ class MemoryDivisionTest {
 
     @Test
     void tooLittleMemoryIsToldWithWhatIsEnough() {
-        assertThat(new MemoryDivision(128, 50, 16, 25).warning())
+        assertThat(new MemoryLayout(128, 50, 16, 25).warning())
                 .startsWith("128 MiB of memory are too little")
                 .contains("256 MiB serve 1,000 clients");
     }
 
     @Test
     void anOperatorsHeapThatLeavesTooLittleIsTold() {
-        assertThat(new MemoryDivision(1024, 900, 224, 450).warning())
+        assertThat(new MemoryLayout(1024, 900, 224, 450).warning())
                 .startsWith("heap and network buffers leave 0 of 1024 MiB")
                 .contains("-Xmx");
-        assertThat(new MemoryDivision(1024, 512, 224, 256).warning()).isEmpty();
+        assertThat(new MemoryLayout(1024, 512, 224, 256).warning()).isEmpty();
     }
 
     @Test
     void aMemoryLimitNearTheHeapIsTold() {
-        assertThat(new MemoryDivision(1024, 512, 224, 500).warning()).startsWith("mqtt.memory-limit");
+        assertThat(new MemoryLayout(1024, 512, 224, 500).warning()).startsWith("mqtt.memory-limit");
     }
 
     @Test
     void theJvmTellsItsBuffers() {
-        assertThat(MemoryDivision.buffersBytesMax()).isPositive();
+        assertThat(MemoryLayout.buffersBytesMax()).isPositive();
     }
 }

@@ -81,7 +81,7 @@ class NodeBridgesTest {
 
         Files.delete(file);
         TestKeyStore.make(file, "plant", 90);
-        bridges.refresh(new ExpiryLog(InstantSource.fixed(Instant.EPOCH)));
+        bridges.refresh(new CertificateExpiryLog(InstantSource.fixed(Instant.EPOCH)));
         assertThat(daysLeft()).as("the renewed one").isEqualTo(90);
 
         bridges.follow(configuration("address=mqtt://127.0.0.1"));

@@ -30,7 +30,7 @@ class ServiceNoticeTest {
     /** A drain may take a day, but a unit kills a service that takes longer to stop than it says. */
     @Test
     void aDrainGetsItsTime() throws Exception {
-        new ServiceNotice(Map.of("NOTIFY_SOCKET", "/run/systemd/notify"), program.toString()).drains(300);
+        new SystemdNotifier(Map.of("NOTIFY_SOCKET", "/run/systemd/notify"), program.toString()).drains(300);
 
         while (!Files.exists(told)) {
             Thread.sleep(10);
@@ -40,7 +40,7 @@ class ServiceNoticeTest {
 
     @Test
     void withoutAServiceManagerNothingIsStarted() {
-        new ServiceNotice(Map.of(), directory.resolve("missing").toString()).ready("serves clients");
+        new SystemdNotifier(Map.of(), directory.resolve("missing").toString()).ready("serves clients");
 
         assertThat(told).doesNotExist();
     }

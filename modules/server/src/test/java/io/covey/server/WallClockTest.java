@@ -17,13 +17,13 @@ class WallClockTest {
     private static final long HOUR = 3_600_000;
     private static final long DECADES = 50L * 365 * 24 * HOUR;
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger(WallClock.class);
+    private final Logger logger = (Logger) LoggerFactory.getLogger(ClockSkewMonitor.class);
     private final ListAppender<ILoggingEvent> told = new ListAppender<>();
     private final List<Long> kept = new ArrayList<>();
     private long counted = NOW;
     private long off;
-    private final WallClock clock =
-            new WallClock(() -> counted + off, () -> counted, () -> counted * 1_000_000, kept::add);
+    private final ClockSkewMonitor clock =
+            new ClockSkewMonitor(() -> counted + off, () -> counted, () -> counted * 1_000_000, kept::add);
 
     @BeforeEach
     void listen() {
@@ -86,16 +86,18 @@ class WallClockTest {
 
     @Test
     void aNodeBeginsWithTheTimeThatWentByWhileItWasDown() {
-        assertThat(WallClock.startMillis(NOW, 0, 0)).as("nothing is stored").isEqualTo(NOW);
-        assertThat(WallClock.startMillis(NOW + HOUR, 0, NOW)).isEqualTo(NOW + HOUR);
-        assertThat(WallClock.startMillis(NOW + 9 * HOUR, 8 * HOUR, NOW))
+        assertThat(ClockSkewMonitor.startMillis(NOW, 0, 0))
+                .as("nothing is stored")
+                .isEqualTo(NOW);
+        assertThat(ClockSkewMonitor.startMillis(NOW + HOUR, 0, NOW)).isEqualTo(NOW + HOUR);
+        assertThat(ClockSkewMonitor.startMillis(NOW + 9 * HOUR, 8 * HOUR, NOW))
                 .as("the clock was put right by 8 hours before the node went down for one")
                 .isEqualTo(NOW + HOUR);
-        assertThat(WallClock.startMillis(NOW + HOUR, -HOUR, NOW))
+        assertThat(ClockSkewMonitor.startMillis(NOW + HOUR, -HOUR, NOW))
                 .as("a clock that was behind is not put right twice")
                 .isEqualTo(NOW + HOUR);
-        assertThat(WallClock.startMillis(60_000, 0, NOW)).as("1970").isEqualTo(NOW);
-        assertThat(WallClock.startMillis(NOW + DECADES, 0, NOW))
+        assertThat(ClockSkewMonitor.startMillis(60_000, 0, NOW)).as("1970").isEqualTo(NOW);
+        assertThat(ClockSkewMonitor.startMillis(NOW + DECADES, 0, NOW))
                 .as("another decade")
                 .isEqualTo(NOW);
     }

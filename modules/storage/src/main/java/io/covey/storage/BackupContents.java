@@ -1,7 +1,7 @@
 package io.covey.storage;
 
 import io.covey.bucket.Bucket;
-import io.covey.bucket.BucketFigures;
+import io.covey.bucket.BucketStatistics;
 
 /**
  * What a backup file contains.
@@ -15,7 +15,7 @@ public record BackupContents(int partitions, int buckets, long sessions, long qu
     }
 
     BackupContents plus(Bucket bucket) {
-        BucketFigures held = bucket.figures();
+        BucketStatistics held = bucket.figures();
         return new BackupContents(
                 partitions,
                 buckets + 1,

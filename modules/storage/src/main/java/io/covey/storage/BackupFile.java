@@ -33,13 +33,13 @@ public final class BackupFile {
         if (Files.exists(file)) {
             throw new StorageException("cannot write " + file + ": it exists");
         }
-        List<RecoveredCopy> newest = newest(directories);
+        List<RecoveredReplica> newest = newest(directories);
         try (PendingFile pending = new PendingFile(file)) {
             int present =
                     (int) newest.stream().filter(copy -> copy.bucket() != null).count();
             writeHead(LogFormat.VERSION, newest.size(), present, pending.out());
             BackupContents contents = BackupContents.empty(newest.size());
-            for (RecoveredCopy copy : newest) {
+            for (RecoveredReplica copy : newest) {
                 Bucket bucket = copy.bucket();
                 if (bucket != null) {
                     contents = contents.plus(bucket);
@@ -126,22 +126,22 @@ public final class BackupFile {
         out.write(bucket, 0, length);
     }
 
-    private static List<RecoveredCopy> newest(List<Path> directories) {
-        List<RecoveredCopy> newest = new ArrayList<>();
+    private static List<RecoveredReplica> newest(List<Path> directories) {
+        List<RecoveredReplica> newest = new ArrayList<>();
         String formation = "";
         for (Path directory : directories) {
-            Doctor doctor = Doctor.examine(directory);
+            StorageCheck doctor = StorageCheck.examine(directory);
             if (!formation.isEmpty() && !doctor.formation().isEmpty() && !formation.equals(doctor.formation())) {
                 throw new StorageException(directory + " belongs to another formation of the cluster than the"
                         + " directories before it; back up each formation to a file of its own");
             }
             formation = formation.isEmpty() ? doctor.formation() : formation;
-            List<RecoveredCopy> copies = doctor.copies();
+            List<RecoveredReplica> copies = doctor.copies();
             if (!newest.isEmpty() && newest.size() != copies.size()) {
                 throw new StorageException(directory + " was made for " + copies.size()
                         + " partitions, the one before for " + newest.size());
             }
-            for (RecoveredCopy copy : copies) {
+            for (RecoveredReplica copy : copies) {
                 if (newest.size() < copies.size() && newest.size() == copy.partition()) {
                     newest.add(copy);
                 } else if (isBetter(copy, newest.get(copy.partition()))) {
@@ -149,7 +149,7 @@ public final class BackupFile {
                 }
             }
         }
-        for (RecoveredCopy copy : newest) {
+        for (RecoveredReplica copy : newest) {
             if (copy.damage() != null) {
                 throw new StorageException("partition " + copy.partition() + " is damaged: " + copy.damage()
                         + "; name the directory of a node that has a sound copy, too");
@@ -158,7 +158,7 @@ public final class BackupFile {
         return newest;
     }
 
-    private static boolean isBetter(RecoveredCopy copy, RecoveredCopy than) {
+    private static boolean isBetter(RecoveredReplica copy, RecoveredReplica than) {
         Bucket mine = copy.bucket();
         Bucket other = than.bucket();
         if (!copy.isSound() || mine == null) {

@@ -1,7 +1,7 @@
 package io.covey.storage;
 
 import io.covey.bucket.Bucket;
-import io.covey.bucket.Step;
+import io.covey.bucket.ReplicationStep;
 import io.covey.protocol.SplicedBytes;
 import java.util.function.Consumer;
 
@@ -23,12 +23,12 @@ public interface BucketJournal {
         }
 
         @Override
-        public boolean appendBatch(int partition, Bucket bucket, Step step, byte[] batch, int length) {
+        public boolean appendBatch(int partition, Bucket bucket, ReplicationStep step, byte[] batch, int length) {
             return true;
         }
 
         @Override
-        public boolean appendLargeBatch(int partition, Bucket bucket, Step step, SplicedBytes batch) {
+        public boolean appendLargeBatch(int partition, Bucket bucket, ReplicationStep step, SplicedBytes batch) {
             return true;
         }
 
@@ -73,10 +73,10 @@ public interface BucketJournal {
      * @param batch the batch's bytes, by {@code BatchCodec}; the caller may change the array after the call
      * @return false if the batch cannot be written now: the replica must not confirm it, and must try again
      */
-    boolean appendBatch(int partition, Bucket bucket, Step step, byte[] batch, int length);
+    boolean appendBatch(int partition, Bucket bucket, ReplicationStep step, byte[] batch, int length);
 
     /** Like {@link #appendBatch}, but writes the batch immediately and does not copy its large payloads. The batch must have no back-references. */
-    boolean appendLargeBatch(int partition, Bucket bucket, Step step, SplicedBytes batch);
+    boolean appendLargeBatch(int partition, Bucket bucket, ReplicationStep step, SplicedBytes batch);
 
     /** Writes a whole bucket that this replica got from another node. The answer means the same as that of {@link #appendBatch}. */
     boolean writeWhole(int partition, Bucket bucket);

@@ -34,7 +34,7 @@ final class Compactor {
 
     private final Disk disk;
     private final SegmentLog log;
-    private final Reserve reserve;
+    private final DiskReserve reserve;
     private final StorageSettings settings;
     private final StorageEvents events;
     private final PartitionFiles[] filesOf;
@@ -61,7 +61,7 @@ final class Compactor {
     Compactor(
             Disk disk,
             SegmentLog log,
-            Reserve reserve,
+            DiskReserve reserve,
             StorageSettings settings,
             StorageEvents events,
             PartitionFiles[] filesOf) {
@@ -104,7 +104,7 @@ final class Compactor {
         wake();
     }
 
-    /** Deletes a partition's older snapshots, because this one is now on the device. The {@link Synchronizer} calls this. */
+    /** Deletes a partition's older snapshots, because this one is now on the device. The {@link LogSyncer} calls this. */
     void snapshotSynced(SnapshotFile file, long bytes) {
         try {
             var unused = file.nowSynced(disk);
@@ -340,7 +340,7 @@ final class Compactor {
         }
     }
 
-    StorageFigures figures() {
+    StorageStatistics figures() {
         long oldest = Long.MAX_VALUE;
         for (int partition = 0; partition < filesOf.length; partition++) {
             if (filesOf[partition].isInUse()) {
@@ -348,7 +348,7 @@ final class Compactor {
             }
         }
         long age = oldest == Long.MAX_VALUE ? 0 : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - oldest);
-        return new StorageFigures(log.bytes(), snapshotBytes(), age, usableBytes, reserve.held(), full);
+        return new StorageStatistics(log.bytes(), snapshotBytes(), age, usableBytes, reserve.held(), full);
     }
 
     void close() {

@@ -2,7 +2,7 @@ package io.covey.storage;
 
 import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketVersion;
-import io.covey.bucket.Step;
+import io.covey.bucket.ReplicationStep;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.SplicedBytes;
 import java.io.IOException;
@@ -23,10 +23,10 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
     private final StorageSettings settings;
     private final StorageEvents events;
     private final SegmentLog log;
-    private final Reserve reserve;
-    private final Synchronizer synchronizer;
+    private final DiskReserve reserve;
+    private final LogSyncer synchronizer;
     private final Compactor compactor;
-    private final Renewal renewal;
+    private final SyncFailureRecovery renewal;
     private final PartitionFiles[] filesOf;
     private final Runnable release;
     private final LogWrite flushLog;
@@ -65,7 +65,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
             StorageSettings settings,
             StorageEvents events,
             SegmentLog log,
-            Reserve reserve,
+            DiskReserve reserve,
             Runnable release) {
         this.disk = disk;
         this.settings = settings;
@@ -79,8 +79,8 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
             filesOf[i] = new PartitionFiles();
         }
         this.compactor = new Compactor(disk, log, reserve, settings, events, filesOf);
-        this.renewal = new Renewal(disk, log, settings, events, filesOf);
-        this.synchronizer = new Synchronizer(log, disk, events, renewal, compactor::compactSoon);
+        this.renewal = new SyncFailureRecovery(disk, log, settings, events, filesOf);
+        this.synchronizer = new LogSyncer(log, disk, events, renewal, compactor::compactSoon);
     }
 
     void start() {
@@ -124,7 +124,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
     }
 
     @Override
-    public boolean appendBatch(int partition, Bucket bucket, Step step, byte[] batch, int length) {
+    public boolean appendBatch(int partition, Bucket bucket, ReplicationStep step, byte[] batch, int length) {
         PartitionFiles files = filesOf[partition];
         if (!files.endAt(bucket.version(), bucket.owner())) {
             if (continues(files, bucket, step)) {
@@ -139,7 +139,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
     }
 
     @Override
-    public boolean appendLargeBatch(int partition, Bucket bucket, Step step, SplicedBytes batch) {
+    public boolean appendLargeBatch(int partition, Bucket bucket, ReplicationStep step, SplicedBytes batch) {
         PartitionFiles files = filesOf[partition];
         boolean written;
         if (files.endAt(bucket.version(), bucket.owner())) {
@@ -156,13 +156,13 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
         return written;
     }
 
-    private static boolean continues(PartitionFiles files, Bucket bucket, Step step) {
+    private static boolean continues(PartitionFiles files, Bucket bucket, ReplicationStep step) {
         return files.endAt(step.before(), step.ownerBefore())
                 && step.after().equals(bucket.version())
                 && step.owner() == bucket.owner();
     }
 
-    private ByteWriter head(int partition, Step step) {
+    private ByteWriter head(int partition, ReplicationStep step) {
         ByteWriter head = filesOf[partition].head().clear().varInt(partition);
         step.write(head);
         return head;
@@ -259,7 +259,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
     }
 
     /** The figures of this directory, for metrics. Any thread may ask. */
-    public StorageFigures figures() {
+    public StorageStatistics figures() {
         return compactor.figures();
     }
 

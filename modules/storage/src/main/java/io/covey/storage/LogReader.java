@@ -41,7 +41,7 @@ final class LogReader {
     private final List<Long> bases = new ArrayList<>();
     private final List<Gap> gaps = new ArrayList<>();
     private final List<Gap> corrupt = new ArrayList<>();
-    private final List<Fault> faults = new ArrayList<>();
+    private final List<StorageDamage> faults = new ArrayList<>();
     private final List<SegmentLog.Segment> segments = new ArrayList<>();
     private long synced;
     private long end;
@@ -64,7 +64,7 @@ final class LogReader {
     }
 
     /** All unsound places, for the operator. */
-    List<Fault> faults() {
+    List<StorageDamage> faults() {
         return faults;
     }
 
@@ -104,7 +104,7 @@ final class LogReader {
             boolean tail = gap.position >= synced
                     && (cache != BootMark.SAME || gap.unfinished && gap.recordsBefore == records);
             if (gap.position < cutAt) {
-                faults.add(new Fault(gap.file, tail ? tornTail(gap) : corruptMiddle(gap), tail));
+                faults.add(new StorageDamage(gap.file, tail ? tornTail(gap) : corruptMiddle(gap), tail));
             }
             if (tail) {
                 cutAt = Math.min(cutAt, gap.position);

@@ -4,7 +4,7 @@ import io.covey.bucket.Batch;
 import io.covey.bucket.BatchCodec;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketLimits;
-import io.covey.bucket.Step;
+import io.covey.bucket.ReplicationStep;
 import io.covey.bucket.UnknownFormatException;
 import io.covey.protocol.ByteReader;
 import java.io.IOException;
@@ -39,7 +39,7 @@ final class Recovery implements LogReader.Visitor {
     /** By partition: the position of a snapshot that is not loaded yet, else -1. Used by the reading thread only. */
     private final long[] loadedAt;
 
-    private final List<Fault> faults = Collections.synchronizedList(new ArrayList<>());
+    private final List<StorageDamage> faults = Collections.synchronizedList(new ArrayList<>());
     private final List<String> files;
     private final ReadProgress progress;
     private final BootMark cache;
@@ -150,7 +150,7 @@ final class Recovery implements LogReader.Visitor {
                 }
                 return;
             } catch (CorruptFileException corrupt) {
-                faults.add(new Fault(file.name(), String.valueOf(corrupt.getMessage()), !file.synced()));
+                faults.add(new StorageDamage(file.name(), String.valueOf(corrupt.getMessage()), !file.synced()));
                 if (file.synced()) {
                     partition.doubt = "its snapshot is corrupt";
                 } else {
@@ -227,7 +227,7 @@ final class Recovery implements LogReader.Visitor {
 
     private static void apply(Partition partition, ByteReader body) {
         Bucket bucket = partition.bucket;
-        Step step = Step.read(body);
+        ReplicationStep step = ReplicationStep.read(body);
         if (bucket == null) {
             partition.damage = "it has records but no snapshot";
             return;
@@ -247,13 +247,13 @@ final class Recovery implements LogReader.Visitor {
         }
     }
 
-    RecoveredCopy copy(int partition) {
+    RecoveredReplica copy(int partition) {
         Partition recovered = partitions[partition];
-        return new RecoveredCopy(
+        return new RecoveredReplica(
                 partition, recovered.bucket, recovered.damage == null ? recovered.doubt : recovered.damage);
     }
 
-    List<Fault> faults() {
+    List<StorageDamage> faults() {
         return faults;
     }
 

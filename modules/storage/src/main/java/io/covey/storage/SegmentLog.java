@@ -66,7 +66,7 @@ final class SegmentLog {
     private final Disk disk;
     private final int partitions;
     private final int segmentBytes;
-    private final Reserve reserve;
+    private final DiskReserve reserve;
     private final List<Segment> segments = new ArrayList<>();
     private final List<Disk.Output> unsynced = new ArrayList<>();
     private Disk.Output output;
@@ -89,7 +89,14 @@ final class SegmentLog {
      * @param before the position at which the records of the earlier segments end
      * @param reserve gives space for records when the device is full
      */
-    SegmentLog(Disk disk, int partitions, int segmentBytes, List<Segment> kept, long base, long before, Reserve reserve)
+    SegmentLog(
+            Disk disk,
+            int partitions,
+            int segmentBytes,
+            List<Segment> kept,
+            long base,
+            long before,
+            DiskReserve reserve)
             throws IOException {
         this.disk = disk;
         this.partitions = partitions;
@@ -171,9 +178,9 @@ final class SegmentLog {
         return flush(reserve::lend);
     }
 
-    /** A method of {@link Reserve} that gives space for a write when the device is full. */
+    /** A method of {@link DiskReserve} that gives space for a write when the device is full. */
     private interface Lender {
-        void lend(long bytes, Reserve.Write write) throws IOException;
+        void lend(long bytes, DiskReserve.Write write) throws IOException;
     }
 
     private int flush(Lender lender) throws IOException {

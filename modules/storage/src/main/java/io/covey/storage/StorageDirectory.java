@@ -26,7 +26,7 @@ public final class StorageDirectory {
     private @Nullable Recovery recovery;
 
     /** Null until {@link #begin}. */
-    private volatile @Nullable Reserve reserve;
+    private volatile @Nullable DiskReserve reserve;
 
     private StorageDirectory(Disk disk, boolean isNew, NodeIdentity identity) {
         this.disk = disk;
@@ -113,13 +113,13 @@ public final class StorageDirectory {
      * @param events learn of the progress
      * @return what the directory has of each partition
      */
-    public List<RecoveredCopy> recover(BucketLimits limits, StorageEvents events) {
+    public List<RecoveredReplica> recover(BucketLimits limits, StorageEvents events) {
         try {
             long before = System.nanoTime();
             Recovery running = new Recovery(disk, identity.partitions(), limits, events);
             running.run();
             recovery = running;
-            for (Fault fault : running.faults()) {
+            for (StorageDamage fault : running.faults()) {
                 if (fault.harmless()) {
                     LOG.warn("storage: {}", fault);
                 } else {
@@ -133,7 +133,7 @@ public final class StorageDirectory {
                     running.log().bytes(),
                     disk,
                     (System.nanoTime() - before) / 1_000_000);
-            List<RecoveredCopy> copies = new ArrayList<>();
+            List<RecoveredReplica> copies = new ArrayList<>();
             for (int partition = 0; partition < identity.partitions(); partition++) {
                 copies.add(running.copy(partition));
             }
@@ -145,12 +145,12 @@ public final class StorageDirectory {
     }
 
     /** Reads the buckets without reporting progress. */
-    public List<RecoveredCopy> recover(BucketLimits limits) {
+    public List<RecoveredReplica> recover(BucketLimits limits) {
         return recover(limits, StorageEvents.NONE);
     }
 
     /** The damage that {@link #recover} has found. */
-    public List<Fault> faults() {
+    public List<StorageDamage> faults() {
         return recovered().faults();
     }
 
@@ -171,8 +171,8 @@ public final class StorageDirectory {
             long cut = running.log().cut();
             onDevice = onDevice && sync(running::syncSnapshots);
             // The old reserve makes room for the files that this method begins.
-            disk.delete(Reserve.FILE);
-            Reserve space = new Reserve(disk, settings.reserveBytes() / 2);
+            disk.delete(DiskReserve.FILE);
+            DiskReserve space = new DiskReserve(disk, settings.reserveBytes() / 2);
             reserve = space;
             if (onDevice) {
                 BootMark.write(disk);
@@ -247,7 +247,7 @@ public final class StorageDirectory {
             if (allWhole || running.mustBeWrittenWhole(partition)) {
                 files.requireWholeBucket();
             }
-            RecoveredCopy copy = running.copy(partition);
+            RecoveredReplica copy = running.copy(partition);
             if (copy.bucket() != null || copy.damage() != null) {
                 files.markLeftOver();
             }
@@ -304,7 +304,7 @@ public final class StorageDirectory {
 
     private synchronized void changeIdentity(UnaryOperator<NodeIdentity> change) {
         NodeIdentity next = change.apply(identity);
-        Reserve space = reserve;
+        DiskReserve space = reserve;
         try {
             if (space == null) {
                 next.write(disk);

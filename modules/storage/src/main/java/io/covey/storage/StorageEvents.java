@@ -23,7 +23,7 @@ public interface StorageEvents {
     /** A write, a sync or a snapshot failed. */
     default void failed(String what) {}
 
-    /** A {@link Renewal} has begun or ended. The node acknowledges nothing meanwhile. */
+    /** A {@link SyncFailureRecovery} has begun or ended. The node acknowledges nothing meanwhile. */
     default void renewing(boolean now) {}
 
     /** The disk has failed for good. The listener must end the process, with this line for the operator. */

@@ -59,7 +59,7 @@ class CrashTest {
 
     private static void verify(TestNode before, MemoryDisk left, String where) {
         StorageDirectory directory = StorageDirectory.open(left.afterKill(), TestNode.NAME, "", PARTITIONS);
-        for (RecoveredCopy copy : directory.recover(TestNode.LIMITS)) {
+        for (RecoveredReplica copy : directory.recover(TestNode.LIMITS)) {
             int partition = copy.partition();
             Bucket bucket = copy.bucket();
             if (bucket == null) {
@@ -77,6 +77,6 @@ class CrashTest {
                 assertThat(bucket.version()).as(where + " unknown").isEqualTo(before.confirmed[partition]);
             }
         }
-        assertThat(directory.faults()).as(where).allMatch(Fault::harmless);
+        assertThat(directory.faults()).as(where).allMatch(StorageDamage::harmless);
     }
 }

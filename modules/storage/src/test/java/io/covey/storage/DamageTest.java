@@ -48,7 +48,7 @@ class DamageTest {
         return at + LogFormat.RECORD_HEADER_BYTES;
     }
 
-    private List<RecoveredCopy> recover() {
+    private List<RecoveredReplica> recover() {
         return directory().recover(TestNode.LIMITS);
     }
 
@@ -61,7 +61,7 @@ class DamageTest {
         TestNode node = filled();
 
         StorageDirectory directory = directory();
-        for (RecoveredCopy copy : directory.recover(TestNode.LIMITS)) {
+        for (RecoveredReplica copy : directory.recover(TestNode.LIMITS)) {
             assertThat(copy.isSound()).isTrue();
             assertThat(copy.bucket().digest()).isEqualTo(node.buckets[copy.partition()].digest());
         }
@@ -83,7 +83,7 @@ class DamageTest {
         }
         next.abandon();
         StorageDirectory directory = directory();
-        assertThat(directory.recover(TestNode.LIMITS)).allMatch(RecoveredCopy::isSound);
+        assertThat(directory.recover(TestNode.LIMITS)).allMatch(RecoveredReplica::isSound);
         assertThat(directory.faults()).isEmpty();
     }
 
@@ -114,13 +114,13 @@ class DamageTest {
             next.abandon();
 
             StorageDirectory directory = StorageDirectory.open(left, TestNode.NAME, "", PARTITIONS);
-            for (RecoveredCopy copy : directory.recover(TestNode.LIMITS)) {
+            for (RecoveredReplica copy : directory.recover(TestNode.LIMITS)) {
                 assertThat(copy.damage())
                         .as("seed " + seed + " " + directory.faults())
                         .isNull();
                 assertThat(copy.bucket().version()).isGreaterThanOrEqualTo(next.confirmed[copy.partition()]);
             }
-            assertThat(directory.faults()).as("seed " + seed).allMatch(Fault::harmless);
+            assertThat(directory.faults()).as("seed " + seed).allMatch(StorageDamage::harmless);
         }
     }
 
@@ -130,7 +130,7 @@ class DamageTest {
         disk.flipBit(segment(1), firstBatch(segment(1)));
 
         StorageDirectory directory = directory();
-        List<RecoveredCopy> copies = directory.recover(TestNode.LIMITS);
+        List<RecoveredReplica> copies = directory.recover(TestNode.LIMITS);
 
         assertThat(directory.faults()).anySatisfy(fault -> {
             assertThat(fault.harmless()).isFalse();
@@ -160,7 +160,7 @@ class DamageTest {
                 .orElseThrow();
         disk.flipBit(snapshot, (int) disk.size(snapshot) - 1);
 
-        List<RecoveredCopy> copies = recover();
+        List<RecoveredReplica> copies = recover();
 
         assertThat(copies.get(0).isSound()).isTrue();
         assertThat(copies.get(1).isSound()).isFalse();
@@ -198,7 +198,7 @@ class DamageTest {
         node.abandon();
 
         TestNode again = new TestNode(left, PARTITIONS, SMALL, 8);
-        assertThat(again.directory.faults()).isNotEmpty().allMatch(Fault::harmless);
+        assertThat(again.directory.faults()).isNotEmpty().allMatch(StorageDamage::harmless);
         for (int i = 0; i < 50; i++) {
             assertThat(again.step()).isTrue();
         }
@@ -206,7 +206,7 @@ class DamageTest {
 
         TestNode third = new TestNode(left, PARTITIONS, SMALL, 9);
         assertThat(third.directory.faults()).isEmpty();
-        for (RecoveredCopy copy : third.copies) {
+        for (RecoveredReplica copy : third.copies) {
             if (copy.bucket() != null) {
                 assertThat(copy.bucket().digest()).isEqualTo(again.buckets[copy.partition()].digest());
             }
@@ -248,7 +248,7 @@ class DamageTest {
             disk.put(last, bytes.clone());
             disk.flipBit(last, (int) whole - back);
             StorageDirectory corrupt = directory();
-            List<RecoveredCopy> copies = corrupt.recover(TestNode.LIMITS);
+            List<RecoveredReplica> copies = corrupt.recover(TestNode.LIMITS);
             assertThat(corrupt.faults()).singleElement().satisfies(fault -> {
                 assertThat(fault.harmless()).isFalse();
                 assertThat(fault.text()).startsWith("corrupt from position ");
@@ -264,7 +264,7 @@ class DamageTest {
         disk.reboot();
 
         StorageDirectory directory = directory();
-        List<RecoveredCopy> copies = directory.recover(TestNode.LIMITS);
+        List<RecoveredReplica> copies = directory.recover(TestNode.LIMITS);
 
         assertThat(directory.faults()).singleElement().satisfies(fault -> {
             assertThat(fault.harmless()).isTrue();

@@ -79,7 +79,7 @@ class DiskJournalTest {
                 // publishers.
                 await(() -> state(node), () -> {
                     node.repeatLast();
-                    StorageFigures figures = node.journal.figures();
+                    StorageStatistics figures = node.journal.figures();
                     long live = Math.max(OS.logBytesMin(), figures.snapshotBytes());
                     return figures.logBytes() < live + 2 * OS.segmentBytes()
                             && disk.totalBytes() - figures.reserveBytes() < 3 * live;
@@ -105,7 +105,7 @@ class DiskJournalTest {
             node.awaitDurable();
         }
         long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
-        assertThat(millis).isLessThan(questions * Synchronizer.PERIOD_MILLIS / 2);
+        assertThat(millis).isLessThan(questions * LogSyncer.PERIOD_MILLIS / 2);
         node.abandon();
     }
 

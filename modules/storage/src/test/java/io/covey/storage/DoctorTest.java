@@ -32,7 +32,7 @@ class DoctorTest {
         filled(data).abandon();
         List<String> before = names(data);
 
-        Doctor doctor = Doctor.examine(data);
+        StorageCheck doctor = StorageCheck.examine(data);
 
         assertThat(doctor.isSound()).isTrue();
         assertThat(doctor.faults()).isEmpty();
@@ -56,23 +56,23 @@ class DoctorTest {
         node.directory.recordLeft(true);
         node.directory.recordAgreed(77);
         node.abandon();
-        assertThat(Doctor.examine(data).lines()).anyMatch(line -> line.startsWith("drained     yes"));
+        assertThat(StorageCheck.examine(data).lines()).anyMatch(line -> line.startsWith("drained     yes"));
 
         TestNode again = new TestNode(NioDisk.open(data), 3, SETTINGS, 2);
         assertThat(again.directory.hasLeft()).isTrue();
         assertThat(again.directory.agreed()).isEqualTo(77);
         again.directory.recordLeft(false);
         again.abandon();
-        assertThat(Doctor.examine(data).lines()).noneMatch(line -> line.startsWith("drained"));
+        assertThat(StorageCheck.examine(data).lines()).noneMatch(line -> line.startsWith("drained"));
     }
 
     @Test
     void damageIsNamedAndARunningNodesDirectoryIsLeftAlone() throws Exception {
         Path data = temporary.resolve("data");
         TestNode node = filled(data);
-        assertThatThrownBy(() -> Doctor.examine(data)).hasMessageContaining("is in use by a running node");
+        assertThatThrownBy(() -> StorageCheck.examine(data)).hasMessageContaining("is in use by a running node");
         node.abandon();
-        assertThatThrownBy(() -> Doctor.examine(temporary)).hasMessageContaining("is not a node's directory");
+        assertThatThrownBy(() -> StorageCheck.examine(temporary)).hasMessageContaining("is not a node's directory");
         Path snapshot = data.resolve(names(data).stream()
                 .filter(name -> name.startsWith("p00002-"))
                 .findFirst()
@@ -80,7 +80,7 @@ class DoctorTest {
                 .split(" ")[0]);
         Files.write(snapshot, new byte[10]);
 
-        Doctor doctor = Doctor.examine(data);
+        StorageCheck doctor = StorageCheck.examine(data);
 
         assertThat(doctor.isSound()).isFalse();
         assertThat(doctor.lines()).anyMatch(line -> line.startsWith("damage    " + snapshot.getFileName()));
@@ -105,9 +105,9 @@ class DoctorTest {
         Path restored = temporary.resolve("restored");
         BackupRestore.restore(file, restored, "node-1", "");
 
-        List<RecoveredCopy> expected = Doctor.examine(data).copies();
+        List<RecoveredReplica> expected = StorageCheck.examine(data).copies();
         StorageDirectory directory = StorageDirectory.open(restored, "node-1", "", 3);
-        List<RecoveredCopy> copies = directory.recover(BucketLimits.DEFAULT);
+        List<RecoveredReplica> copies = directory.recover(BucketLimits.DEFAULT);
         directory.close();
         for (int i = 0; i < 3; i++) {
             assertThat(copies.get(i).bucket().digest())

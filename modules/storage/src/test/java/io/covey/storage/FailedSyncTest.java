@@ -55,7 +55,7 @@ class FailedSyncTest {
     private void assertNothingIsLost(TestNode node) {
         MemoryDisk left = disk.afterPowerLoss(new Random(1));
         StorageDirectory directory = StorageDirectory.open(left, TestNode.NAME, "", PARTITIONS);
-        for (RecoveredCopy copy : directory.recover(TestNode.LIMITS)) {
+        for (RecoveredReplica copy : directory.recover(TestNode.LIMITS)) {
             assertThat(copy.damage()).as("" + directory.faults()).isNull();
             assertThat(copy.bucket()).isNotNull();
             assertThat(copy.bucket().digest()).isEqualTo(node.buckets[copy.partition()].digest());
@@ -119,7 +119,7 @@ class FailedSyncTest {
         MemoryDisk left = disk.afterPowerLoss(new Random(3));
         node.abandon();
 
-        for (RecoveredCopy copy :
+        for (RecoveredReplica copy :
                 StorageDirectory.open(left, TestNode.NAME, "", PARTITIONS).recover(TestNode.LIMITS)) {
             assertThat(copy.damage()).isNull();
             assertThat(copy.bucket().version()).isGreaterThanOrEqualTo(node.confirmed[copy.partition()]);
@@ -196,7 +196,7 @@ class FailedSyncTest {
         MemoryDisk after = left.afterPowerLoss(new Random(2));
         again.abandon();
 
-        for (RecoveredCopy copy :
+        for (RecoveredReplica copy :
                 StorageDirectory.open(after, TestNode.NAME, "", PARTITIONS).recover(TestNode.LIMITS)) {
             assertThat(copy.damage()).isNull();
             assertThat(copy.bucket().digest()).isEqualTo(again.buckets[copy.partition()].digest());
@@ -217,11 +217,13 @@ class FailedSyncTest {
         node.abandon();
 
         StorageDirectory directory = StorageDirectory.open(left, TestNode.NAME, "", PARTITIONS);
-        for (RecoveredCopy copy : directory.recover(TestNode.LIMITS)) {
+        for (RecoveredReplica copy : directory.recover(TestNode.LIMITS)) {
             assertThat(copy.damage()).isNull();
             assertThat(copy.bucket().version()).isGreaterThanOrEqualTo(node.confirmed[copy.partition()]);
         }
-        assertThat(directory.faults()).isNotEmpty().allMatch(Fault::harmless).anyMatch(fault -> fault.toString()
-                .contains("the disk has failed"));
+        assertThat(directory.faults())
+                .isNotEmpty()
+                .allMatch(StorageDamage::harmless)
+                .anyMatch(fault -> fault.toString().contains("the disk has failed"));
     }
 }

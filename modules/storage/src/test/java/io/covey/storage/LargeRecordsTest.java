@@ -2,14 +2,14 @@ package io.covey.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.bucket.ApplyContext;
 import io.covey.bucket.Batch;
 import io.covey.bucket.BatchCodec;
 import io.covey.bucket.BatchOutcome;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.Command;
 import io.covey.bucket.PayloadAccount;
-import io.covey.bucket.Standing;
-import io.covey.bucket.Step;
+import io.covey.bucket.ReplicationStep;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -40,8 +40,8 @@ class LargeRecordsTest {
         Batch batch = new Batch(
                 new ShardAddress(1, 0), ++sequences[partition], 1_000, List.of(new Command.Retain(message, null)));
         Bucket bucket = node.buckets[partition];
-        Standing standing = new Standing(1, Standing.ALONE, true, member -> true, 1_000);
-        Step step = ((BatchOutcome.Applied) bucket.apply(batch, standing)).step();
+        ApplyContext standing = new ApplyContext(1, ApplyContext.ALONE, true, member -> true, 1_000);
+        ReplicationStep step = ((BatchOutcome.Applied) bucket.apply(batch, standing)).step();
         SplicedBytes bytes = new SplicedBytes(64);
         BatchCodec.write(batch, bytes.writer());
         return node.journal.appendLargeBatch(partition, bucket, step, bytes);
@@ -50,7 +50,7 @@ class LargeRecordsTest {
     /** Recovers after a kill, compares the buckets, and returns their distinct payloads. */
     private Set<byte[]> recovered(TestNode node) {
         Set<byte[]> payloads = Collections.newSetFromMap(new IdentityHashMap<>());
-        for (RecoveredCopy copy : StorageDirectory.open(disk.afterKill(), TestNode.NAME, "", PARTITIONS)
+        for (RecoveredReplica copy : StorageDirectory.open(disk.afterKill(), TestNode.NAME, "", PARTITIONS)
                 .recover(TestNode.LIMITS)) {
             assertThat(copy.damage()).isNull();
             assertThat(copy.bucket().digest()).isEqualTo(node.buckets[copy.partition()].digest());

@@ -1,5 +1,6 @@
 package io.covey.storage;
 
+import io.covey.bucket.ApplyContext;
 import io.covey.bucket.Batch;
 import io.covey.bucket.BatchCodec;
 import io.covey.bucket.BatchOutcome;
@@ -7,9 +8,8 @@ import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketLimits;
 import io.covey.bucket.BucketVersion;
 import io.covey.bucket.Command;
+import io.covey.bucket.ReplicationStep;
 import io.covey.bucket.Result;
-import io.covey.bucket.Standing;
-import io.covey.bucket.Step;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
@@ -33,11 +33,11 @@ final class TestNode {
     final Bucket[] buckets;
     final DiskJournal journal;
     final StorageDirectory directory;
-    final List<RecoveredCopy> copies;
+    final List<RecoveredReplica> copies;
     private final Random random;
     private final long incarnation;
     private final long[] sequences;
-    private final Step[] lastSteps;
+    private final ReplicationStep[] lastSteps;
     private final long[][] epochs;
     private final ByteWriter out = new ByteWriter(256);
     private long millis = 1_000_000;
@@ -65,7 +65,7 @@ final class TestNode {
         buckets = new Bucket[partitions];
         confirmed = new BucketVersion[partitions];
         sequences = new long[partitions];
-        lastSteps = new Step[partitions];
+        lastSteps = new ReplicationStep[partitions];
         epochs = new long[partitions][4];
         for (int i = 0; i < partitions; i++) {
             Bucket found = copies.get(i).bucket();
@@ -91,7 +91,8 @@ final class TestNode {
     boolean apply(int partition, List<Command> commands) {
         millis += random.nextInt(50);
         Batch batch = new Batch(new ShardAddress(incarnation, 0), ++sequences[partition], millis, commands);
-        Standing standing = new Standing(incarnation, Standing.ALONE, true, node -> node == incarnation, millis);
+        ApplyContext standing =
+                new ApplyContext(incarnation, ApplyContext.ALONE, true, node -> node == incarnation, millis);
         Bucket bucket = buckets[partition];
         BatchOutcome.Applied applied = (BatchOutcome.Applied) bucket.apply(batch, standing);
         List<Result> results = applied.result().results();

@@ -2,8 +2,8 @@ package io.covey.testkit;
 
 import io.covey.broker.BucketGateway;
 import io.covey.bucket.Batch;
+import io.covey.bucket.BatchRejection;
 import io.covey.bucket.BatchResult;
-import io.covey.bucket.Refusal;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 public sealed interface Answers {
     record Confirmed(BatchResult result) implements Answers {}
 
-    record Refused(Refusal refusal) implements Answers {}
+    record Refused(BatchRejection refusal) implements Answers {}
 
     record Unknown(String cause) implements Answers {}
 
@@ -33,7 +33,7 @@ public sealed interface Answers {
                 }
 
                 @Override
-                public void refused(Refusal refusal) {
+                public void refused(BatchRejection refusal) {
                     take(new Refused(refusal));
                 }
 

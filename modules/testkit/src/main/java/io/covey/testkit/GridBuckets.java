@@ -1,7 +1,7 @@
 package io.covey.testkit;
 
 import io.covey.bucket.Bucket;
-import io.covey.bucket.BucketFigures;
+import io.covey.bucket.BucketStatistics;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -348,7 +348,7 @@ final class GridBuckets {
 
     boolean areQueuesEmpty() {
         for (int p = 0; p < grid.partitions(); p++) {
-            BucketFigures figures = owned(p).figures();
+            BucketStatistics figures = owned(p).figures();
             if (figures.queues().messages() > 0 || figures.outbox() > 0) {
                 return false;
             }

@@ -2,7 +2,7 @@ package io.covey.testkit;
 
 import io.covey.bucket.Batch;
 import io.covey.bucket.BucketVersion;
-import io.covey.bucket.Step;
+import io.covey.bucket.ReplicationStep;
 import io.covey.routing.ShardAddress;
 import io.covey.testkit.History.InvariantViolated;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ final class Lineage {
     }
 
     /** An owner applied a batch for the first time. */
-    void applied(int partition, Batch batch, Step step) {
+    void applied(int partition, Batch batch, ReplicationStep step) {
         made.get(partition)
                 .merge(
                         step.after(),

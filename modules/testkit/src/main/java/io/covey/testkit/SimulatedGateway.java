@@ -1,15 +1,15 @@
 package io.covey.testkit;
 
 import io.covey.broker.BucketGateway;
+import io.covey.bucket.ApplyContext;
 import io.covey.bucket.Batch;
 import io.covey.bucket.BatchCodec;
 import io.covey.bucket.BatchOutcome;
+import io.covey.bucket.BatchRejection;
 import io.covey.bucket.BatchResult;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketVersion;
-import io.covey.bucket.Refusal;
-import io.covey.bucket.Standing;
-import io.covey.bucket.Step;
+import io.covey.bucket.ReplicationStep;
 import io.covey.control.NodeState;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -119,7 +119,7 @@ final class SimulatedGateway implements BucketGateway {
             }
         }
 
-        void refuse(Refusal refusal) {
+        void refuse(BatchRejection refusal) {
             if (!ended) {
                 end(false);
                 answer.refused(refusal);
@@ -188,7 +188,7 @@ final class SimulatedGateway implements BucketGateway {
         if (outcome instanceof BatchOutcome.Refused refused) {
             reply(owner, () -> call.refuse(refused.refusal()));
         } else if (outcome instanceof BatchOutcome.Applied applied) {
-            Step step = applied.step();
+            ReplicationStep step = applied.step();
             if (!bucket.version().equals(before)) {
                 grid.lineage().applied(partition, batch, step);
                 if (step.ownerBefore() != 0 && step.owner() != step.ownerBefore()) {
@@ -213,13 +213,13 @@ final class SimulatedGateway implements BucketGateway {
         return BatchCodec.readResult(new ByteReader(out.toByteArray()));
     }
 
-    private Standing standing(GridMember owner, int partition, Bucket bucket) {
+    private ApplyContext standing(GridMember owner, int partition, Bucket bucket) {
         List<Long> holders = owner.table().of(partition);
         boolean present = holders.size() > grid.backups() && owner.view.containsAll(holders);
         long now = events.nowMillis();
         NodeState state = owner.node().state();
         long term = tamperer.bucketTerm(state, tamperer.monotonicMillis(owner.process, now), owner.departureView());
-        return new Standing(
+        return new ApplyContext(
                 tamperer.owner(owner.incarnation().id(), bucket.owner()),
                 term,
                 tamperer.replicasPresent(present),
@@ -236,7 +236,7 @@ final class SimulatedGateway implements BucketGateway {
             long backup,
             int partition,
             Batch batch,
-            Step step,
+            ReplicationStep step,
             byte @Nullable [] snapshot,
             Call call) {
         GridMember target = Objects.requireNonNull(grid.member(backup));
@@ -255,7 +255,8 @@ final class SimulatedGateway implements BucketGateway {
         });
     }
 
-    private boolean replicate(GridMember target, int partition, Batch batch, Step step, byte @Nullable [] snapshot) {
+    private boolean replicate(
+            GridMember target, int partition, Batch batch, ReplicationStep step, byte @Nullable [] snapshot) {
         Bucket replica = target.replicas.get(partition);
         if (replica != null && replica.replicate(batch, step)) {
             return true;

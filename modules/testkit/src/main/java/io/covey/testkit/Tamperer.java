@@ -1,6 +1,7 @@
 package io.covey.testkit;
 
 import io.covey.broker.ShardMessage;
+import io.covey.bucket.ApplyContext;
 import io.covey.bucket.Batch;
 import io.covey.bucket.BatchResult;
 import io.covey.bucket.Command;
@@ -10,7 +11,6 @@ import io.covey.bucket.OutboxEntry;
 import io.covey.bucket.QueueEntry;
 import io.covey.bucket.Result;
 import io.covey.bucket.SharedCommand;
-import io.covey.bucket.Standing;
 import io.covey.control.ControlMessage;
 import io.covey.control.NodeLink;
 import io.covey.control.NodeMessage;
@@ -89,11 +89,11 @@ final class Tamperer {
     /** The term under which a node may change buckets. */
     long bucketTerm(NodeState state, long monotonicMillis, long departureView) {
         if (tampering == Tampering.BACKUP_SKIPPED) {
-            return state.holdsLease(monotonicMillis) ? Standing.ALONE : Standing.NO_TERM;
+            return state.holdsLease(monotonicMillis) ? ApplyContext.ALONE : ApplyContext.NO_TERM;
         }
         long term = state.bucketTerm(monotonicMillis, departureView);
         boolean constant = tampering == Tampering.TERM_CONSTANT || tampering == Tampering.GENERATION_NOT_RAISED;
-        return constant && term != Standing.NO_TERM ? Standing.ALONE : term;
+        return constant && term != ApplyContext.NO_TERM ? ApplyContext.ALONE : term;
     }
 
     /** The node that a bucket takes for its owner. */

@@ -1,15 +1,15 @@
 package io.covey.testkit;
 
 import io.covey.broker.DropReason;
-import io.covey.broker.SilentEvents;
-import io.covey.bucket.Shortage;
+import io.covey.broker.NoOpEvents;
+import io.covey.bucket.QuotaReason;
 import io.covey.connection.ConnectionEvent;
 import io.covey.protocol.ReasonCode;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the events of a node to a trace, without most of those that are only counted. */
-final class TracedEvents extends SilentEvents {
+final class TracedEvents extends NoOpEvents {
     private final Consumer<String> trace;
 
     TracedEvents(Consumer<String> trace) {
@@ -22,7 +22,7 @@ final class TracedEvents extends SilentEvents {
     }
 
     @Override
-    public void publishRefused(ReasonCode reason, @Nullable Shortage shortage) {
+    public void publishRefused(ReasonCode reason, @Nullable QuotaReason shortage) {
         trace.accept("refuses a publish: " + reason);
     }
 

@@ -53,7 +53,7 @@ public record CertificateFiles(Path certificate, @Nullable Path key, String pass
 
     private static @Nullable Path certificateOf(PrivateKey key, Map<Path, CertificateReader> files) {
         for (Map.Entry<Path, CertificateReader> each : files.entrySet()) {
-            if (Identity.hasCertificateOf(key, each.getValue().certificates())) {
+            if (KeyWithChain.hasCertificateOf(key, each.getValue().certificates())) {
                 return each.getKey();
             }
         }

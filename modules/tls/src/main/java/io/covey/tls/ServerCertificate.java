@@ -32,8 +32,8 @@ public final class ServerCertificate extends X509ExtendedKeyManager {
      * @param alias names this version; a handshake that has begun with it asks for its key and its chain
      * @param before the version before this one, for handshakes that have begun with that
      */
-    private record Loaded(String alias, Identity identity, HostNames names, byte[] bytes, @Nullable Loaded before) {
-        Loaded(String alias, Identity identity, byte[] bytes, @Nullable Loaded before) {
+    private record Loaded(String alias, KeyWithChain identity, HostNames names, byte[] bytes, @Nullable Loaded before) {
+        Loaded(String alias, KeyWithChain identity, byte[] bytes, @Nullable Loaded before) {
             this(alias, identity, HostNames.of(identity.chain().get(0)), bytes, before);
         }
     }
@@ -62,7 +62,7 @@ public final class ServerCertificate extends X509ExtendedKeyManager {
         return both;
     }
 
-    private static Identity identity(CertificateFiles files, byte[] certificate, byte[] key)
+    private static KeyWithChain identity(CertificateFiles files, byte[] certificate, byte[] key)
             throws CertificateException {
         CertificateReader first = new CertificateReader(false, files.password());
         first.read(files.certificate(), certificate);
@@ -83,7 +83,7 @@ public final class ServerCertificate extends X509ExtendedKeyManager {
                     "it has no private key; it takes PEM text with BEGIN PRIVATE KEY"
                             + (keyFile == null ? ", or the key in a file of its own" : ""));
         }
-        return Identity.of(found, first.certificates());
+        return KeyWithChain.of(found, first.certificates());
     }
 
     /**
@@ -102,7 +102,7 @@ public final class ServerCertificate extends X509ExtendedKeyManager {
             if (Arrays.equals(bytes, present.bytes)) {
                 return false;
             }
-            Identity identity = identity(files, certificate, key);
+            KeyWithChain identity = identity(files, certificate, key);
             Loaded last = new Loaded(present.alias, present.identity, present.bytes, null);
             loaded = new Loaded(String.valueOf(Long.parseLong(present.alias) + 1), identity, bytes, last);
             LOG.info("new certificate; files={} expires={}", files, expires());
@@ -122,7 +122,7 @@ public final class ServerCertificate extends X509ExtendedKeyManager {
         return loaded.identity.chain().get(0).getNotAfter().toInstant();
     }
 
-    private @Nullable Identity identity(String alias) {
+    private @Nullable KeyWithChain identity(String alias) {
         for (Loaded each = loaded; each != null; each = each.before) {
             if (each.alias.equals(alias)) {
                 return each.identity;
@@ -172,13 +172,13 @@ public final class ServerCertificate extends X509ExtendedKeyManager {
 
     @Override
     public X509Certificate @Nullable [] getCertificateChain(String alias) {
-        Identity identity = identity(alias);
+        KeyWithChain identity = identity(alias);
         return identity == null ? null : identity.chain().toArray(new X509Certificate[0]);
     }
 
     @Override
     public @Nullable PrivateKey getPrivateKey(String alias) {
-        Identity identity = identity(alias);
+        KeyWithChain identity = identity(alias);
         return identity == null ? null : identity.key();
     }
 

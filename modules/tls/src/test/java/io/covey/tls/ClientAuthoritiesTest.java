@@ -18,12 +18,12 @@ class ClientAuthoritiesTest {
 
     ClientAuthoritiesTest() throws Exception {}
 
-    private static void assertRefused(ClientAuthorities authorities, X509Certificate certificate) {
+    private static void assertRefused(ClientTrustManager authorities, X509Certificate certificate) {
         assertThatExceptionOfType(java.security.cert.CertificateException.class)
                 .isThrownBy(() -> authorities.checkClientTrusted(new X509Certificate[] {certificate}, "RSA"));
     }
 
-    private static void assertAccepted(ClientAuthorities authorities, X509Certificate certificate) {
+    private static void assertAccepted(ClientTrustManager authorities, X509Certificate certificate) {
         assertThatCode(() -> authorities.checkClientTrusted(new X509Certificate[] {certificate}, "RSA"))
                 .doesNotThrowAnyException();
     }
@@ -34,7 +34,7 @@ class ClientAuthoritiesTest {
         X509Certificate client = known.sign("CN=client", TestAuthority.newKeys("EC", 256));
         X509Certificate stranger = other.sign("CN=client", TestAuthority.newKeys("EC", 256));
 
-        ClientAuthorities authorities = ClientAuthorities.read(file);
+        ClientTrustManager authorities = ClientTrustManager.read(file);
 
         assertAccepted(authorities, client);
         assertRefused(authorities, stranger);
@@ -58,7 +58,7 @@ class ClientAuthoritiesTest {
         Path empty = Files.writeString(directory.resolve("ca.pem"), "");
 
         assertThatExceptionOfType(CertificateException.class)
-                .isThrownBy(() -> ClientAuthorities.read(empty))
+                .isThrownBy(() -> ClientTrustManager.read(empty))
                 .withMessageContaining("no certificate");
     }
 }

@@ -52,7 +52,7 @@ class RemoteAuthoritiesTest {
         Path file = Files.writeString(directory.resolve("server.pem"), identity(by, "CN=server"));
         SSLEngine engine = context(
                         ServerCertificate.read(new CertificateFiles(file, null, "")),
-                        ClientAuthorities.read(authoritiesFile))
+                        ClientTrustManager.read(authoritiesFile))
                 .createSSLEngine();
         engine.setUseClientMode(false);
         engine.setNeedClientAuth(true);
@@ -65,7 +65,7 @@ class RemoteAuthoritiesTest {
         return context;
     }
 
-    private static SSLEngine client(OwnCertificate own, RemoteAuthorities accepted, String host) throws Exception {
+    private static SSLEngine client(ClientCertificate own, RemoteTrustManager accepted, String host) throws Exception {
         SSLEngine engine = context(own, accepted).createSSLEngine(host, 8883);
         engine.setUseClientMode(true);
         SSLParameters parameters = engine.getSSLParameters();
@@ -114,8 +114,8 @@ class RemoteAuthoritiesTest {
 
     @Test
     void bothSidesShowTheirCertificates() throws Exception {
-        OwnCertificate own = OwnCertificate.read(new CertificateFiles(ownFile, null, ""));
-        RemoteAuthorities accepted = RemoteAuthorities.read(authoritiesFile);
+        ClientCertificate own = ClientCertificate.read(new CertificateFiles(ownFile, null, ""));
+        RemoteTrustManager accepted = RemoteTrustManager.read(authoritiesFile);
 
         assertThat(shakeHands(client(own, accepted, HOST), server(site))).isEqualTo("CN=bridge one");
         assertThatThrownBy(() -> shakeHands(client(own, accepted, HOST), server(other)))
@@ -127,8 +127,8 @@ class RemoteAuthoritiesTest {
 
     @Test
     void theNextConnectionUsesRenewedFiles() throws Exception {
-        OwnCertificate own = OwnCertificate.read(new CertificateFiles(ownFile, null, ""));
-        RemoteAuthorities accepted = RemoteAuthorities.read(authoritiesFile);
+        ClientCertificate own = ClientCertificate.read(new CertificateFiles(ownFile, null, ""));
+        RemoteTrustManager accepted = RemoteTrustManager.read(authoritiesFile);
 
         Files.writeString(ownFile, identity(site, "CN=bridge two"));
         own.refresh();
@@ -152,12 +152,12 @@ class RemoteAuthoritiesTest {
     void thoseWithTheSameFilesAreEqual() throws Exception {
         CertificateFiles files = new CertificateFiles(ownFile, null, "");
 
-        assertThat(OwnCertificate.read(files))
-                .isEqualTo(OwnCertificate.read(files))
-                .hasSameHashCodeAs(OwnCertificate.read(files))
-                .isNotEqualTo(OwnCertificate.read(new CertificateFiles(ownFile, null, "x")));
-        assertThat(RemoteAuthorities.read(authoritiesFile))
-                .isEqualTo(RemoteAuthorities.read(authoritiesFile))
-                .isNotEqualTo(RemoteAuthorities.read(ownFile));
+        assertThat(ClientCertificate.read(files))
+                .isEqualTo(ClientCertificate.read(files))
+                .hasSameHashCodeAs(ClientCertificate.read(files))
+                .isNotEqualTo(ClientCertificate.read(new CertificateFiles(ownFile, null, "x")));
+        assertThat(RemoteTrustManager.read(authoritiesFile))
+                .isEqualTo(RemoteTrustManager.read(authoritiesFile))
+                .isNotEqualTo(RemoteTrustManager.read(ownFile));
     }
 }

@@ -49,25 +49,25 @@ class RevocationListsTest {
 
     RevocationListsTest() throws Exception {}
 
-    private ClientAuthorities authorities(Object... lists) throws Exception {
+    private ClientTrustManager authorities(Object... lists) throws Exception {
         Path known = Files.writeString(
                 directory.resolve("ca.pem"), TestAuthority.pem(authority.certificate, other.certificate));
-        return ClientAuthorities.read(known)
+        return ClientTrustManager.read(known)
                 .withRevocationLists(Files.writeString(directory.resolve("crl.pem"), TestAuthority.pem(lists)), clock);
     }
 
-    private static void assertAccepted(ClientAuthorities authorities, X509Certificate client) {
+    private static void assertAccepted(ClientTrustManager authorities, X509Certificate client) {
         assertThatCode(() -> authorities.checkClientTrusted(new X509Certificate[] {client}, "RSA"))
                 .doesNotThrowAnyException();
     }
 
-    private static AbstractThrowableAssert<?, ?> assertRefused(ClientAuthorities authorities, X509Certificate client) {
+    private static AbstractThrowableAssert<?, ?> assertRefused(ClientTrustManager authorities, X509Certificate client) {
         return assertThatThrownBy(() -> authorities.checkClientTrusted(new X509Certificate[] {client}, "RSA"));
     }
 
     @Test
     void revokedCertificatesAreRefusedAlsoWhenTheListIsNew() throws Exception {
-        ClientAuthorities authorities = authorities(authority.revoke(TOMORROW), other.revoke(TOMORROW));
+        ClientTrustManager authorities = authorities(authority.revoke(TOMORROW), other.revoke(TOMORROW));
         assertAccepted(authorities, bad);
         int before = authorities.revision();
 
@@ -82,7 +82,7 @@ class RevocationListsTest {
 
     @Test
     void clientsAreRefusedOnceTheListOfTheirAuthorityHasExpired() throws Exception {
-        ClientAuthorities authorities = authorities(authority.revoke(TOMORROW));
+        ClientTrustManager authorities = authorities(authority.revoke(TOMORROW));
         assertAccepted(authorities, good);
         int before = authorities.revision();
 

@@ -32,21 +32,21 @@ class TrustAnchorsTest {
         return Files.writeString(directory.resolve("ca.pem"), TestAuthority.pem(anchors));
     }
 
-    private static void assertExpired(ClientAuthorities authorities, X509Certificate... chain) {
+    private static void assertExpired(ClientTrustManager authorities, X509Certificate... chain) {
         assertThatThrownBy(() -> authorities.checkClientTrusted(chain, "RSA"))
                 .isInstanceOf(CertificateExpiredException.class);
     }
 
-    private static void assertAccepted(ClientAuthorities authorities, X509Certificate... chain) {
+    private static void assertAccepted(ClientTrustManager authorities, X509Certificate... chain) {
         assertThatCode(() -> authorities.checkClientTrusted(chain, "RSA")).doesNotThrowAnyException();
     }
 
     @Test
     void rejectsClientsOfAnExpiredCa() throws Exception {
         X509Certificate expired = ca.reissue(EXPIRED);
-        assertExpired(ClientAuthorities.read(write(expired)), client);
+        assertExpired(ClientTrustManager.read(write(expired)), client);
 
-        ClientAuthorities both = ClientAuthorities.read(write(expired, other.certificate));
+        ClientTrustManager both = ClientTrustManager.read(write(expired, other.certificate));
         assertExpired(both, client);
         assertExpired(both, client[0], expired);
         assertAccepted(both, other.sign("CN=client", TestAuthority.newKeys("EC", 256)));
@@ -54,7 +54,7 @@ class TrustAnchorsTest {
 
     @Test
     void acceptsARenewedCaBesideItsExpiredCertificate() throws Exception {
-        assertAccepted(ClientAuthorities.read(write(ca.reissue(EXPIRED), ca.certificate)), client);
+        assertAccepted(ClientTrustManager.read(write(ca.reissue(EXPIRED), ca.certificate)), client);
     }
 
     @Test
@@ -62,16 +62,16 @@ class TrustAnchorsTest {
         X509Certificate[] pinned = {ca.sign("CN=pinned", TestAuthority.newKeys("EC", 256), EXPIRED)};
         Path file = write(pinned[0], other.certificate);
 
-        assertExpired(ClientAuthorities.read(file), pinned);
-        assertThatThrownBy(() -> RemoteAuthorities.read(file).checkServerTrusted(pinned, "ECDHE_ECDSA"))
+        assertExpired(ClientTrustManager.read(file), pinned);
+        assertThatThrownBy(() -> RemoteTrustManager.read(file).checkServerTrusted(pinned, "ECDHE_ECDSA"))
                 .isInstanceOf(CertificateExpiredException.class);
     }
 
     @Test
     void aCaThatExpiresAtRunTimeOnlyRejectsNewConnections() throws Exception {
         InstantSource clock = () -> now;
-        ClientAuthorities authorities =
-                ClientAuthorities.read(write(ca.reissue(Duration.ofHours(1))), clock.withZone(ZoneOffset.UTC));
+        ClientTrustManager authorities =
+                ClientTrustManager.read(write(ca.reissue(Duration.ofHours(1))), clock.withZone(ZoneOffset.UTC));
         assertAccepted(authorities, client);
         int revision = authorities.revision();
 
@@ -88,7 +88,7 @@ class TrustAnchorsTest {
 
     @Test
     void removingACaRevokesItsClientsAndRenewingItDoesNot() throws Exception {
-        ClientAuthorities authorities = ClientAuthorities.read(write(ca.certificate));
+        ClientTrustManager authorities = ClientTrustManager.read(write(ca.certificate));
 
         write(ca.reissue(Duration.ofDays(90)));
         authorities.refresh();
@@ -101,7 +101,7 @@ class TrustAnchorsTest {
 
     @Test
     void removingAPinnedCertificateRevokesIt() throws Exception {
-        ClientAuthorities authorities = ClientAuthorities.read(write(client[0], other.certificate));
+        ClientTrustManager authorities = ClientTrustManager.read(write(client[0], other.certificate));
         assertThat(authorities.revocation(client)).isNull();
 
         write(other.certificate);
@@ -116,8 +116,8 @@ class TrustAnchorsTest {
         Path lists = Files.writeString(
                 directory.resolve("crl.pem"), TestAuthority.pem(ca.revoke(now.plus(EXPIRED), stolen)));
 
-        ClientAuthorities authorities =
-                ClientAuthorities.read(write(ca.certificate)).withRevocationLists(lists);
+        ClientTrustManager authorities =
+                ClientTrustManager.read(write(ca.certificate)).withRevocationLists(lists);
 
         assertThat(authorities.revocation(stolen)).contains("revoked");
         assertThat(authorities.revocation(client)).isNull();

@@ -31,7 +31,7 @@ final class AcceptedSockets extends ChannelInboundHandlerAdapter {
     private final boolean direct;
 
     private final ConnectionGate gate;
-    private final Entrance entrance;
+    private final AcceptThrottle acceptThrottle;
     private final ChannelFutureListener onClose = this::closed;
 
     /** The listening sockets that this handler watches. */
@@ -42,7 +42,7 @@ final class AcceptedSockets extends ChannelInboundHandlerAdapter {
 
     /** @param loops how many event loops take connections over */
     AcceptedSockets(ListenerSettings settings, ConnectionGate gate, int loops) {
-        entrance = new Entrance(loops, gate);
+        acceptThrottle = new AcceptThrottle(loops, gate);
         this.listener = settings.name();
         this.direct = settings.proxies().isEmpty();
         this.gate = gate;
@@ -67,7 +67,7 @@ final class AcceptedSockets extends ChannelInboundHandlerAdapter {
         for (Channel socket : listening) {
             Promise<Void> done = Promise.promise();
             socket.close().addListener(ignored -> {
-                entrance.close().forEach(this::refuse);
+                acceptThrottle.close().forEach(this::refuse);
                 done.complete();
             });
             closed.add(done.future());
@@ -77,17 +77,17 @@ final class AcceptedSockets extends ChannelInboundHandlerAdapter {
 
     private void closed(ChannelFuture connection) {
         gate.socketClosed();
-        entrance.left(connection.channel());
+        acceptThrottle.left(connection.channel());
     }
 
     /** Whether a connection that a loop takes over has waited too long for others to send their CONNECT. */
     boolean isLate(Channel connection) {
-        return entrance.isLate(connection);
+        return acceptThrottle.isLate(connection);
     }
 
     /** A loop takes the connection over in this turn. */
     void taken(VertxEventLoop loop, Channel connection) {
-        loop.atEndOfTurn(() -> entrance.left(connection));
+        loop.atEndOfTurn(() -> acceptThrottle.left(connection));
     }
 
     @Override
@@ -103,7 +103,7 @@ final class AcceptedSockets extends ChannelInboundHandlerAdapter {
             if (!handsOn) {
                 TcpKeepAlive.begin(connection);
             }
-            entrance.arrived(context, connection);
+            acceptThrottle.arrived(context, connection);
         }
     }
 

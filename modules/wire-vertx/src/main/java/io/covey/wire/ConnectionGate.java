@@ -33,8 +33,8 @@ public final class ConnectionGate {
     private final AtomicLong inputBytes = new AtomicLong();
     private final PayloadCounts outputPayloads = new PayloadCounts();
     private volatile AtomicLong publishBytes = new AtomicLong();
-    private final Map<VertxEventLoop, SlowReaders> slowReaders = new ConcurrentHashMap<>();
-    private final Map<VertxEventLoop, UnfinishedPackets> unfinishedPackets = new ConcurrentHashMap<>();
+    private final Map<VertxEventLoop, SlowConsumerMonitor> slowConsumerMonitor = new ConcurrentHashMap<>();
+    private final Map<VertxEventLoop, PartialPacketTracker> unfinishedPackets = new ConcurrentHashMap<>();
 
     /** Each connection moves this time on by its share of a second. It may be up to a second ahead of now. */
     private final AtomicLong paidUntilNanos;
@@ -290,9 +290,10 @@ public final class ConnectionGate {
 
     /** Counts what a client publishes; null where there is no limit. */
     @Nullable
-    PublishRate publishRate(Connect connect) {
+    PublishRateLimiter publishRate(Connect connect) {
         return clientLimits.countPublishes()
-                ? new PublishRate(clientLimits.onWire(connect.version()), connect.keepAliveSeconds(), nanos.getAsLong())
+                ? new PublishRateLimiter(
+                        clientLimits.onWire(connect.version()), connect.keepAliveSeconds(), nanos.getAsLong())
                 : null;
     }
 
@@ -320,8 +321,8 @@ public final class ConnectionGate {
     }
 
     /** The slow readers of a loop. */
-    SlowReaders slowReaders(VertxEventLoop loop) {
-        return slowReaders.computeIfAbsent(loop, each -> new SlowReaders(each, this));
+    SlowConsumerMonitor slowConsumerMonitor(VertxEventLoop loop) {
+        return slowConsumerMonitor.computeIfAbsent(loop, each -> new SlowConsumerMonitor(each, this));
     }
 
     long nanos() {
@@ -379,8 +380,8 @@ public final class ConnectionGate {
     }
 
     /** The unfinished packets of a loop. */
-    UnfinishedPackets unfinishedPackets(VertxEventLoop loop) {
-        return unfinishedPackets.computeIfAbsent(loop, each -> new UnfinishedPackets(this));
+    PartialPacketTracker unfinishedPackets(VertxEventLoop loop) {
+        return unfinishedPackets.computeIfAbsent(loop, each -> new PartialPacketTracker(this));
     }
 
     /** Adds bytes of packets that are not whole; a negative number takes them off. */

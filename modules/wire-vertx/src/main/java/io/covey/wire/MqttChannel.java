@@ -78,9 +78,9 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
     private final PacketDecoder decoder;
     private final ReceiveBuffer receiveBuffer;
     private final SendBuffer sendBuffer;
-    private final SlowReaders slowReaders;
+    private final SlowConsumerMonitor slowConsumerMonitor;
     /** Null once the client has got CONNACK. */
-    private @Nullable Introduction introduction;
+    private @Nullable ConnectInspector connectInspector;
 
     private @Nullable ClientInput input;
 
@@ -89,7 +89,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
 
     private @Nullable String certifiedName;
 
-    /** Whether the channel waits in {@link Exit}. */
+    /** Whether the channel waits in {@link CloseThrottle}. */
     private boolean leaving;
 
     private @Nullable ScheduledFuture<?> closeTimeout;
@@ -111,18 +111,18 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
     private @Nullable LargePacketThrottle throttle;
 
     private boolean throttled;
-    private @Nullable PublishRate publishRate;
+    private @Nullable PublishRateLimiter publishRate;
     private boolean toldWritable = true;
     private boolean turnEndAwaited;
     private int countedIn;
 
-    /** Whether {@link SlowReaders} watches this connection. */
+    /** Whether {@link SlowConsumerMonitor} watches this connection. */
     private boolean waits;
 
     /** About how many bytes of a WebSocket frame have come that is not whole yet. */
     private int frameBytes;
 
-    /** What {@link UnfinishedPackets} counts for this connection. */
+    /** What {@link PartialPacketTracker} counts for this connection. */
     private int unfinishedBytes;
 
     MqttChannel(
@@ -138,8 +138,8 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
         this.acceptor = acceptor;
         this.gate = gate;
         remote = channel.remoteAddress(); // also for after the end, when the socket does not know it any more
-        slowReaders = gate.slowReaders(loop);
-        introduction = new Introduction(this, settings, gate);
+        slowConsumerMonitor = gate.slowConsumerMonitor(loop);
+        connectInspector = new ConnectInspector(this, settings, gate);
         ListenerSettings.Limits limits = settings.limits();
         decoder = new PacketDecoder(limits.packetBytesMax(), limits.connectBytesMax(), limits.userPropertiesMax());
         receiveBuffer = new ReceiveBuffer(channel.alloc(), decoder::decode);
@@ -184,7 +184,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
 
     private void answered() {
         answered = true;
-        introduction = null;
+        connectInspector = null;
         if (heldUntilAnswered) {
             heldUntilAnswered = false;
             readOrNot();
@@ -282,7 +282,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
     void countUnfinished() {
         int before = unfinishedBytes;
         int held = throttled ? receiveBuffer.bytes() : receiveBuffer.heldBytes();
-        int now = phase == Phase.OPEN ? UnfinishedPackets.counted(frameBytes + held) : 0;
+        int now = phase == Phase.OPEN ? PartialPacketTracker.counted(frameBytes + held) : 0;
         if (now != before) {
             unfinishedBytes = now;
             gate.unfinishedPackets(loop).changed(this, before, now);
@@ -310,7 +310,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
         gate.connectCame();
         TcpKeepAlive.leaveToClient(channel, packet);
         publishRate = packet instanceof Connect connect ? gate.publishRate(connect) : null;
-        return introduction == null ? packet : introduction.first(packet);
+        return connectInspector == null ? packet : connectInspector.first(packet);
     }
 
     private @Nullable ControlPacket decodeNext(ClientInput client) {
@@ -329,7 +329,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
         }
         if (gate.tooFast(listener())) {
             phase = Phase.VIOLATED;
-            client.violated(PublishRate.exceeded(), decoder.version());
+            client.violated(PublishRateLimiter.exceeded(), decoder.version());
         } else if (!tooFast) {
             tooFast = true;
             readOrNot();
@@ -368,7 +368,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
     @Override
     public void send(ControlPacket packet) {
         if (maySend()) {
-            Introduction answering = packet.type() == PacketType.CONNACK ? introduction : null;
+            ConnectInspector answering = packet.type() == PacketType.CONNACK ? connectInspector : null;
             sendBuffer.add(answering == null ? packet : answering.answered((ConnAck) packet), version());
             sent();
             if (answering != null) {
@@ -423,7 +423,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
         sendBuffer.flush();
         if (!waits && pendingBytes() > 0) {
             waits = true;
-            slowReaders.list(this);
+            slowConsumerMonitor.list(this);
         }
         checkChoked();
         if (toldWritable != channel.isWritable()) {
@@ -600,7 +600,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
         return sendBuffer.payloadStream();
     }
 
-    /** {@link SlowReaders} does not watch this connection any more. */
+    /** {@link SlowConsumerMonitor} does not watch this connection any more. */
     void waitsNoMore() {
         waits = false;
     }

@@ -182,10 +182,10 @@ public final class MqttListeners {
     public Future<Void> close(Duration patience) {
         List<Future<Void>> closed = new ArrayList<>();
         for (Listener listener : listeners.values()) {
-            Future<Void> entrance = listener.takeover().closeEntrance();
-            closed.add(entrance.transform(done -> listener.takeover().closeConnections(patience)));
+            Future<Void> acceptThrottle = listener.takeover().closeEntrance();
+            closed.add(acceptThrottle.transform(done -> listener.takeover().closeConnections(patience)));
             for (NetServerInternal server : listener.servers()) {
-                closed.add(entrance.transform(done -> server.shutdown(patience)));
+                closed.add(acceptThrottle.transform(done -> server.shutdown(patience)));
             }
         }
         return Future.join(closed).mapEmpty();

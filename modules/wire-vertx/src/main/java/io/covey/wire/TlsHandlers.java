@@ -92,7 +92,7 @@ final class TlsHandlers {
             // do so on a loop.
             builder.trustManager(new X509Certificate[0]);
         } else {
-            builder.trustManager(provider == SslProvider.JDK ? authorities : new AlertingAuthorities(authorities))
+            builder.trustManager(provider == SslProvider.JDK ? authorities : new AlertingTrustManager(authorities))
                     .clientAuth(settings.clientCertificateRequired() ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL);
         }
         try {

@@ -41,7 +41,7 @@ final class VertxEventLoop implements EventLoop {
     private final LongSupplier clusterMillis;
 
     private final LoopTraffic traffic = new LoopTraffic();
-    private final Exit exit = new Exit(this);
+    private final CloseThrottle exit = new CloseThrottle(this);
     private final TurnPacing pacing;
     private final Runnable turnEnd = this::endTurn;
     private boolean turnEndAwaited;
@@ -80,7 +80,7 @@ final class VertxEventLoop implements EventLoop {
         return traffic;
     }
 
-    Exit exit() {
+    CloseThrottle exit() {
         return exit;
     }
 

@@ -54,7 +54,7 @@ class EntranceTest {
             loop.submit(() -> loop.atEndOfTurn(done::countDown));
             done.await();
             assertThat(turns.stream().mapToInt(Integer::intValue).sum()).isEqualTo(CLIENTS);
-            assertThat(turns).allMatch(taken -> taken <= Entrance.PER_LOOP);
+            assertThat(turns).allMatch(taken -> taken <= AcceptThrottle.PER_LOOP);
         } finally {
             for (Socket socket : sockets) {
                 socket.close();

@@ -98,7 +98,7 @@ class ExitTest {
 
             assertThat(left.await(FakeBroker.PATIENCE_SECONDS, TimeUnit.SECONDS))
                     .isTrue();
-            assertThat(turns).allMatch(ended -> ended <= Exit.PER_TURN);
+            assertThat(turns).allMatch(ended -> ended <= CloseThrottle.PER_TURN);
             WireFixture.await(listeners.close(Duration.ZERO));
         } finally {
             WireFixture.await(vertx.close());

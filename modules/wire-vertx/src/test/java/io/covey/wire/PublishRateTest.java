@@ -32,7 +32,7 @@ class PublishRateTest {
 
     @Test
     void whatAClientMayPublishInASecondItMaySendAtOnce() {
-        PublishRate rate = new PublishRate(limits(4, NO, PAUSE), 60, 0);
+        PublishRateLimiter rate = new PublishRateLimiter(limits(4, NO, PAUSE), 60, 0);
         for (int i = 0; i < 4; i++) {
             assertThat(rate.publish(TEN_BYTES, 0)).isZero();
         }
@@ -42,7 +42,7 @@ class PublishRateTest {
 
     @Test
     void noPauseIsLongerThanTheKeepAlive() {
-        PublishRate rate = new PublishRate(limits(NO, 1, PAUSE), 5, 0);
+        PublishRateLimiter rate = new PublishRateLimiter(limits(NO, 1, PAUSE), 5, 0);
 
         assertThat(rate.publish(TEN_BYTES, 0)).isEqualTo(5 * SECOND);
     }

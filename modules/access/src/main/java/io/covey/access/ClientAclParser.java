@@ -1,0 +1,168 @@
+package io.covey.access;
+
+import io.covey.access.RuleTree.Entry;
+import io.covey.config.ConfigurationException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jose4j.json.JsonUtil;
+import org.jose4j.lang.JoseException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Rules that come with one client, as the {@code acl} of its token or of the answer of an HTTP service. They are in EMQX's JSON form, a list of rules or the
+ * older lists of topics. They come before all other rules.
+ *
+ * <p>A client whose rules cannot be read may do nothing, and the log says why.
+ */
+final class ClientAclParser {
+    private static final RuleLocation PLACE = new RuleLocation("the acl that came with its log-in", 0, "");
+
+    /** What may be in a rule. EMQX has further conditions; to ignore one would make the rule mean more. */
+    private static final List<String> FIELDS =
+            List.of("permission", "action", "topic", "topics", "qos", "retain", "ipaddr");
+
+    private static final Map<String, String> ACTIONS = Map.of("pub", "publish", "sub", "subscribe");
+    private static final Map<String, String> FLAGS = Map.of("0", "false", "1", "true");
+
+    private ClientAclParser() {}
+
+    /** The rules in a JSON object, or null if it has no {@code acl}. */
+    static @Nullable RuleTree of(String json, ClientIdentity client) {
+        try {
+            Object acl = JsonUtil.parseJson(json).get(ClientIdentity.ACL);
+            return acl == null ? null : tree(rules(acl), client);
+        } catch (JoseException | ConfigurationException mistake) {
+            String why = String.valueOf(mistake.getMessage());
+            return tree(
+                    List.of(new Rule(
+                            new RuleLocation(PLACE + " cannot be used", 0, ""),
+                            why,
+                            false,
+                            ClientMatcher.ANYBODY,
+                            Operation.ALL,
+                            List.of(new TopicPattern("#", false, false, true)),
+                            false)),
+                    client);
+        }
+    }
+
+    private static RuleTree tree(List<Rule> rules, ClientIdentity client) {
+        RuleTree tree = new RuleTree();
+        for (int i = 0; i < rules.size(); i++) {
+            Rule rule = rules.get(i);
+            for (TopicPattern topics : rule.who().matches(client) ? rule.topics() : List.<TopicPattern>of()) {
+                tree.add(new Entry(i - rules.size(), rule.operations(), rule), topics);
+            }
+        }
+        return tree;
+    }
+
+    private static List<Rule> rules(Object acl) {
+        List<Rule> rules = new ArrayList<>();
+        if (acl instanceof Map<?, ?> topics) {
+            addTopics(topics, "pub", "publish", rules);
+            addTopics(topics, "sub", "subscribe", rules);
+            addTopics(topics, "all", "", rules);
+            rules.add(parse("deny all"));
+        } else {
+            for (Object rule : list(acl)) {
+                if (!(rule instanceof Map<?, ?> fields)) {
+                    throw mistake("a list of rules, each an object");
+                }
+                add(fields, rules);
+            }
+        }
+        return rules;
+    }
+
+    /** The older form: lists of topics by what is allowed on them. */
+    private static void addTopics(Map<?, ?> acl, String field, String action, List<Rule> rules) {
+        if (acl.get(field) != null && !list(acl.get(field)).isEmpty()) {
+            rules.add(parse("allow " + action + " " + topics(list(acl.get(field)))));
+        }
+    }
+
+    private static void add(Map<?, ?> rule, List<Rule> rules) {
+        for (Object field : rule.keySet()) {
+            if (!FIELDS.contains(String.valueOf(field))) {
+                throw mistake("no field '" + field + "', only " + String.join(", ", FIELDS));
+            }
+        }
+        String action = normalized(rule.get("action"), ACTIONS);
+        if (!List.of("publish", "subscribe", "all").contains(action)) {
+            throw mistake("publish, subscribe or all as action");
+        }
+        String permission = String.valueOf(rule.get("permission"));
+        if (!List.of("allow", "deny").contains(permission)) {
+            throw mistake("allow or deny as permission");
+        }
+        if (rule.get("topic") == null && List.of().equals(rule.get("topics"))) {
+            return; // matches nothing, as in EMQX
+        }
+        String address = option("address", rule.get("ipaddr"));
+        String topics = topics(rule.get("topic") == null ? list(rule.get("topics")) : List.of(rule.get("topic")));
+        for (String qos : qosOptions(rule.get("qos"))) {
+            if (!action.equals("subscribe")) {
+                boolean any = rule.get("retain") == null || rule.get("retain").equals("all");
+                String retain = any ? "" : option("retain", normalized(rule.get("retain"), FLAGS));
+                rules.add(parse(permission + address + " publish" + qos + retain + " " + topics));
+            }
+            if (!action.equals("publish")) {
+                rules.add(parse(permission + address + " subscribe" + qos + " " + topics));
+            }
+        }
+    }
+
+    private static String normalized(@Nullable Object value, Map<String, String> aliases) {
+        String text = String.valueOf(value);
+        return aliases.getOrDefault(text, text);
+    }
+
+    /** Reads a level, a list of levels, or a string such as "0,1". */
+    private static List<String> qosOptions(@Nullable Object qos) {
+        if (qos == null) {
+            return List.of("");
+        }
+        List<?> levels = qos instanceof String text ? List.of(text.split(",", -1)) : list(qos);
+        return levels.stream()
+                .map(level -> option("qos", String.valueOf(level).strip()))
+                .toList();
+    }
+
+    private static String option(String name, @Nullable Object value) {
+        return value == null ? "" : " " + name + " " + quoted(String.valueOf(value));
+    }
+
+    private static String topics(List<?> topics) {
+        List<String> quoted = new ArrayList<>();
+        for (Object topic : topics) {
+            if (!(topic instanceof String text)) {
+                throw mistake("strings as topics");
+            }
+            quoted.add(text.startsWith("eq ") ? "eq " + quoted(text.substring("eq ".length())) : quoted(text));
+        }
+        return String.join(", ", quoted);
+    }
+
+    /** In quotes, a value cannot become another part of the rule. */
+    private static String quoted(String value) {
+        if (value.indexOf('"') >= 0) {
+            throw mistake("no double quotes in values");
+        }
+        return '"' + value + '"';
+    }
+
+    private static List<?> list(@Nullable Object value) {
+        return value instanceof List<?> list ? list : List.of(Objects.requireNonNullElse(value, ""));
+    }
+
+    private static Rule parse(String text) {
+        return RuleParser.parse(text, PLACE);
+    }
+
+    private static ConfigurationException mistake(String allowed) {
+        return new ConfigurationException("it takes " + allowed);
+    }
+}

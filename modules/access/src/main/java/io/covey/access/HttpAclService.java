@@ -1,0 +1,118 @@
+package io.covey.access;
+
+import io.covey.config.Configuration;
+import io.covey.outbound.HttpSettings;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jose4j.json.JsonUtil;
+import org.jose4j.lang.JoseException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks a service over HTTP for the rules of each client that logs in. So no message waits for the service. Answers are used again for a time. Any thread may
+ * use this.
+ */
+final class HttpAclService {
+    private static final Logger LOG = LoggerFactory.getLogger(HttpAclService.class);
+    private static final int OK = 200;
+    private static final int NO_CONTENT = 204;
+
+    /** What is found where the service does not answer. */
+    private static final Found UNKNOWN = new Found(null);
+
+    private final JsonService service;
+    private final ResponseCache<ClientIdentity, Found> known;
+    private boolean failing;
+
+    /** @param rules the client's own rules, or null if the service has none for it */
+    record Found(@Nullable RuleTree rules) {}
+
+    HttpAclService(Configuration configuration) {
+        service = new JsonService(
+                "access.http",
+                HttpSettings.read(configuration, "access.http.url"),
+                configuration.integer("access.http.connections"),
+                Map.of());
+        known = new ResponseCache<>(configuration.number("access.http.cache"));
+    }
+
+    /**
+     * Finds the rules of a client.
+     *
+     * @param answer takes them, or null if the service does not tell them
+     */
+    @SuppressWarnings("ReferenceEquality") // UNKNOWN is one object
+    void find(ClientIdentity client, Consumer<@Nullable Found> answer) {
+        Found kept = known.find(client, System.nanoTime());
+        if (kept != null) {
+            answer.accept(kept);
+        } else {
+            service.ask(
+                    question(client),
+                    (status, body) -> read(client, status, body),
+                    (code, why) -> failed(why),
+                    found -> {
+                        if (found != UNKNOWN) {
+                            keep(client, found);
+                        }
+                        answer.accept(found == UNKNOWN ? null : found);
+                    });
+        }
+    }
+
+    private static Map<String, Object> question(ClientIdentity client) {
+        Map<String, Object> fields = new HashMap<>();
+        fields.put("clientid", client.clientId());
+        fields.put("username", Objects.requireNonNullElse(client.userName(), ""));
+        fields.put("peerhost", client.address());
+        fields.put("client_attrs", client.attributes());
+        return fields;
+    }
+
+    private static Found read(ClientIdentity client, int status, String body) throws IOException {
+        if (status != OK && status != NO_CONTENT) {
+            throw new IOException("it answered with the status " + status);
+        }
+        if (status == OK && isOtherObject(body)) {
+            throw new IOException("its response has no field acl; use status 204 for a client without rules");
+        }
+        return new Found(status == NO_CONTENT ? null : ClientAclParser.of(body, client));
+    }
+
+    /** Detects a response such as {"error": "..."}, which must not count as "no rules for this client". */
+    private static boolean isOtherObject(String body) {
+        try {
+            Map<String, Object> fields = JsonUtil.parseJson(body);
+            return !fields.isEmpty() && !fields.containsKey(ClientIdentity.ACL);
+        } catch (JoseException malformed) {
+            return false; // ClientAclParser denies everything and reports the syntax error
+        }
+    }
+
+    /** Tells the first failure after an answer, since each client causes another one. */
+    private synchronized Found failed(String why) {
+        if (!failing) {
+            LOG.warn(
+                    "the service of access.http.url does not tell the rules of clients, which cannot connect now: {}",
+                    why);
+        }
+        failing = true;
+        return UNKNOWN;
+    }
+
+    void close() {
+        service.close();
+    }
+
+    private void keep(ClientIdentity client, Found found) {
+        synchronized (this) {
+            failing = false;
+        }
+        known.add(client, found, System.nanoTime());
+    }
+}

@@ -1,0 +1,76 @@
+package io.covey.auth;
+
+import io.covey.protocol.ReasonCode;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The threads that compare passwords and signatures, since that would block an event loop for too long. Clients wait for their turn. Those whose turn comes too late,
+ * and those that come while too many wait, are told that the server is busy.
+ */
+final class AuthThreadPool implements AutoCloseable {
+    /** The broker refuses a client that has no answer after ten seconds, so there is no use in finding one later. */
+    private static final long PATIENCE_MILLIS = 9_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(AuthThreadPool.class);
+
+    private final ThreadPoolExecutor workers;
+    private final long patienceNanos;
+
+    /**
+     * @param threads how many threads work
+     * @param waitingMax how many clients may wait for them
+     */
+    AuthThreadPool(int threads, int waitingMax) {
+        this(threads, waitingMax, PATIENCE_MILLIS);
+    }
+
+    AuthThreadPool(int threads, int waitingMax, long patienceMillis) {
+        workers = new ThreadPoolExecutor(
+                threads, threads, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(waitingMax), named("covey-auth"));
+        patienceNanos = TimeUnit.MILLISECONDS.toNanos(patienceMillis);
+    }
+
+    static ThreadFactory named(String name) {
+        return task -> {
+            Thread thread = new Thread(task, name);
+            thread.setDaemon(true);
+            return thread;
+        };
+    }
+
+    /** Finds a verdict on one of the threads. A defect refuses the client. */
+    void find(Supplier<AuthResult> verdict, Consumer<AuthResult> answer) {
+        long sinceNanos = System.nanoTime();
+        try {
+            workers.execute(() -> answer.accept(
+                    System.nanoTime() - sinceNanos > patienceNanos
+                            ? new AuthResult.Refused(ReasonCode.SERVER_BUSY, "too many clients wait for their log-in")
+                            : found(verdict)));
+        } catch (RejectedExecutionException full) {
+            answer.accept(AuthResult.refused(ReasonCode.SERVER_BUSY));
+        }
+    }
+
+    private static AuthResult found(Supplier<AuthResult> verdict) {
+        try {
+            return verdict.get();
+        } catch (RuntimeException defect) {
+            LOG.error("a client was refused, because its credentials could not be checked", defect);
+            return AuthResult.refused(ReasonCode.UNSPECIFIED_ERROR);
+        }
+    }
+
+    /** Ends the threads. Clients that wait get no answer. */
+    @Override
+    public void close() {
+        workers.shutdownNow();
+    }
+}

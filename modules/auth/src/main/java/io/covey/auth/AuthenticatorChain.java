@@ -1,0 +1,185 @@
+package io.covey.auth;
+
+import io.covey.access.AccessControl;
+import io.covey.access.CertificateAttributes;
+import io.covey.access.ClientIdentity;
+import io.covey.broker.Authenticator;
+import io.covey.broker.EnhancedAuthentication;
+import io.covey.broker.Peer;
+import io.covey.config.Configuration;
+import io.covey.config.UnusableFileException;
+import io.covey.connection.AuthenticationStep;
+import io.covey.protocol.Connect;
+import io.covey.protocol.ReasonCode;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides which clients may connect. Asks one log-in method after the other, until one knows the client; then the access control says what the client may do.
+ */
+public final class AuthenticatorChain implements Authenticator, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(AuthenticatorChain.class);
+    private static final int REFRESH_SECONDS = 1;
+
+    private final List<AuthProvider> methods;
+    private final boolean allowAnonymous;
+    private final boolean bindsSessions;
+    private final AccessControl access;
+    private final AuthThreadPool threads;
+    private final ScheduledExecutorService refresher =
+            Executors.newSingleThreadScheduledExecutor(AuthThreadPool.named("covey-auth-file"));
+
+    /**
+     * @param allowAnonymous whether clients without any credentials may connect
+     * @param bindsSessions whether a session can only be opened by the user who created it
+     * @param threads the threads of the methods; closed with this
+     */
+    AuthenticatorChain(
+            List<AuthProvider> methods,
+            boolean allowAnonymous,
+            boolean bindsSessions,
+            AccessControl access,
+            AuthThreadPool threads) {
+        this.bindsSessions = bindsSessions;
+        this.methods = List.copyOf(methods);
+        this.allowAnonymous = allowAnonymous;
+        this.access = access;
+        this.threads = threads;
+        refreshLater();
+    }
+
+    /**
+     * Lets in the users of a password file and nobody else, and lets them do everything.
+     *
+     * @param waitingMax how many passwords may wait to be compared
+     * @throws UnusableFileException if the file cannot be used
+     */
+    public static AuthenticatorChain ofUsers(Path passwordFile, int waitingMax) throws UnusableFileException {
+        AuthThreadPool threads = new AuthThreadPool(1, waitingMax);
+        return new AuthenticatorChain(
+                List.of(PasswordFileAuthProvider.open(passwordFile, threads, new VerifiedPasswordCache(), true)),
+                false,
+                false,
+                AccessControl.OPEN,
+                threads);
+    }
+
+    @Override
+    public void authenticate(Connect connect, Peer peer, Consumer<AuthenticationStep> answer) {
+        ask(0, new AuthRequest(connect, peer), answer);
+    }
+
+    @Override
+    public @Nullable EnhancedAuthentication enhanced(Connect connect, String method, Peer peer) {
+        AuthRequest client = new AuthRequest(connect, peer);
+        for (AuthProvider each : methods) {
+            AuthExchange first = each.dialogue(method, client);
+            if (first != null) {
+                return new EnhancedAuthSession(
+                        () -> Objects.requireNonNullElse(each.dialogue(method, client), first),
+                        (reply, answer) -> answer(reply, client, answer));
+            }
+        }
+        return null;
+    }
+
+    private void ask(int next, AuthRequest client, Consumer<AuthenticationStep> answer) {
+        if (next == methods.size()) {
+            answer(AuthExchange.Reply.end(ofNobody(client)), client, answer);
+            return;
+        }
+        methods.get(next).check(client, verdict -> {
+            if (verdict instanceof AuthResult.Unknown) {
+                ask(next + 1, client, answer);
+            } else {
+                answer(AuthExchange.Reply.end(verdict), client, answer);
+            }
+        });
+    }
+
+    /** What becomes of a client that no method knows. */
+    private AuthResult ofNobody(AuthRequest client) {
+        if (client.isAnonymous()) {
+            return allowAnonymous ? AuthResult.accepted(null) : AuthResult.refused(ReasonCode.NOT_AUTHORIZED);
+        }
+        // Without any method nobody compares passwords, and clients that send some are let in like others.
+        return allowAnonymous && methods.isEmpty() ? AuthResult.accepted(null) : AuthResult.refused("");
+    }
+
+    private void answer(AuthExchange.Reply reply, AuthRequest client, Consumer<AuthenticationStep> answer) {
+        if (reply.verdict() instanceof AuthResult.Accepted accepted) {
+            access.permit(identity(client, accepted), permissions -> {
+                if (permissions == null) {
+                    answer.accept(AuthenticationStep.refused(
+                            ReasonCode.SERVER_UNAVAILABLE, "the service of access.http.url did not return its rules"));
+                } else {
+                    answer.accept(AuthenticationStep.success(reply.data(), permissions, accepted.validMillis())
+                            .identifiedBy(accepted.credential(), sessionUser(accepted)));
+                }
+            });
+        } else if (reply.verdict() instanceof AuthResult.Refused refused) {
+            answer.accept(AuthenticationStep.refused(refused.reason(), refused.why()));
+        }
+    }
+
+    private @Nullable String sessionUser(AuthResult.Accepted accepted) {
+        return bindsSessions ? Objects.requireNonNullElse(accepted.userName(), "") : null;
+    }
+
+    private static ClientIdentity identity(AuthRequest client, AuthResult.Accepted accepted) {
+        Map<String, String> attributes =
+                new HashMap<>(CertificateAttributes.of(client.peer().certificate()));
+        attributes.putAll(accepted.attributes());
+        return new ClientIdentity(client.clientId(), accepted.userName(), client.host(), attributes);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // a refresh tells its own failures
+    private void refreshLater() {
+        refresher.scheduleWithFixedDelay(
+                () -> {
+                    try {
+                        refresh();
+                    } catch (RuntimeException defect) {
+                        LOG.error("files with users could not be looked at", defect); // thrown, it would end the timer
+                    }
+                },
+                REFRESH_SECONDS,
+                REFRESH_SECONDS,
+                TimeUnit.SECONDS);
+    }
+
+    /** Returns a number that grows whenever credentials may have been revoked. */
+    public int revision() {
+        return methods.stream().mapToInt(AuthProvider::revision).sum();
+    }
+
+    /** Reads files again that have changed. Any thread may call this. */
+    public void refresh() {
+        methods.forEach(AuthProvider::refresh);
+        access.refresh();
+    }
+
+    /** Takes the access rules from a changed configuration; throws as {@link AccessControl#change} does. */
+    public void changeRules(Configuration configuration) {
+        access.change(configuration);
+    }
+
+    /** Ends the threads. Clients that wait get no answer. */
+    @Override
+    public void close() {
+        refresher.shutdownNow();
+        methods.forEach(AuthProvider::close);
+        access.close();
+        threads.close();
+    }
+}

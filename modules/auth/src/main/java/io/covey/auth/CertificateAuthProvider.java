@@ -1,0 +1,26 @@
+package io.covey.auth;
+
+import io.covey.broker.Peer;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Lets in clients whose certificate names their user, at listeners that take the user name from it. The listener, or a proxy in front, has verified the
+ * certificate, and the listener has put the name into the CONNECT.
+ */
+final class CertificateAuthProvider implements AuthProvider {
+    private final Set<String> listeners;
+
+    /** @param listeners the names of the listeners that take user names from certificates */
+    CertificateAuthProvider(Set<String> listeners) {
+        this.listeners = Set.copyOf(listeners);
+    }
+
+    @Override
+    public void check(AuthRequest client, Consumer<AuthResult> answer) {
+        Peer peer = client.peer();
+        boolean proved =
+                (peer.certificate() != null || peer.certifiedName() != null) && listeners.contains(peer.listener());
+        answer.accept(proved ? AuthResult.accepted(client.userName()) : AuthResult.unknown());
+    }
+}

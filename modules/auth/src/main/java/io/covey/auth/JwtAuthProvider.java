@@ -1,0 +1,194 @@
+package io.covey.auth;
+
+import io.covey.connection.AuthenticationStep;
+import io.covey.protocol.ReasonCode;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.jose4j.jwa.AlgorithmConstraints;
+import org.jose4j.jws.AlgorithmIdentifiers;
+import org.jose4j.jwt.JwtClaims;
+import org.jose4j.jwt.MalformedClaimException;
+import org.jose4j.jwt.NumericDate;
+import org.jose4j.jwt.consumer.ErrorCodes;
+import org.jose4j.jwt.consumer.InvalidJwtException;
+import org.jose4j.jwt.consumer.JwtConsumer;
+import org.jose4j.jwt.consumer.JwtConsumerBuilder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets in clients with a JSON Web Token, as password or as user name. The connection ends when the token does. The user of the access rules is the one that
+ * the token names, since a client could send any other user name with the same token.
+ */
+final class JwtAuthProvider implements AuthProvider {
+    /** How far the clocks of this node and of whoever signs may differ. */
+    private static final int CLOCKS_DIFFER_SECONDS = 30;
+
+    private static final long MILLIS_PER_SECOND = 1_000;
+
+    /** The form of a signed token; other passwords are for other methods. Its header is a JSON object, which begins so in Base64. */
+    private static final Pattern FORM = Pattern.compile("eyJ[A-Za-z0-9_-]*\\.[A-Za-z0-9_-]+\\.[A-Za-z0-9_-]+");
+
+    private static final AlgorithmConstraints SIGNATURES = new AlgorithmConstraints(
+            AlgorithmConstraints.ConstraintType.PERMIT,
+            AlgorithmIdentifiers.HMAC_SHA256,
+            AlgorithmIdentifiers.HMAC_SHA384,
+            AlgorithmIdentifiers.HMAC_SHA512,
+            AlgorithmIdentifiers.RSA_USING_SHA256,
+            AlgorithmIdentifiers.RSA_USING_SHA384,
+            AlgorithmIdentifiers.RSA_USING_SHA512,
+            AlgorithmIdentifiers.RSA_PSS_USING_SHA256,
+            AlgorithmIdentifiers.RSA_PSS_USING_SHA384,
+            AlgorithmIdentifiers.RSA_PSS_USING_SHA512,
+            AlgorithmIdentifiers.ECDSA_USING_P256_CURVE_AND_SHA256,
+            AlgorithmIdentifiers.ECDSA_USING_P384_CURVE_AND_SHA384,
+            AlgorithmIdentifiers.ECDSA_USING_P521_CURVE_AND_SHA512,
+            AlgorithmIdentifiers.EDDSA);
+
+    /** Names for an enhanced authentication whose data are a token; clients of Azure's brokers use the first. */
+    private static final Set<String> METHODS = Set.of("OAUTH2-JWT", "JWT");
+
+    private static final AuthResult OTHER_KEY =
+            AuthResult.refused("its token is not signed with a key that auth.jwt names");
+
+    private final JwtKeySource source;
+    private final Settings settings;
+    private final AuthThreadPool threads;
+
+    /**
+     * What the operator wants of tokens.
+     *
+     * @param inUserName whether the token comes as user name instead of password
+     * @param userClaim the claim that names the user
+     * @param claims what other claims have to be
+     */
+    record Settings(boolean inUserName, String userClaim, List<ClaimRule> claims) {}
+
+    JwtAuthProvider(JwtKeySource source, Settings settings, AuthThreadPool threads) {
+        this.source = source;
+        this.settings = settings;
+        this.threads = threads;
+    }
+
+    @Override
+    public void check(AuthRequest client, Consumer<AuthResult> answer) {
+        String user = client.userName();
+        String token = settings.inUserName
+                ? user == null ? "" : user
+                : new String(client.password(), StandardCharsets.ISO_8859_1);
+        if (FORM.matcher(token).matches()) {
+            verify(token, client, answer);
+        } else {
+            answer.accept(AuthResult.unknown());
+        }
+    }
+
+    @Override
+    public @Nullable AuthExchange dialogue(String method, AuthRequest client) {
+        return METHODS.contains(method)
+                ? (data, answer) -> verify(
+                        new String(data, StandardCharsets.ISO_8859_1),
+                        client,
+                        verdict -> answer.accept(AuthExchange.Reply.end(verdict)))
+                : null;
+    }
+
+    /** Verifies a token. While its key is fetched it holds no thread, because password checks share these threads. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback also runs after a failure
+    private void verify(String token, AuthRequest client, Consumer<AuthResult> answer) {
+        JwtKeys tried = source.keys();
+        threads.find(() -> verdict(token, tried, client), verdict -> {
+            if (!verdict.equals(OTHER_KEY)) {
+                answer.accept(verdict);
+                return;
+            }
+            source.renew(tried).whenComplete((result, failure) -> {
+                String missing = source.missing();
+                if (missing != null) {
+                    answer.accept(new AuthResult.Refused(ReasonCode.SERVER_UNAVAILABLE, missing));
+                } else if (source.keys().equals(tried)) {
+                    answer.accept(OTHER_KEY);
+                } else {
+                    threads.find(() -> verdict(token, source.keys(), client), answer);
+                }
+            });
+        });
+    }
+
+    private AuthResult verdict(String token, JwtKeys keys, AuthRequest client) {
+        try {
+            return accepted(consumer(keys).processToClaims(token), client);
+        } catch (InvalidJwtException invalid) {
+            return isOfOtherKey(invalid) ? OTHER_KEY : AuthResult.refused(why(invalid));
+        } catch (MalformedClaimException invalid) {
+            return AuthResult.refused(why(invalid));
+        }
+    }
+
+    private static boolean isOfOtherKey(InvalidJwtException invalid) {
+        return invalid.hasErrorCode(ErrorCodes.SIGNATURE_INVALID) || invalid.hasErrorCode(ErrorCodes.MISCELLANEOUS);
+    }
+
+    private static JwtConsumer consumer(JwtKeys keys) {
+        return new JwtConsumerBuilder()
+                .setVerificationKeyResolver((signature, nesting) -> keys.keyOf(signature))
+                .setJwsAlgorithmConstraints(SIGNATURES)
+                .setRelaxVerificationKeyValidation() // secrets of other brokers may have less than 256 bits
+                .setSkipDefaultAudienceValidation() // a ClaimRule checks the audience
+                .setAllowedClockSkewInSeconds(CLOCKS_DIFFER_SECONDS)
+                .build();
+    }
+
+    private AuthResult accepted(JwtClaims claims, AuthRequest client) throws MalformedClaimException {
+        for (ClaimRule rule : settings.claims) {
+            String violation = rule.violation(claims, client);
+            if (violation != null) {
+                return AuthResult.refused(violation);
+            }
+        }
+        Map<String, String> attributes = JsonAttributes.ofFields(claims.getClaimsMap());
+        String user = attributes.get(settings.userClaim);
+        if (JsonAttributes.UNUSABLE.equals(user)) {
+            return AuthResult.refused(
+                    "the claim " + settings.userClaim
+                            + " of its token is empty, a list or an object; set auth.jwt.user-claim to a claim with the user name");
+        }
+        attributes.putAll(JsonAttributes.ofEmqxFields(claims.getClaimsMap()));
+        return new AuthResult.Accepted(user, attributes, validMillis(claims.getExpirationTime()));
+    }
+
+    private static long validMillis(@Nullable NumericDate end) {
+        return end == null
+                ? AuthenticationStep.FOR_EVER
+                : Math.max(
+                        0,
+                        end.getValueInMillis()
+                                + CLOCKS_DIFFER_SECONDS * MILLIS_PER_SECOND
+                                - System.currentTimeMillis());
+    }
+
+    private static String why(Exception invalid) {
+        if (invalid instanceof InvalidJwtException token) {
+            if (token.hasExpired()) {
+                return "its token has ended; the client needs a new one";
+            }
+            if (token.hasErrorCode(ErrorCodes.NOT_YET_VALID)) {
+                return "its token is not valid yet; look at the clocks of this node and of whoever signs tokens";
+            }
+        }
+        return "its token cannot be read: " + invalid.getMessage();
+    }
+
+    @Override
+    public void refresh() {
+        source.refresh();
+    }
+
+    @Override
+    public void close() {
+        source.close();
+    }
+}

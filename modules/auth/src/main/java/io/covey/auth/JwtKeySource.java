@@ -1,0 +1,55 @@
+package io.covey.auth;
+
+import io.covey.config.UnusableFileException;
+import io.covey.config.WatchedFile;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Where the keys for tokens come from. Any thread may use it. */
+interface JwtKeySource {
+    /** The present keys. */
+    JwtKeys keys();
+
+    /** Reloads the keys if they may have changed. Called every second; it may wait for the disk, but not the network. */
+    void refresh();
+
+    /**
+     * Reloads the keys because a token is signed with another one.
+     *
+     * @param known the keys that were tried
+     * @return completes when {@link #keys} is as current as it can get
+     */
+    CompletableFuture<?> renew(JwtKeys known);
+
+    /** Stops background work. */
+    default void close() {}
+
+    /** Why there are no keys yet, or null where there are some. */
+    default @Nullable String missing() {
+        return null;
+    }
+
+    /** The keys of a file. */
+    static JwtKeySource file(Path path) throws UnusableFileException {
+        WatchedFile<JwtKeys> file =
+                WatchedFile.open(path, "file of keys for tokens", JwtKeys.BYTES_MAX, JwtKeys::parse);
+        return new JwtKeySource() {
+            @Override
+            public JwtKeys keys() {
+                return file.content();
+            }
+
+            @Override
+            public void refresh() {
+                file.refresh();
+            }
+
+            @Override
+            public CompletableFuture<?> renew(JwtKeys known) {
+                file.refresh();
+                return CompletableFuture.completedFuture(file.content());
+            }
+        };
+    }
+}

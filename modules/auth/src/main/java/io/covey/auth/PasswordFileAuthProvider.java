@@ -1,0 +1,135 @@
+package io.covey.auth;
+
+import io.covey.config.UnusableFileException;
+import io.covey.config.WatchedFile;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets in clients whose user name and password are in the password file. A changed file counts within seconds, also for connected
+ * clients: removing a user or changing the hash revokes the credential.
+ *
+ * <p>Where no other method follows, a CONNECT with an unknown user name takes as long as one with a wrong password, so that nobody can find out which users
+ * exist.
+ */
+final class PasswordFileAuthProvider implements AuthProvider {
+    private final WatchedFile<Users> file;
+    private final AuthThreadPool threads;
+    private final boolean isLast;
+    private final VerifiedPasswordCache verified;
+    private final SecretMac saltsOfUnknown = new SecretMac();
+
+    /** The present users, and the slowest of their hashes, with which passwords of unknown users are compared. */
+    private record Users(PasswordFile file, String slowest, boolean hasScram) {
+        static Users parse(List<String> lines, String name) throws UnusableFileException {
+            PasswordFile file = PasswordFile.parse(lines, name);
+            file.requireRoom(name, Runtime.getRuntime().maxMemory());
+            return new Users(file, file.slowestHash(), file.hasScram());
+        }
+
+        @Override
+        public String toString() {
+            return file.toString();
+        }
+    }
+
+    private PasswordFileAuthProvider(
+            WatchedFile<Users> file, AuthThreadPool threads, VerifiedPasswordCache verified, boolean isLast) {
+        this.file = file;
+        this.threads = threads;
+        this.verified = verified;
+        this.isLast = isLast;
+    }
+
+    /**
+     * Reads the file and begins to watch it.
+     *
+     * @param isLast whether no other method is asked about clients that this one does not know
+     * @throws UnusableFileException if the file cannot be used
+     */
+    static PasswordFileAuthProvider open(
+            Path path, AuthThreadPool threads, VerifiedPasswordCache verified, boolean isLast)
+            throws UnusableFileException {
+        return new PasswordFileAuthProvider(
+                WatchedFile.open(path, "password file", PasswordFile.BYTES_MAX, Users::parse),
+                threads,
+                verified,
+                isLast);
+    }
+
+    @Override
+    public void check(AuthRequest client, Consumer<AuthResult> answer) {
+        String user = client.userName();
+        Users users = file.content();
+        String hash = user == null ? null : users.file.hashOf(user);
+        byte[] given = client.password();
+        if (client.isAnonymous() || hash == null && !isLast) {
+            answer.accept(AuthResult.unknown());
+        } else if (hash != null && verified.isKnown(given, hash)) {
+            answer.accept(accepted(user, hash));
+        } else {
+            threads.find(() -> compare(user, given, hash, users.slowest), answer);
+        }
+    }
+
+    /** Each refusal includes a comparison with the slowest hash, so that its time does not tell whether the user exists. */
+    private AuthResult compare(@Nullable String user, byte[] password, @Nullable String hash, String slowest) {
+        // Of many clients with one user name that came together, the first has proved it.
+        if (hash != null && verified.isKnown(password, hash)) {
+            return accepted(user, hash);
+        }
+        if (hash == null || !PasswordHash.matches(password, hash)) {
+            if (hash == null || PasswordHash.duration(hash) < PasswordHash.duration(slowest)) {
+                PasswordHash.matches(password, slowest);
+            }
+            return AuthResult.refused("");
+        }
+        verified.add(password, hash);
+        return accepted(user, hash);
+    }
+
+    private AuthResult accepted(@Nullable String user, @Nullable String hash) {
+        String name = Objects.requireNonNull(user, "only a named user has a hash");
+        return AuthResult.accepted(name, () -> {
+            String current = file.content().file.hashOf(name);
+            if (current == null) {
+                return "its user was deleted from the password file";
+            }
+            return current.equals(hash) ? null : "the password of its user has changed";
+        });
+    }
+
+    @Override
+    public @Nullable AuthExchange dialogue(String method, AuthRequest client) {
+        Users users = file.content();
+        if (!method.equals(ScramExchange.METHOD) || !users.hasScram) {
+            return null;
+        }
+        AuthExchange scram = new ScramExchange(user -> scramHash(users.file, user));
+        return (data, answer) -> scram.next(data, reply -> answer.accept(revocable(reply, users.file)));
+    }
+
+    private AuthExchange.Reply revocable(AuthExchange.Reply reply, PasswordFile users) {
+        String user = reply.verdict() instanceof AuthResult.Accepted accepted ? accepted.userName() : null;
+        return user == null ? reply : new AuthExchange.Reply(accepted(user, users.hashOf(user)), reply.data());
+    }
+
+    private ScramHash scramHash(PasswordFile users, String user) {
+        String hash = users.hashOf(user);
+        ScramHash scram = hash == null ? null : ScramHash.parse(hash);
+        return scram == null ? ScramHash.ofNobody(user, saltsOfUnknown) : scram;
+    }
+
+    @Override
+    public void refresh() {
+        file.refresh();
+    }
+
+    @Override
+    public int revision() {
+        return file.revision();
+    }
+}

@@ -1,0 +1,264 @@
+package io.covey.bridge;
+
+import io.covey.protocol.ControlPacket;
+import io.covey.protocol.Properties;
+import io.covey.protocol.Property;
+import io.covey.protocol.PubAck;
+import io.covey.protocol.PubComp;
+import io.covey.protocol.PubRec;
+import io.covey.protocol.PubRel;
+import io.covey.protocol.Publish;
+import io.covey.protocol.QoS;
+import io.covey.protocol.ReasonCode;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Publishes in this cluster what the remote broker sends, for one connection to it. Packet Identifiers stay as they are, and the remote broker gets its
+ * acknowledgement when this cluster has given it: so nothing is lost, and a message of QoS 2 that comes again is recognised by this cluster.
+ *
+ * <p>Acknowledgements to the remote broker always say Success: clients may not send 0x10, and Azure Event Grid closes
+ * the connection at any other reason code.
+ */
+final class IncomingRelay {
+    /** Up to here the bridge reads on while messages are held, because the PUBRELs that free the window come behind them. */
+    private static final long HELD_BYTES_MAX = 16L << 20;
+
+    private static final int HELD_OVERHEAD_BYTES = 128;
+
+    private final BridgeContext context;
+    private final LoopDetector trail;
+    private final RemoteLink link;
+    private final LocalSession local;
+    private final RetainedTraffic retained;
+    private final @Nullable EchoFilter echoFilter;
+    private final Consumer<String> failed;
+
+    /** Messages that this cluster has no room for yet. */
+    private final ArrayDeque<Publish> held = new ArrayDeque<>();
+
+    /** The topics of messages that this cluster has not completed, by Packet Identifier. */
+    private final Map<Integer, String> inFlight = new HashMap<>();
+
+    /** QoS 2 identifiers that this cluster received on earlier connections, and for which no PUBREL has come. */
+    private final BitSet unreleased = new BitSet();
+
+    /** Identifiers that this cluster is to forget. Their PUBCOMPs are not for the remote broker. */
+    private final BitSet forgetting = new BitSet();
+
+    private boolean localReads = true;
+    private boolean publishing;
+    private boolean progressed;
+    private long heldBytes;
+    private long messages;
+
+    /**
+     * @param echoFilter null where the remote broker does not send the bridge's own messages back
+     * @param failed ends the connection, with a reason, because this cluster cannot take a message at the moment
+     */
+    IncomingRelay(
+            BridgeContext context,
+            RemoteLink link,
+            LocalSession local,
+            RetainedTraffic retained,
+            @Nullable EchoFilter echoFilter,
+            Consumer<String> failed) {
+        this.context = context;
+        this.link = link;
+        this.local = local;
+        this.retained = retained;
+        this.echoFilter = echoFilter;
+        this.failed = failed;
+        trail = context.around.trail();
+        local.unreleased().forEach(receipt -> unreleased.set(receipt.packetId()));
+    }
+
+    /**
+     * Releases the QoS 2 identifiers of a remote session that no longer exists. The new session reuses them, and this
+     * cluster would take its messages for duplicates.
+     */
+    void forgetPacketIds() {
+        while (!unreleased.isEmpty()) {
+            forget(unreleased.nextSetBit(0));
+        }
+    }
+
+    private void forget(int packetId) {
+        unreleased.clear(packetId);
+        forgetting.set(packetId);
+        local.packet(new PubRel(packetId, ReasonCode.SUCCESS, Properties.EMPTY));
+    }
+
+    /** The remote broker sends a message. */
+    void publish(Publish packet) {
+        messages++;
+        String topic = context.names.toLocal(packet.topic());
+        if (isFiltered(packet, topic) || topic == null) {
+            acknowledge(packet.packetId(), packet.qos());
+            return;
+        }
+        Publish copy = new Publish(
+                packet.dup(),
+                packet.qos(),
+                retained.received(topic, packet),
+                topic,
+                packet.packetId(),
+                trail.arriving(context.names.renamed(forwarded(packet.properties()), false)),
+                packet.payload());
+        if (packet.qos() != QoS.AT_MOST_ONCE && (inFlight.size() >= local.receiveMaximum() || !held.isEmpty())) {
+            held.add(copy);
+            heldBytes += HELD_OVERHEAD_BYTES + copy.payload().length;
+            readOrNot();
+        } else {
+            publishHere(copy);
+        }
+    }
+
+    private boolean isFiltered(Publish packet, @Nullable String topic) {
+        if (topic == null) {
+            context.log.dropped(
+                    false,
+                    BridgeEvents.Drop.NO_RULE,
+                    packet.topic(),
+                    "no rule in " + context.key("topics") + " receives this topic; one connection with "
+                            + context.key("clean-start") + "=true removes the subscriptions of earlier rules");
+        } else if (!TopicNames.isValid(topic)) { // [MQTT-4.7.3-1] [MQTT-4.7.3-3]
+            context.log.dropped(
+                    false,
+                    BridgeEvents.Drop.INVALID,
+                    packet.topic(),
+                    "its name in this cluster would be empty or too long: check the prefixes in "
+                            + context.key("topics"));
+        } else if (trail.returns(packet.properties())
+                || (echoFilter != null
+                        && echoFilter.isOne(packet.topic(), packet.payload(), context.loop.monotonicMillis()))) {
+            context.events.dropped(false, BridgeEvents.Drop.LOOP);
+        } else if (context.overlaps.isDuplicate(packet)) {
+            context.events.dropped(false, BridgeEvents.Drop.DUPLICATE);
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    private void publishHere(Publish packet) {
+        int packetId = packet.packetId();
+        if (packet.qos() == QoS.AT_MOST_ONCE) {
+            context.events.copied(false);
+        } else if (inFlight.put(packetId, packet.topic()) != null && packet.qos() == QoS.AT_LEAST_ONCE) {
+            return; // resent by the remote broker's timer; the pending PUBACK responds to both
+        } else if (unreleased.get(packetId) && !packet.dup()) {
+            forget(packetId); // a new message [MQTT-3.3.1-1]: the remote broker has lost the state of the earlier one
+        }
+        unreleased.clear(packetId);
+        local.packet(packet);
+    }
+
+    /** The properties that are about the message, and not about the connection to the remote broker. */
+    static Properties forwarded(Properties properties) {
+        if (!properties.contains(Property.SUBSCRIPTION_IDENTIFIER) && !properties.contains(Property.TOPIC_ALIAS)) {
+            return properties;
+        }
+        List<Properties.Entry> entries = new ArrayList<>(properties.entries());
+        entries.removeIf(entry ->
+                entry.property() == Property.SUBSCRIPTION_IDENTIFIER || entry.property() == Property.TOPIC_ALIAS);
+        return Properties.of(entries);
+    }
+
+    private void acknowledge(int packetId, QoS qos) {
+        switch (qos) {
+            case AT_MOST_ONCE -> {}
+            case AT_LEAST_ONCE -> link.output.send(new PubAck(packetId, ReasonCode.SUCCESS, Properties.EMPTY));
+            case EXACTLY_ONCE -> link.output.send(new PubRec(packetId, ReasonCode.SUCCESS, Properties.EMPTY));
+        }
+    }
+
+    /** The remote broker sends PUBREL. */
+    void release(PubRel packet) {
+        unreleased.clear(packet.packetId());
+        local.packet(packet);
+    }
+
+    /** This cluster answers a message, from within its own work on the last packet. */
+    void answered(ControlPacket packet) {
+        if (packet instanceof PubAck ack) {
+            answered(ack.packetId(), QoS.AT_LEAST_ONCE, ack.reason());
+        } else if (packet instanceof PubRec received) {
+            answered(received.packetId(), QoS.EXACTLY_ONCE, received.reason());
+        } else {
+            int packetId = ((PubComp) packet).packetId();
+            if (forgetting.get(packetId)) {
+                forgetting.clear(packetId);
+            } else {
+                completed(packetId);
+                link.output.send(new PubComp(packetId, ReasonCode.SUCCESS, Properties.EMPTY));
+            }
+        }
+    }
+
+    private void answered(int packetId, QoS qos, ReasonCode reason) {
+        if (reason.isError() && !Rejections.isPermanent(reason)) {
+            // Without an acknowledgement the remote broker keeps the message, and resends it on the next connection.
+            failed.accept("this cluster takes no messages at the moment: " + BridgeLog.code(reason));
+            return;
+        }
+        progressed = true;
+        if (reason.isError()) {
+            context.log.dropped(
+                    false,
+                    BridgeEvents.Drop.REFUSED,
+                    inFlight.getOrDefault(packetId, ""),
+                    "this cluster rejected it with " + BridgeLog.code(reason));
+        } else {
+            context.events.copied(false);
+        }
+        if (qos == QoS.AT_LEAST_ONCE || reason.isError()) {
+            completed(packetId);
+        }
+        acknowledge(packetId, qos);
+    }
+
+    private void completed(int packetId) {
+        inFlight.remove(packetId);
+        if (!held.isEmpty() && !publishing) {
+            publishing = true;
+            context.loop.atEndOfTurn(this::publishHeld);
+        }
+    }
+
+    private void publishHeld() {
+        publishing = false;
+        while (!held.isEmpty() && inFlight.size() < local.receiveMaximum()) {
+            Publish next = held.remove();
+            heldBytes -= HELD_OVERHEAD_BYTES + next.payload().length;
+            publishHere(next);
+        }
+        readOrNot();
+    }
+
+    /** This cluster has no room for more, or has some again. */
+    void reading(boolean on) {
+        localReads = on;
+        readOrNot();
+    }
+
+    private void readOrNot() {
+        link.output.reading(localReads && heldBytes < HELD_BYTES_MAX);
+    }
+
+    /** Returns whether this cluster has acknowledged a message. */
+    boolean hasProgressed() {
+        return progressed;
+    }
+
+    /** Returns a number that grows with every message. */
+    long messages() {
+        return messages;
+    }
+}

@@ -1,0 +1,122 @@
+package io.covey.bridge;
+
+import io.covey.protocol.Properties;
+import io.covey.protocol.Property;
+import io.covey.protocol.UserProperty;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes into each message that a bridge copies which bridges it has passed, and in which direction, so that a ring of bridges does not pass it round for ever.
+ * The trail is a User Property, which brokers keep. Messages of MQTT 3.1.1 have none.
+ */
+final class LoopDetector {
+    private static final String NAME = "bridged-by";
+    private static final String SEPARATOR = ",";
+    private static final int DIGITS = 16;
+
+    /** A longer trail is replaced, since a string of MQTT has at most 65,535 bytes. It would have over 1,000 bridges. */
+    private static final int PASSED_CHARACTERS_MAX = 20_000;
+
+    private final Stamp out;
+    private final Stamp in;
+    private final Set<String> ownMarks;
+
+    /** Adds one mark to messages. */
+    private record Stamp(String mark, Properties alone) {
+        Stamp(String mark) {
+            this(mark, Properties.builder().addUserProperty(NAME, mark).build());
+        }
+    }
+
+    /** @param all the bridges of this cluster, this one included */
+    LoopDetector(BridgeSettings bridge, List<BridgeSettings> all) {
+        out = new Stamp(mark(bridge, true));
+        in = new Stamp(mark(bridge, false));
+        ownMarks = all.stream()
+                .flatMap(own -> Stream.of(mark(own, true), mark(own, false)))
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** A number that no other bridge has: two with the same client id at the same remote broker would throw each other out. */
+    private static String mark(BridgeSettings bridge, boolean out) {
+        String identity = bridge.session().clientId() + " " + bridge.remote().addresses() + (out ? "" : " in");
+        return UUID.nameUUIDFromBytes(identity.getBytes(StandardCharsets.UTF_8))
+                .toString()
+                .replace("-", "")
+                .substring(0, DIGITS);
+    }
+
+    /** Tells messages that have left the cluster by one of these bridges. */
+    static Predicate<Properties> left(List<BridgeSettings> all) {
+        Set<String> marks = all.stream().map(bridge -> mark(bridge, true)).collect(Collectors.toUnmodifiableSet());
+        return marks.isEmpty() ? properties -> false : properties -> hasPassed(properties, marks);
+    }
+
+    /** Whether the message has left this cluster by a bridge before, or has come into it by one. */
+    boolean returns(Properties properties) {
+        return hasPassed(properties, ownMarks);
+    }
+
+    private static boolean hasPassed(Properties properties, Set<String> marks) {
+        String passed = passed(properties);
+        return passed != null && Stream.of(passed.split(SEPARATOR, -1)).anyMatch(marks::contains);
+    }
+
+    private static @Nullable String passed(Properties properties) {
+        List<Properties.Entry> entries = properties.entries();
+        for (int i = 0; i < entries.size(); i++) {
+            if (entries.get(i).value() instanceof UserProperty user
+                    && user.name().equals(NAME)) {
+                return user.value();
+            }
+        }
+        return null;
+    }
+
+    /** The properties of a message that leaves this cluster. */
+    Properties leaving(Properties properties) {
+        return extended(properties, out);
+    }
+
+    /** The properties of a message that comes into this cluster. */
+    Properties arriving(Properties properties) {
+        return extended(properties, in);
+    }
+
+    /** The properties of a retained message that this cluster has lost. Its trail begins anew, since it may have come from here. */
+    Properties restoredHere(Properties properties) {
+        return extended(withoutTrail(properties), in);
+    }
+
+    static Properties withoutTrail(Properties properties) {
+        return passed(properties) == null ? properties : Properties.of(otherEntries(properties));
+    }
+
+    private static List<Properties.Entry> otherEntries(Properties properties) {
+        List<Properties.Entry> entries = new ArrayList<>(properties.entries());
+        entries.removeIf(entry ->
+                entry.value() instanceof UserProperty user && user.name().equals(NAME));
+        return entries;
+    }
+
+    private static Properties extended(Properties properties, Stamp stamp) {
+        if (properties.isEmpty()) {
+            return stamp.alone;
+        }
+        String passed = passed(properties);
+        List<Properties.Entry> entries = otherEntries(properties);
+        String extended = passed == null || passed.length() > PASSED_CHARACTERS_MAX
+                ? stamp.mark
+                : passed + SEPARATOR + stamp.mark;
+        entries.add(new Properties.Entry(Property.USER_PROPERTY, new UserProperty(NAME, extended)));
+        return Properties.of(entries);
+    }
+}

@@ -1,0 +1,535 @@
+package io.covey.bridge;
+
+import io.covey.control.EventLoop;
+import io.covey.protocol.ControlPacket;
+import io.covey.protocol.Delivery;
+import io.covey.protocol.Message;
+import io.covey.protocol.Properties;
+import io.covey.protocol.PubAck;
+import io.covey.protocol.PubComp;
+import io.covey.protocol.PubRec;
+import io.covey.protocol.PubRel;
+import io.covey.protocol.QoS;
+import io.covey.protocol.ReasonCode;
+import java.util.ArrayDeque;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends what this cluster delivers to the bridge's session, over one connection to the remote broker. Packet Identifiers
+ * stay as they are, so the two brokers hold the whole state between them. A message leaves the session's queue when the
+ * remote broker has accepted it or when it is in the dead-letter queue. Owned by the event loop.
+ */
+final class OutgoingRelay {
+    /** Bytes of QoS 0 messages that may wait for a remote broker that reads slowly. */
+    private static final long HELD_BYTES_MAX = 16L << 20;
+
+    /** How often a message is sent that the remote broker rejects without naming a cause: for about 25 seconds. */
+    private static final int UNSPECIFIED_ERRORS_MAX = 13;
+
+    private static final int PACKET_IDS = 65_535;
+
+    private final BridgeContext context;
+    private final EventLoop loop;
+    private final SendThrottle pace;
+    private final RemoteLink link;
+    private final LocalSession local;
+    private final RetainedTraffic retained;
+    private final @Nullable EchoFilter echoFilter;
+    private final OutgoingCopies copies;
+
+    /**
+     * Messages that have not been sent yet. They wait here and not in the session, since a session that is not writable
+     * would also stop the incoming direction; two such brokers would deadlock.
+     */
+    private final ArrayDeque<Transfer> held = new ArrayDeque<>();
+
+    /** Rejected messages. They are sent before those that are held. */
+    private final PriorityQueue<Transfer> retries = new PriorityQueue<>(Comparator.comparingLong(each -> each.number));
+
+    /** By Packet Identifier, oldest first. */
+    private final Map<Integer, Transfer> inFlight = new LinkedHashMap<>();
+
+    /** Identifiers whose PUBREL was sent on behalf of an earlier connection. They count towards the window. */
+    private final Set<Integer> resumedReleases = new LinkedHashSet<>();
+
+    /** QoS 2 messages that were sent at a lower level. The bridge itself responds to their PUBREL. */
+    private final BitSet lowered = new BitSet();
+
+    /** The suspect that is in flight alone. */
+    private @Nullable Transfer isolated;
+
+    private @Nullable Runnable afterRepairs;
+    private int repairs;
+    private long transfers;
+    private long heldBytes;
+    private int newestPacketId;
+    private int repairIds;
+    private boolean started;
+    private boolean timerSet;
+    private boolean progressed;
+    private long newestSentMillis = Long.MIN_VALUE;
+    private @Nullable ReasonCode rejection;
+
+    /** @param echoFilter null where the remote broker does not send the bridge's own messages back */
+    OutgoingRelay(
+            BridgeContext context,
+            RemoteLink link,
+            LocalSession local,
+            RetainedTraffic retained,
+            @Nullable EchoFilter echoFilter) {
+        this.context = context;
+        this.link = link;
+        this.local = local;
+        this.retained = retained;
+        this.echoFilter = echoFilter;
+        loop = context.loop;
+        pace = context.pace;
+        copies = new OutgoingCopies(context, link.terms);
+        pace.connected(link.terms.isV5());
+    }
+
+    // From this cluster.
+
+    /** Begins to send; until then messages are held. */
+    void start() {
+        started = true;
+        sendHeld();
+    }
+
+    /** Takes a message from the session. This cluster is sending, so it must not be called back. */
+    void publish(Delivery delivery, int packetId, boolean dup) {
+        if (packetId != 0) {
+            newestPacketId = packetId; // the session's Receive Maximum bounds how many are held
+        } else if (heldBytes + delivery.message().sizeBytes() > HELD_BYTES_MAX && !held.isEmpty()) {
+            context.log.dropped(
+                    true,
+                    BridgeEvents.Drop.SLOW,
+                    delivery.message().topic(),
+                    "QoS 0 messages arrive faster than the remote broker accepts them");
+            return;
+        } else {
+            heldBytes += delivery.message().sizeBytes();
+        }
+        if (delivery.retain()) {
+            retained.queued(delivery.message());
+        }
+        held.add(new Transfer(delivery, packetId, dup, transfers++, false));
+        sendHeld();
+    }
+
+    /** Takes a PUBREL from the session. */
+    void release(PubRel packet) {
+        int packetId = packet.packetId();
+        if (lowered.get(packetId) || link.terms.qosMax() != QoS.EXACTLY_ONCE) {
+            lowered.clear(packetId);
+            loop.atEndOfTurn(() -> local.packet(new PubComp(packetId, ReasonCode.SUCCESS, Properties.EMPTY)));
+            return;
+        }
+        if (!inFlight.containsKey(packetId)) {
+            resumedReleases.add(packetId);
+        }
+        link.output.send(packet);
+    }
+
+    /** Sends a retained message or deletion that reconciliation has found missing at the remote broker. */
+    void repair(Message message) {
+        repairs++;
+        held.add(new Transfer(new Delivery(message, QoS.AT_LEAST_ONCE, true), 0, false, transfers++, true));
+        sendHeld();
+    }
+
+    /** Runs a task once all repairs have been accepted or have failed. Only one task may wait. */
+    void afterRepairs(Runnable task) {
+        if (repairs == 0) {
+            loop.submit(task);
+        } else {
+            afterRepairs = task;
+        }
+    }
+
+    // Sending.
+
+    /** Sends as many waiting messages as the window, the pace and the socket allow. */
+    void sendHeld() {
+        while (!link.hasEnded()) {
+            Queue<Transfer> from = retries.isEmpty() ? held : retries;
+            Transfer next = from.peek();
+            if (next == null) {
+                return;
+            }
+            OutgoingCopies.Obstacle obstacle = prepare(next);
+            if (obstacle == null && !maySend(next)) {
+                return;
+            }
+            from.remove();
+            heldBytes -=
+                    next.original.qos() == QoS.AT_MOST_ONCE ? next.message().sizeBytes() : 0;
+            if (obstacle == null) {
+                send(next);
+            } else {
+                giveUp(next, obstacle.reason(), obstacle.detail());
+            }
+        }
+    }
+
+    private OutgoingCopies.@Nullable Obstacle prepare(Transfer transfer) {
+        Message message = transfer.message();
+        // A QoS 2 message that may have arrived has to be completed [MQTT-4.3.3-7].
+        if (message.expiresAtMillis() != Message.NEVER && !transfer.dup && message.isExpired(loop.clusterMillis())) {
+            return new OutgoingCopies.Obstacle(BridgeEvents.Drop.EXPIRED, "its Message Expiry Interval has passed");
+        }
+        if (transfer.copy != null) {
+            return null;
+        }
+        String topic = context.names.toRemote(message.topic());
+        if (topic == null) {
+            return new OutgoingCopies.Obstacle(
+                    BridgeEvents.Drop.NO_RULE, "no rule in " + context.key("topics") + " sends this topic");
+        }
+        if (context.suspects.failures(message) >= PoisonMessageDetector.FAILURES_MAX
+                && transfer.original.qos() != QoS.AT_MOST_ONCE) {
+            return new OutgoingCopies.Obstacle(
+                    BridgeEvents.Drop.UNACKNOWLEDGED,
+                    "the remote broker closes the connection or does not acknowledge when it gets this message: check"
+                            + " its ACL and limits, and " + context.key("max-packet-size")
+                            + ", .max-qos and .send-retain");
+        }
+        transfer.copy = copies.copy(transfer.original, topic);
+        return copies.obstacle(transfer.copy);
+    }
+
+    private boolean maySend(Transfer transfer) {
+        if (!started || isolated != null || !link.output.isWritable()) {
+            return false;
+        }
+        if (transfer.copy().qos() != QoS.AT_MOST_ONCE && !windowAdmits(transfer)) {
+            return false;
+        }
+        long delayMicros = pace.isActive() ? pace.delayMicros(loop.monotonicMicros()) : 0;
+        if (delayMicros > 0 && !timerSet) {
+            timerSet = true;
+            link.after(delayMicros, () -> {
+                timerSet = false;
+                sendHeld();
+            });
+        }
+        return delayMicros == 0;
+    }
+
+    private boolean windowAdmits(Transfer transfer) {
+        int used = inFlight.size() + resumedReleases.size();
+        if (used == 0) {
+            return true;
+        }
+        if (used >= pace.window(link.terms.receiveMaximum()) // [MQTT-3.3.4-7]
+                || context.suspects.failures(transfer.message()) >= 0
+                || (repairIds != 0 && inFlight.containsKey(transfer.packetId))) { // [MQTT-2.2.1-3]
+            return false;
+        }
+        if (pace.isSerial()) {
+            for (Transfer sent : inFlight.values()) {
+                if (!sent.received && sent.hasTopicOf(transfer)) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    private void send(Transfer transfer) {
+        if (transfer.superseded) {
+            transfer.copy =
+                    new Delivery(transfer.copy().message(), transfer.copy().qos(), false);
+        }
+        Delivery copy = transfer.copy();
+        Message message = copy.message();
+        if (pace.isActive()) {
+            pace.sent(loop.monotonicMicros());
+        }
+        if (echoFilter != null && context.names.toLocal(message.topic()) != null) {
+            echoFilter.sent(message.topic(), message.payload(), loop.monotonicMillis());
+        }
+        if (copy.retain()) {
+            retained.sending(transfer.message());
+        }
+        newestSentMillis = Math.max(newestSentMillis, message.publishedAtMillis());
+        if (copy.qos() == QoS.AT_MOST_ONCE) {
+            sendAtMostOnce(transfer);
+            return;
+        }
+        if (transfer.repair) {
+            transfer.packetId = freePacketId();
+        }
+        inFlight.put(transfer.packetId, transfer);
+        if (context.suspects.failures(transfer.message()) >= 0) {
+            isolated = transfer;
+        }
+        link.output.sendPublish(copy, transfer.packetId, transfer.dup);
+    }
+
+    private void sendAtMostOnce(Transfer transfer) {
+        context.events.copied(true);
+        if (transfer.copy().retain()) {
+            retained.sentUnacknowledged(transfer.message());
+            if (link.terms.isV5()) {
+                inFlight.values().forEach(earlier -> earlier.superseded |= earlier.hasTopicOf(transfer));
+            }
+        }
+        if (transfer.original.qos() != QoS.AT_MOST_ONCE) {
+            loop.atEndOfTurn(() -> complete(transfer, ReasonCode.SUCCESS));
+        }
+        link.output.sendPublish(transfer.copy(), 0, false); // [MQTT-3.3.1-2]
+    }
+
+    /** The session uses consecutive identifiers, so a repair takes one half the range away from the newest. */
+    private int freePacketId() {
+        while (true) {
+            repairIds = repairIds % (PACKET_IDS / 4) + 1;
+            int packetId = (newestPacketId + PACKET_IDS / 2 + repairIds) % PACKET_IDS + 1;
+            if (!inFlight.containsKey(packetId) && !resumedReleases.contains(packetId)) {
+                return packetId;
+            }
+            newestPacketId++;
+        }
+    }
+
+    // From the remote broker.
+
+    /**
+     * Takes a PUBACK, PUBREC or PUBCOMP. One for an unknown Packet Identifier is ignored.
+     *
+     * @return false if the packet's type does not fit the QoS of its message
+     */
+    boolean acknowledged(ControlPacket packet) {
+        boolean valid = true;
+        if (packet instanceof PubAck ack) {
+            valid = responded(ack.packetId(), QoS.AT_LEAST_ONCE, ack.reason());
+        } else if (packet instanceof PubRec received) {
+            valid = responded(received.packetId(), QoS.EXACTLY_ONCE, received.reason());
+        } else {
+            completed((PubComp) packet);
+        }
+        sendHeld();
+        return valid;
+    }
+
+    private boolean responded(int packetId, QoS qos, ReasonCode reason) {
+        Transfer transfer = inFlight.get(packetId);
+        if (transfer == null || transfer.received) {
+            return true;
+        }
+        if (transfer.copy().qos() != qos) {
+            return false;
+        }
+        if (isolated != null) {
+            context.suspects.clear(isolated.message());
+            isolated = null;
+        }
+        // Some brokers respond to a resent QoS 2 message that they have with "Packet Identifier in use".
+        boolean known = qos == QoS.EXACTLY_ONCE && transfer.dup && reason == ReasonCode.PACKET_IDENTIFIER_IN_USE;
+        if (reason.isError() && !known) {
+            inFlight.remove(packetId);
+            rejected(transfer, reason);
+        } else if (qos == QoS.EXACTLY_ONCE) {
+            transfer.received = true;
+            accepted(transfer);
+            local.packet(new PubRec(packetId, ReasonCode.SUCCESS, Properties.EMPTY));
+        } else {
+            inFlight.remove(packetId);
+            accepted(transfer);
+            complete(transfer, ReasonCode.SUCCESS);
+        }
+        return true;
+    }
+
+    private void completed(PubComp packet) {
+        int packetId = packet.packetId();
+        Transfer transfer = inFlight.get(packetId);
+        if (transfer != null && transfer.received) {
+            inFlight.remove(packetId);
+            local.packet(packet);
+        } else if (resumedReleases.remove(packetId)) {
+            local.packet(packet);
+        }
+    }
+
+    private void accepted(Transfer transfer) {
+        progressed = true;
+        context.events.copied(true);
+        if (pace.isSerial()) {
+            pace.accepted(loop.monotonicMicros(), !held.isEmpty() || inFlight.size() > 1);
+        }
+        if (transfer.copy().retain()) {
+            retained.accepted(transfer.message());
+        }
+        if (retries.isEmpty()) {
+            rejection = null;
+        } else {
+            noteOvertaking(transfer);
+        }
+    }
+
+    private void noteOvertaking(Transfer later) {
+        boolean overtook = false;
+        for (Transfer earlier : retries) {
+            if (earlier.number < later.number && earlier.hasTopicOf(later)) {
+                overtook = true;
+                earlier.superseded |= later.copy().retain();
+            }
+        }
+        if (overtook) {
+            context.log.warn(
+                    "bridge message overtook one that the remote broker had rejected",
+                    1,
+                    () -> "topic=" + BridgeLog.printable(later.message().topic()) + "; set "
+                            + context.key("message-rate") + " below the remote broker's limit to keep the order");
+        }
+    }
+
+    private void rejected(Transfer transfer, ReasonCode reason) {
+        boolean unspecified =
+                reason == ReasonCode.UNSPECIFIED_ERROR || reason == ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR;
+        if (Rejections.isPermanent(reason) || (unspecified && ++transfer.unspecifiedErrors >= UNSPECIFIED_ERRORS_MAX)) {
+            progressed = true;
+            giveUp(
+                    transfer,
+                    reason == ReasonCode.PACKET_TOO_LARGE ? BridgeEvents.Drop.TOO_LARGE : BridgeEvents.Drop.REFUSED,
+                    "the remote broker rejected it with " + BridgeLog.code(reason));
+            return;
+        }
+        if (reason == ReasonCode.PACKET_IDENTIFIER_IN_USE && transfer.copy().qos() == QoS.EXACTLY_ONCE) {
+            releaseAtRemote(transfer); // left over from a session that this cluster has lost
+        }
+        rejection = reason;
+        transfer.dup = false; // the retry is a new message to the remote broker [MQTT-4.3.3-9]
+        retries.add(transfer);
+        pace.rejected(loop.monotonicMicros());
+        context.events.retried();
+        context.log.warn(
+                "bridge is retrying a message that the remote broker rejected",
+                1,
+                () -> "topic=" + BridgeLog.printable(transfer.message().topic()) + " reason=" + BridgeLog.code(reason)
+                        + "; nothing is dropped; " + context.key("message-rate") + " limits the rate");
+    }
+
+    /** Frees a Packet Identifier that the remote broker may hold, or it would take a later message for a duplicate. */
+    private void releaseAtRemote(Transfer transfer) {
+        link.output.send(new PubRel(transfer.packetId, ReasonCode.SUCCESS, Properties.EMPTY));
+    }
+
+    // Completing.
+
+    private void giveUp(Transfer transfer, BridgeEvents.Drop reason, String detail) {
+        Message message = transfer.message();
+        Runnable done = () -> {
+            if (reason == BridgeEvents.Drop.UNACKNOWLEDGED
+                    && transfer.original.qos().min(link.terms.qosMax()) == QoS.EXACTLY_ONCE) {
+                releaseAtRemote(transfer);
+            }
+            context.suspects.clear(message);
+            complete(transfer, ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR);
+        };
+        if (transfer.repair) {
+            context.log.warn(
+                    "bridge could not copy a retained message to the remote broker",
+                    1,
+                    () -> "topic=" + BridgeLog.printable(message.topic()) + "; " + detail);
+            loop.atEndOfTurn(done);
+        } else if (transfer.original.qos() == QoS.AT_MOST_ONCE) {
+            context.log.dropped(true, reason, message.topic(), detail);
+        } else if (reason == BridgeEvents.Drop.EXPIRED) {
+            context.log.dropped(true, reason, message.topic(), detail);
+            loop.atEndOfTurn(done);
+        } else {
+            context.deadLetters.add(transfer.original, reason, detail, done);
+        }
+    }
+
+    /** Removes a message from the session's queue that needs no further packet from the remote broker. */
+    private void complete(Transfer transfer, ReasonCode reason) {
+        if (transfer.repair) {
+            Runnable next = afterRepairs;
+            if (--repairs == 0 && next != null) {
+                afterRepairs = null;
+                loop.submit(next);
+            }
+        } else if (transfer.original.qos() == QoS.AT_LEAST_ONCE) {
+            local.packet(new PubAck(transfer.packetId, reason, Properties.EMPTY));
+        } else {
+            lowered.set(transfer.packetId, !reason.isError()); // after a positive PUBREC this cluster sends PUBREL
+            local.packet(new PubRec(transfer.packetId, reason, Properties.EMPTY));
+        }
+    }
+
+    // State for the connection.
+
+    /**
+     * Notes which messages may have caused the end of the connection.
+     *
+     * @return whether one of them is now known to be a poison message
+     */
+    boolean failed(Rejections.Blame blame) {
+        Transfer alone = isolated;
+        if (blame == Rejections.Blame.NOT_A_MESSAGE) {
+            return false;
+        }
+        if (alone != null) {
+            context.suspects.failedAlone(alone.message(), blame == Rejections.Blame.A_MESSAGE);
+            return context.suspects.failures(alone.message()) >= PoisonMessageDetector.FAILURES_MAX;
+        }
+        List<Message> oldest = inFlight.values().stream()
+                .filter(transfer -> !transfer.received)
+                .limit(PoisonMessageDetector.SUSPECTS_MAX)
+                .map(Transfer::message)
+                .toList();
+        if (!oldest.isEmpty()) {
+            context.suspects.suspect(oldest);
+        }
+        return false;
+    }
+
+    /** Returns an object that stays equal while the oldest outstanding acknowledgement does not come; null if none is. */
+    @Nullable
+    Object oldestOutstanding() {
+        if (!resumedReleases.isEmpty()) {
+            return resumedReleases.iterator().next();
+        }
+        return inFlight.isEmpty() ? null : inFlight.values().iterator().next();
+    }
+
+    int unacknowledged() {
+        return inFlight.size() + resumedReleases.size();
+    }
+
+    /** Returns whether the remote broker has accepted or permanently rejected a QoS 1 or 2 message. */
+    boolean hasProgressed() {
+        return progressed;
+    }
+
+    /** Returns a number that grows with every message. */
+    long messages() {
+        return transfers;
+    }
+
+    /** Returns whether nothing that was published before this time is known to wait. */
+    boolean hasCaughtUp(long publishedAtMillis) {
+        return started
+                && (newestSentMillis >= publishedAtMillis
+                        || (held.isEmpty() && retries.isEmpty() && inFlight.isEmpty()));
+    }
+
+    /** Returns the reason with which the remote broker is currently rejecting messages, or null. */
+    @Nullable
+    ReasonCode rejection() {
+        return retries.isEmpty() ? null : rejection;
+    }
+}

@@ -1,0 +1,76 @@
+package io.covey.bridge;
+
+import io.covey.wire.RemoteAddress;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Decides the address, the protocol version and the pause of a bridge's next connection attempt. */
+final class ReconnectPolicy {
+    private static final long MICROS_PER_SECOND = 1_000_000;
+
+    private final BridgeSettings.Remote remote;
+    private final LongSupplier random;
+    private List<ConnectVariant> greetings;
+    private int address;
+    private int failures;
+    private @Nullable ConnectVariant accepted;
+
+    ReconnectPolicy(BridgeSettings.Remote remote, LongSupplier random) {
+        this.remote = remote;
+        this.random = random;
+        greetings = ConnectVariant.all(remote.version());
+    }
+
+    RemoteAddress address() {
+        return remote.addresses().get(address);
+    }
+
+    ConnectVariant greeting() {
+        return greetings.get(0);
+    }
+
+    /** Notes that the remote broker has accepted the current greeting. */
+    void accepted() {
+        accepted = greeting();
+    }
+
+    /** Returns whether the remote broker has preferred a later greeting before, so that this one is expected to fail. */
+    boolean isKnownToFail() {
+        return accepted != null && greetings.indexOf(accepted) > 0;
+    }
+
+    /**
+     * Selects the next greeting if the remote broker may not have understood this one. A greeting that it has accepted
+     * before must be refused explicitly: a mere network fault would otherwise cost reason codes or the RETAIN flag.
+     */
+    boolean fallBack(RemoteSession.End end) {
+        boolean next = greetings.size() > 1
+                && (end == RemoteSession.End.NOT_UNDERSTOOD
+                        || (end == RemoteSession.End.CLOSED && !greeting().equals(accepted)));
+        greetings = next ? greetings.subList(1, greetings.size()) : ConnectVariant.all(remote.version());
+        return next;
+    }
+
+    /**
+     * Selects the next address and returns the pause before it is tried.
+     *
+     * @param connected whether the remote broker had accepted the connection
+     * @param useful whether the connection made progress; only that resets the backoff
+     */
+    long pauseMicros(boolean connected, boolean useful) {
+        address = connected && !remote.roundRobin()
+                ? 0
+                : (address + 1) % remote.addresses().size();
+        failures = useful ? 1 : failures + 1;
+        return address != 0 && !connected ? 0 : backoffMicros(failures); // the other addresses are tried immediately
+    }
+
+    /** Grows with each failure and has jitter, so that a remote broker that restarts gets no reconnect storm. */
+    long backoffMicros(int failed) {
+        long min = remote.retrySecondsMin() * MICROS_PER_SECOND;
+        long max = remote.retrySecondsMax() * MICROS_PER_SECOND;
+        long pause = Math.min(max, min << Math.min(20, failed - 1));
+        return pause / 2 + Math.floorMod(random.getAsLong(), pause / 2 + 1);
+    }
+}

@@ -1,0 +1,153 @@
+package io.covey.broker;
+
+import io.covey.bucket.Command;
+import io.covey.bucket.Result;
+import io.covey.connection.SubscriptionChange;
+import io.covey.protocol.Message;
+import io.covey.protocol.QoS;
+import io.covey.protocol.ReasonCode;
+import io.covey.protocol.SubscriptionRequest;
+import io.covey.protocol.TopicFilters;
+import io.covey.routing.Subscription;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Subscribes a session without a connection, or unsubscribes it, for an operator. As with a SUBSCRIBE, the answer comes when all nodes know the subscription,
+ * and when the retained messages are queued. These take a quarter of the queue at most, since other messages wait there. A Shared Subscription begins with the
+ * client's next connection, which joins the group. Owned by the shard's loop.
+ */
+final class OfflineSubscriptionChange {
+    /** Reads of retained messages that run at once. */
+    private static final int READS_MAX = 8;
+
+    private static final int[] NO_IDS = {};
+
+    private final Shard shard;
+    private final String clientId;
+    private final long epoch;
+    private final SubscriptionChange change;
+    private final Consumer<@Nullable ReasonCode> done;
+    private boolean answered;
+    private boolean wantsRetained;
+    private boolean full;
+    private int nextPartition;
+    private int endPartition;
+    private int reading;
+
+    OfflineSubscriptionChange(
+            Shard shard, String clientId, long epoch, SubscriptionChange change, Consumer<@Nullable ReasonCode> done) {
+        this.shard = shard;
+        this.clientId = clientId;
+        this.epoch = epoch;
+        this.change = change;
+        this.done = done;
+    }
+
+    void begin() {
+        if (!shard.takesClients()) {
+            tell(null);
+            return;
+        }
+        shard.loop.schedule(1_000L * ClientSearch.MILLIS_MAX, () -> tell(null));
+        Command command = change.removes()
+                ? new Command.Unsubscribe(clientId, epoch, List.of(filter()))
+                : new Command.Subscribe(clientId, epoch, List.of(subscription()));
+        lane().submit(command, true, new Lane.Routed(this::stored, this::live));
+    }
+
+    private Lane lane() {
+        return shard.lanes.lane(shard.lanes.partitionOfClient(clientId));
+    }
+
+    private String filter() {
+        return change.request().filter();
+    }
+
+    private Subscription subscription() {
+        SubscriptionRequest request = change.request();
+        boolean keepsRetain = request.retainAsPublished()
+                || shard.sessionSettings().retainAsPublished().match(clientId);
+        return new Subscription(
+                request.filter(), request.qos(), request.noLocal(), keepsRetain, request.retainHandling(), 0);
+    }
+
+    private void stored(Result result) {
+        if (result instanceof Result.Refused) {
+            tell(ReasonCode.QUOTA_EXCEEDED);
+        } else if (!(result instanceof Result.SubscriptionsChanged changed)) {
+            tell(null); // a later connection has the session
+        } else if (change.removes()) {
+            tell(changed.existed().get(0) ? ReasonCode.SUCCESS : ReasonCode.NO_SUBSCRIPTION_EXISTED);
+        } else {
+            int handling = change.request().retainHandling();
+            wantsRetained = handling == 0 || handling == 1 && !changed.existed().get(0);
+        }
+    }
+
+    private void live() {
+        if (answered) {
+            return;
+        }
+        if (wantsRetained && change.request().qos() != QoS.AT_MOST_ONCE && !TopicFilters.isShared(filter())) {
+            boolean all = TopicFilters.hasWildcard(filter());
+            nextPartition = all ? 0 : shard.lanes.partitionOfTopic(filter());
+            endPartition = all ? shard.lanes.count() : nextPartition + 1;
+        }
+        readOn();
+    }
+
+    private void readOn() {
+        while (!full && reading < READS_MAX && nextPartition < endPartition) {
+            read(nextPartition++, "");
+        }
+        if (reading == 0) {
+            tell(ReasonCode.granted(change.request().qos()));
+        }
+    }
+
+    private void read(int partition, String after) {
+        reading++;
+        shard.retainedReads.read(partition, filter(), after, page -> {
+            List<Command.Enqueue.Item> items = new ArrayList<>();
+            for (Message message : page.messages()) {
+                QoS qos = message.qos().min(change.request().qos());
+                if (qos != QoS.AT_MOST_ONCE) {
+                    items.add(new Command.Enqueue.Item(message, qos, true, NO_IDS, true));
+                }
+            }
+            Runnable next = () -> {
+                reading--;
+                if (page.more() && !full) {
+                    read(partition, page.after());
+                } else {
+                    readOn();
+                }
+            };
+            if (items.isEmpty() || answered) {
+                next.run();
+            } else {
+                lane().submit(new Command.Enqueue(clientId, epoch, items), true, result -> queued(result, next));
+            }
+        });
+    }
+
+    private void queued(Result result, Runnable next) {
+        if (result instanceof Result.Handed handed) {
+            full = handed.waiting() > shard.settings.queue().messagesMax() / 4;
+            next.run();
+        } else {
+            tell(null);
+        }
+    }
+
+    private void tell(@Nullable ReasonCode reason) {
+        if (!answered) {
+            answered = true;
+            full = true; // nothing more is read
+            done.accept(reason);
+        }
+    }
+}

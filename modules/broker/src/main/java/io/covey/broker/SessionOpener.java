@@ -1,0 +1,229 @@
+package io.covey.broker;
+
+import io.covey.bucket.Command;
+import io.covey.bucket.Result;
+import io.covey.connection.AuthenticationStep;
+import io.covey.connection.Connection;
+import io.covey.connection.Credential;
+import io.covey.connection.OpenRequest;
+import io.covey.protocol.Auth;
+import io.covey.protocol.Connect;
+import io.covey.protocol.ReasonCode;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Leads a connection from CONNECT to its session. The authenticator accepts the client, then the bucket opens the session, then earlier connections of
+ * the client id end. Owned by the shard's loop.
+ */
+final class SessionOpener {
+    /** How long the authenticator may take; after that the client gets 0x88. */
+    static final int AUTHENTICATED_MILLIS_MAX = 10_000;
+
+    /**
+     * How long a client waits for its session; after that it gets 0x88. When a node stands still, the others go on without it after 12 s. A client that
+     * connects meanwhile is served late and not refused, so this is longer.
+     */
+    static final int MILLIS_MAX = 20_000;
+
+    private final ShardConnection client;
+    private final Shard shard;
+    private final WireOutput output;
+    private final Connection connection;
+    /** Null once the client is accepted for good: most clients never send AUTH. */
+    private @Nullable ConnectionAuthentication authentication;
+
+    private Command.@Nullable OpenSession asked;
+    private long number;
+    private String refusal = "";
+    private Credential credential = Credential.IRREVOCABLE;
+    private @Nullable String sessionUser;
+    private long kickedUpTo = -1;
+    private long waitingSinceMicros = -1;
+    private long untilMillis = Long.MAX_VALUE;
+
+    /** @param connection the dialogue with the client */
+    SessionOpener(ShardConnection client, Shard shard, WireOutput output, Connection connection) {
+        this.client = client;
+        this.shard = shard;
+        this.output = output;
+        this.connection = connection;
+        this.authentication = new ConnectionAuthentication(shard, output, this::authenticated);
+    }
+
+    /** The place of this connection in the order in which the shard's connections began to open, from 1. */
+    long number() {
+        return number;
+    }
+
+    /** When the client gets 0x88 unless the step in hand is complete; without meaning once the session is open. */
+    long untilMillis() {
+        return untilMillis;
+    }
+
+    private void answerWithin(int millis) {
+        untilMillis = shard.lastMillis() + millis;
+        client.wakeAt(untilMillis);
+    }
+
+    // Authentication.
+
+    /** CONNECT came. */
+    void authenticate(Connect connect) {
+        answerWithin(AUTHENTICATED_MILLIS_MAX);
+        authentication().begin(connect);
+    }
+
+    /** AUTH came, also once the session is open. */
+    void authenticateFurther(Auth packet) {
+        answerWithin(AUTHENTICATED_MILLIS_MAX);
+        authentication().proceed(packet);
+    }
+
+    private ConnectionAuthentication authentication() {
+        return Objects.requireNonNull(authentication, "the client may still send AUTH");
+    }
+
+    /** Why the authenticator has refused the client, in words for the log; empty where the reason says it all. */
+    String refusal() {
+        return refusal;
+    }
+
+    private void authenticated(AuthenticationStep step) {
+        if (shard.mayServe() && !output.isClosed()) {
+            untilMillis = Long.MAX_VALUE;
+            refusal = step.why();
+            if (step.reason() == ReasonCode.SUCCESS) {
+                credential = step.credential();
+                sessionUser = step.sessionUser();
+                if (closeIfRevoked()) { // revoked while the authenticator was checking it
+                    return;
+                }
+            }
+            connection.authenticated(step, shard.nowMillis());
+            client.settle();
+        }
+    }
+
+    /** Closes the connection with 0x87 if its credential or certificate has been revoked, and returns whether it did. */
+    boolean closeIfRevoked() {
+        if (output.isClosed()) {
+            return false;
+        }
+        String revocation = credential.revocation();
+        revocation = revocation == null ? output.certificateRevocation() : revocation;
+        if (revocation != null) {
+            refusal = revocation;
+            client.shutDown(ReasonCode.NOT_AUTHORIZED);
+        }
+        return revocation != null;
+    }
+
+    // The session.
+
+    /** Asks the bucket for the session, unless the node is too busy for new clients. */
+    void begin(OpenRequest request) {
+        boolean serves = shard.takesClients();
+        if (!serves || client.lane().isFull() || shard.lanes.isFull()) {
+            ReasonCode reason = serves ? ReasonCode.SERVER_BUSY : ReasonCode.SERVER_UNAVAILABLE;
+            shard.loop.atEndOfTurn(() -> refuse(reason));
+            return;
+        }
+        client.beginOpening();
+        if (!authentication().mayGoOn()) {
+            authentication = null;
+        }
+        answerWithin(MILLIS_MAX);
+        ask(new Command.OpenSession(
+                request.clientId(),
+                shard.lanes.self,
+                request.cleanStart(),
+                request.expirySeconds(),
+                request.receiveMaximum(),
+                request.will(),
+                Command.OpenSession.NO_TICKET,
+                output.queueLimits(),
+                sessionUser));
+    }
+
+    private void ask(Command.OpenSession command) {
+        asked = command;
+        number = shard.takeoverRequests.opening();
+        shard.registry.unsettled(client);
+        client.lane().submit(command, true, this::answered);
+    }
+
+    /** Asks the bucket again, because the connection at the other shard is gone. */
+    void askInTurn(long turn) {
+        ask(asked().withTicket(turn));
+    }
+
+    private Command.OpenSession asked() {
+        return Objects.requireNonNull(asked, "the session was asked for");
+    }
+
+    private void refuse(ReasonCode reason) {
+        if (shard.mayServe() && !output.isClosed()) {
+            connection.refused(reason, shard.nowMillis());
+        }
+    }
+
+    private void answered(Result result) {
+        shard.registry.settled(client);
+        take(result);
+        shard.takeoverRequests.reconsider(client.clientId());
+    }
+
+    private void take(Result result) {
+        if (result instanceof Result.Refused) {
+            client.finish();
+            refuse(ReasonCode.QUOTA_EXCEEDED);
+        } else if (result instanceof Result.BoundToOtherUser) {
+            client.finish();
+            refusal =
+                    "the session of this client id belongs to another user (auth.bind-sessions); use another client id,"
+                            + " or delete the session";
+            refuse(ReasonCode.NOT_AUTHORIZED); // [MQTT-3.1.4-2]
+        } else if (result instanceof Result.Occupied occupied && connection.wantsSession()) {
+            beginWaiting();
+            shard.pendingTakeovers.await(client, occupied);
+        } else if (result instanceof Result.Fenced || result instanceof Result.Occupied) {
+            client.overtaken(); // the same client may have connected again elsewhere
+        } else if (result instanceof Result.Opened opened) {
+            client.beginWaiting(opened);
+            output.resumed(opened.received());
+            long turn = asked().ticket();
+            asked = null; // open connections are many
+            shard.pendingTakeovers.opened(
+                    client.clientId(), turn > Command.OpenSession.NO_TICKET ? turn : opened.epoch());
+            client.kicked(kickedUpTo);
+            shard.takeovers.begin(client, opened);
+        } else {
+            throw new IllegalStateException("no answer to an OpenSession: " + result);
+        }
+    }
+
+    // Earlier and later connections of the client id.
+
+    /** Notes since when the connection waits for an earlier one. */
+    void beginWaiting() {
+        waitingSinceMicros = waitingSinceMicros < 0 ? shard.loop.monotonicMicros() : waitingSinceMicros;
+    }
+
+    /** Reports how long the connection has waited for an earlier one. */
+    void endWaiting() {
+        if (waitingSinceMicros >= 0) {
+            client.events().takenOver(shard.loop.monotonicMicros() - waitingSinceMicros);
+        }
+    }
+
+    /** Remembers a Kick: it may come before this connection knows its epoch. */
+    void kicked(long upToEpoch) {
+        kickedUpTo = Math.max(kickedUpTo, upToEpoch);
+    }
+
+    /** Whether a Kick was for this epoch. */
+    boolean isKicked(long epoch) {
+        return epoch <= kickedUpTo;
+    }
+}

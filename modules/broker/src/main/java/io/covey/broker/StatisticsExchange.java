@@ -1,0 +1,51 @@
+package io.covey.broker;
+
+import io.covey.control.NodeLink;
+import io.covey.control.NodeState;
+import io.covey.routing.ShardAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Sends this node's figures to the other nodes and keeps the newest figures of each, for the totals of the cluster. A message that is lost does not
+ * matter, since the next round brings newer figures. Owned by the loop of the node's first shard.
+ */
+final class StatisticsExchange {
+    /** The shard whose loop this runs on, at every node. */
+    static final int SHARD = 0;
+
+    private final NodeLink link;
+    private final NodeState state;
+    private final Map<Long, long[]> told = new HashMap<>();
+
+    StatisticsExchange(NodeLink link, NodeState state) {
+        this.link = link;
+        this.state = state;
+    }
+
+    /** Keeps the figures that another node has sent. */
+    void told(ShardMessage.Figures figures) {
+        told.put(figures.from(), figures.values());
+    }
+
+    /** Sends this node's figures to the other members, and hands the newest figures of all members to {@code all}, this node's first. */
+    void tell(long[] own, Consumer<List<long[]>> all) {
+        List<Long> members = state.members().nodes();
+        told.keySet().retainAll(members);
+        List<long[]> values = new ArrayList<>();
+        values.add(own);
+        for (long node : members) {
+            if (node != state.node()) {
+                link.send(new ShardAddress(node, SHARD), new ShardMessage.Figures(state.node(), own));
+                long[] others = told.get(node);
+                if (others != null) {
+                    values.add(others);
+                }
+            }
+        }
+        all.accept(values);
+    }
+}

@@ -1,7 +1,0 @@
-package io.covey.broker;
-
-/** A packet in the line of one connection's packets: a PUBLISH, SUBSCRIBE or UNSUBSCRIBE. */
-sealed interface Turn permits Publication, Turn.Request {
-    /** A SUBSCRIBE or UNSUBSCRIBE that came behind publishes. */
-    record Request(Runnable begin) implements Turn {}
-}

@@ -1,0 +1,101 @@
+package io.covey.bucket;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Makes room for new messages: drops messages that wait for clients without a connection. The client that has been away for longest loses its
+ * messages first, beginning with the oldest. Shared Subscriptions without a connected member come last.
+ */
+final class OfflineQueueEviction {
+    /** How many queue entries one call drops at most, so that it takes a few milliseconds. */
+    private static final int ENTRIES_MAX = 100_000;
+
+    private static final Comparator<SessionState> LONGEST_ABSENT =
+            Comparator.comparingLong(SessionState::disconnectedAtMillis).thenComparingLong(SessionState::incarnation);
+
+    private final MemoryAccount memoryAccount;
+    private final SessionTable sessions;
+    private final SharedGroups groups;
+    private OfflineDropCounts losses = new OfflineDropCounts();
+
+    OfflineQueueEviction(MemoryAccount memoryAccount, SessionTable sessions, SharedGroups groups) {
+        this.memoryAccount = memoryAccount;
+        this.sessions = sessions;
+        this.groups = groups;
+    }
+
+    /** The messages that were dropped since the last call. */
+    OfflineDropCounts takeLosses() {
+        OfflineDropCounts taken = losses;
+        if (taken.messages() > 0) {
+            losses = new OfflineDropCounts();
+        }
+        return taken;
+    }
+
+    /** Counts messages that were dropped from this session's queue. */
+    void countLost(DurableState durable, int messages) {
+        losses.count(
+                durable.subscriptions().stream()
+                        .map(subscription -> subscription.filter())
+                        .toList(),
+                messages);
+    }
+
+    /**
+     * Drops messages until the bucket takes this many bytes less, or nothing is left to drop.
+     *
+     * @return how many messages were dropped
+     */
+    int free(long bytes) {
+        long until = memoryAccount.bytes() - bytes;
+        long bucketMax = memoryAccount.limits().bucketBytesMax();
+        // Eviction frees a full bucket down to 80 % of its limit. Below that mark, the node's memory is the cause.
+        boolean forBucket = memoryAccount.bytes() > bucketMax / 100 * 80;
+        Drop.Cause cause = forBucket ? Drop.Cause.EVICTED_FOR_BUCKET : Drop.Cause.EVICTED_FOR_NODE;
+        long limit = forBucket ? bucketMax : 0;
+        int all = 0;
+        for (SessionState session : absent()) {
+            DurableState durable = session.durable();
+            int dropped = 0;
+            while (durable != null
+                    && mayDrop(until, all + dropped)
+                    && durable.queue().dropOldestWaiting(cause, limit)) {
+                dropped++;
+            }
+            if (durable != null && dropped > 0) {
+                countLost(durable, dropped);
+                all += dropped;
+            }
+        }
+        for (SharedGroup group : groups.groups()) {
+            int dropped = 0;
+            while (mayDrop(until, all + dropped) && group.isAbsent() && group.dropOldest(cause, limit)) {
+                dropped++;
+            }
+            if (dropped > 0) {
+                losses.count(List.of(group.filter()), dropped);
+                all += dropped;
+            }
+        }
+        return all;
+    }
+
+    private boolean mayDrop(long until, int dropped) {
+        return memoryAccount.bytes() > until && dropped < ENTRIES_MAX;
+    }
+
+    private List<SessionState> absent() {
+        List<SessionState> absent = new ArrayList<>();
+        for (SessionState session : sessions.sessions()) {
+            DurableState durable = session.durable();
+            if (session.owner() == null && durable != null && durable.queue().waiting() > 0) {
+                absent.add(session);
+            }
+        }
+        absent.sort(LONGEST_ABSENT);
+        return absent;
+    }
+}

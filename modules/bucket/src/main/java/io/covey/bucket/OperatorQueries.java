@@ -1,0 +1,116 @@
+package io.covey.bucket;
+
+import io.covey.protocol.Message;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+
+/** Answers what operators ask about clients, and removes messages from queues for them. */
+final class OperatorQueries {
+    private static final long FNV_START = 0xCBF2_9CE4_8422_2325L;
+    private static final long FNV_FACTOR = 0x100_0000_01B3L;
+
+    private final SessionTable sessions;
+
+    OperatorQueries(SessionTable sessions) {
+        this.sessions = sessions;
+    }
+
+    /**
+     * Keeps only the first sessions while it looks at all, so that a large bucket needs no sorting. Beyond the first it only has to know whether there are any,
+     * so that it counts one of them at most.
+     */
+    Result find(MaintenanceCommand.FindSessions find, long nowMillis) {
+        Comparator<SessionState> order = Comparator.comparing(SessionState::clientId);
+        PriorityQueue<SessionState> first = new PriorityQueue<>(order.reversed());
+        String last = null; // once there are enough
+        boolean more = false;
+        for (SessionState session : candidates(find.filter())) {
+            String clientId = session.clientId();
+            boolean beyond = last != null && clientId.compareTo(last) > 0;
+            if (beyond && more
+                    || clientId.compareTo(find.after()) <= 0
+                    || SelfTestClient.matches(clientId)
+                    || !find.filter().includes(session, nowMillis)) {
+                continue;
+            }
+            more = last != null;
+            if (!beyond) {
+                first.add(session);
+                if (first.size() > find.max()) {
+                    first.remove();
+                }
+                last = first.size() < find.max() ? null : first.element().clientId();
+            }
+        }
+        return new Result.Sessions(
+                first.size() + (more ? 1 : 0),
+                first.stream().sorted(order).map(SessionMaintenance::describe).toList());
+    }
+
+    private Collection<SessionState> candidates(SessionFilter filter) {
+        if (filter.only().isEmpty()) {
+            return sessions.sessions();
+        }
+        List<SessionState> named = new ArrayList<>();
+        for (String clientId : filter.only()) {
+            SessionState session = sessions.find(clientId);
+            if (session != null) {
+                named.add(session);
+            }
+        }
+        return named;
+    }
+
+    Result read(MaintenanceCommand.ReadQueue read) {
+        SessionState session = sessions.find(read.clientId());
+        DurableState durable = session == null ? null : session.durable();
+        if (durable == null) {
+            return new Result.Queue(session != null, 0, 1, List.of());
+        }
+        DeliveryQueue queue = durable.queue();
+        List<QueueEntry> entries = new ArrayList<>();
+        queue.list(read.onlyWaiting(), read.max(), MaintenanceCommand.ReadQueue.BYTES_MAX, entries);
+        return new Result.Queue(true, queue.messages(), queue.nextSequence(), entries);
+    }
+
+    Result remove(MaintenanceCommand.RemoveWaiting remove) {
+        SessionState session = sessions.find(remove.clientId());
+        DurableState durable = session == null ? null : session.durable();
+        if (session == null || durable == null) {
+            return new Result.RoomMade(0);
+        }
+        Map<Long, Integer> wanted = new HashMap<>();
+        remove.fingerprints().forEach(each -> wanted.merge(each, 1, Integer::sum));
+        boolean all = remove.fingerprints().isEmpty();
+        int removed = durable.queue().removeWaiting(message -> all || take(wanted, fingerprint(message)));
+        if (all) { // with fingerprints, the messages were moved to another queue
+            durable.queue().reportPurged(removed);
+        }
+        sessions.reschedule(session);
+        return new Result.RoomMade(removed);
+    }
+
+    private static boolean take(Map<Long, Integer> wanted, long fingerprint) {
+        Integer left = wanted.get(fingerprint);
+        if (left == null || left == 0) {
+            return false;
+        }
+        wanted.put(fingerprint, left - 1);
+        return true;
+    }
+
+    /** Tells messages apart without their content. Waiting messages have no number of their own. */
+    static long fingerprint(Message message) {
+        long hash = (FNV_START ^ message.publishedAtMillis()) * FNV_FACTOR;
+        hash = (hash ^ message.topic().hashCode()) * FNV_FACTOR;
+        for (byte each : message.payload()) {
+            hash = (hash ^ each & 0xFF) * FNV_FACTOR;
+        }
+        return hash;
+    }
+}

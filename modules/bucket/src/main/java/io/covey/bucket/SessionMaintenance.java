@@ -1,0 +1,119 @@
+package io.covey.bucket;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Applies {@link MaintenanceCommand}s. Each of them looks at every session of the bucket, and changes a bounded number. */
+final class SessionMaintenance {
+    /** Queue entries that one command drops at most. */
+    static final int ENTRIES_MAX = 100_000;
+
+    /** Sessions that one command ends at most. */
+    static final int ENDS_MAX = 1_000;
+
+    private final MemoryAccount memoryAccount;
+    private final SessionTable sessions;
+    private final OfflineQueueEviction absent;
+    private final OperatorQueries questions;
+    private final ReceiverSearch receivers;
+
+    SessionMaintenance(
+            MemoryAccount memoryAccount, SessionTable sessions, OfflineQueueEviction absent, ReceiverSearch receivers) {
+        this.receivers = receivers;
+        this.memoryAccount = memoryAccount;
+        this.sessions = sessions;
+        this.questions = new OperatorQueries(sessions);
+        this.absent = absent;
+    }
+
+    Result apply(MaintenanceCommand command, long nowMillis) {
+        if (command instanceof MaintenanceCommand.MakeRoom make) {
+            return new Result.RoomMade(absent.free(make.bytes()));
+        } else if (command instanceof MaintenanceCommand.KeepToLimits keep) {
+            return keepToLimits(keep.expirySecondsMax());
+        } else if (command instanceof MaintenanceCommand.ListSessions list) {
+            return list(list, nowMillis);
+        } else if (command instanceof MaintenanceCommand.FindReceivers find) {
+            return receivers.find(find);
+        } else if (command instanceof MaintenanceCommand.FindSessions find) {
+            return questions.find(find, nowMillis);
+        } else if (command instanceof MaintenanceCommand.ReadQueue read) {
+            return questions.read(read);
+        } else if (command instanceof MaintenanceCommand.RemoveWaiting remove) {
+            return questions.remove(remove);
+        }
+        return end(((MaintenanceCommand.EndSessions) command).selection(), nowMillis);
+    }
+
+    private List<SessionState> selected(SessionSelection selection, long nowMillis) {
+        List<SessionState> selected = new ArrayList<>();
+        for (SessionState session : sessions.sessions()) {
+            if (!SelfTestClient.matches(session.clientId()) && selection.includes(session, nowMillis)) {
+                selected.add(session);
+            }
+        }
+        return selected;
+    }
+
+    private Result keepToLimits(long expirySecondsMax) {
+        int all = 0;
+        for (SessionState session : List.copyOf(sessions.sessions())) {
+            DurableState durable = session.durable();
+            if (session.owner() == null && session.expirySeconds() > expirySecondsMax) {
+                session.expireAfter(expirySecondsMax);
+                sessions.update(session);
+            }
+            if (durable != null && all < ENTRIES_MAX) {
+                int dropped = durable.queue().keepTo(memoryAccount.limits(), ENTRIES_MAX - all);
+                if (dropped > 0) {
+                    absent.countLost(durable, dropped);
+                    all += dropped;
+                }
+            }
+        }
+        return new Result.RoomMade(all);
+    }
+
+    /** Whether {@link MaintenanceCommand.KeepToLimits} would change anything. */
+    boolean isBeyond(BucketLimits limits, long expirySecondsMax) {
+        for (SessionState session : sessions.sessions()) {
+            DurableState durable = session.durable();
+            if (session.owner() == null && session.expirySeconds() > expirySecondsMax
+                    || durable != null && durable.queue().isBeyond(limits)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private Result list(MaintenanceCommand.ListSessions list, long nowMillis) {
+        List<Result.SessionLine> selected = selected(list.selection(), nowMillis).stream()
+                .map(SessionMaintenance::describe)
+                .toList();
+        return new Result.Sessions(selected.size(), list.order().first(list.max(), selected));
+    }
+
+    static Result.SessionLine describe(SessionState session) {
+        DurableState durable = session.durable();
+        return new Result.SessionLine(
+                session.clientId(),
+                session.owner() != null,
+                session.disconnectedAtMillis(),
+                session.expirySeconds(),
+                durable == null ? 0 : durable.subscriptions().size(),
+                durable == null ? 0 : durable.queue().messages(),
+                durable == null ? 0 : durable.queue().bytes(),
+                durable == null ? 0 : durable.queue().droppedByLimit());
+    }
+
+    private Result end(SessionSelection selection, long nowMillis) {
+        int ended = 0;
+        for (SessionState session : selected(selection, nowMillis)) {
+            if (session.owner() == null && ended < ENDS_MAX) {
+                sessions.endAbsent(session, nowMillis);
+                ended++;
+            }
+        }
+        return new Result.SessionsEnded(ended, ended == ENDS_MAX);
+    }
+}

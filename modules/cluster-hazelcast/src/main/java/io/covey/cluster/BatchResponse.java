@@ -1,0 +1,68 @@
+package io.covey.cluster;
+
+import io.covey.bucket.BatchCodec;
+import io.covey.bucket.BatchOutcome;
+import io.covey.bucket.BatchRejection;
+import io.covey.bucket.BatchResult;
+import io.covey.protocol.ByteReader;
+import io.covey.protocol.ByteWriter;
+
+/** What an owner answers to a batch; its bytes begin with one that tells which. */
+sealed interface BatchResponse {
+
+    /** Applied; valid once the backups have confirmed. */
+    record Applied(BatchResult result) implements BatchResponse {}
+
+    /** The bucket refused it. */
+    record Refused(BatchRejection refusal) implements BatchResponse {}
+
+    /** The owner has no such bucket. */
+    record Missing() implements BatchResponse {}
+
+    /** Applied, but while the backups were sent a replica left or the lease ran out: not to be acted on. */
+    record Unconfirmed() implements BatchResponse {}
+
+    /**
+     * Applied, but the result has too many large payloads for this answer. The sender reserves memory and repeats the batch.
+     *
+     * @param bytes the size of the result's payloads
+     */
+    record Oversized(long bytes) implements BatchResponse {}
+
+    int APPLIED = 0;
+    int REFUSED = 1;
+    int MISSING = 2;
+    int UNCONFIRMED = 3;
+    int OVERSIZED = 4;
+
+    static BatchResponse of(BatchOutcome outcome) {
+        if (outcome instanceof BatchOutcome.Applied applied) {
+            return new Applied(applied.result());
+        }
+        return new Refused(((BatchOutcome.Refused) outcome).refusal());
+    }
+
+    default void write(ByteWriter out) {
+        if (this instanceof Applied applied) {
+            BatchCodec.write(applied.result, out.u8(APPLIED));
+        } else if (this instanceof Refused refused) {
+            out.u8(REFUSED).u8(refused.refusal.ordinal());
+        } else if (this instanceof Oversized oversized) {
+            out.u8(OVERSIZED).varLong(oversized.bytes);
+        } else {
+            out.u8(this instanceof Missing ? MISSING : UNCONFIRMED);
+        }
+    }
+
+    static BatchResponse read(ByteReader in) {
+        int kind = in.u8();
+        return switch (kind) {
+            case APPLIED -> new Applied(BatchCodec.readResult(in));
+            case REFUSED -> new Refused(BatchRejection.values()[in.u8()]);
+            case MISSING -> new Missing();
+            case UNCONFIRMED -> new Unconfirmed();
+            case OVERSIZED -> new Oversized(in.varLong());
+            default -> throw new IllegalArgumentException("no answer of kind " + kind);
+        };
+    }
+}

@@ -1,0 +1,63 @@
+package io.covey.cluster;
+
+import io.covey.protocol.ByteReader;
+import io.covey.protocol.PayloadReferences;
+import io.covey.protocol.SplicedBytes;
+import io.covey.storage.PayloadPool;
+import java.util.Arrays;
+
+/** The bytes of an owner's answers to {@link OwnerBatchOperation}, in the order of the batches. */
+final class BatchResponses {
+    /** The bytes of large payloads that one answer carries without a reservation by its receiver. */
+    static final long PAYLOAD_BYTES_MAX = 2 << 20;
+
+    private static final int CAPACITY = 512;
+
+    private BatchResponses() {}
+
+    /**
+     * Encodes the answers. Results whose large payloads do not fit are left out, and their senders repeat the batches.
+     *
+     * @param reserved whether the receiver has reserved memory, so that one result may have any size
+     */
+    static byte[] toBytes(BatchResponse[] answers, boolean reserved) {
+        SplicedBytes plain = encode(answers, false);
+        if (plain.splicedBytes() == 0) {
+            return plain.toByteArray();
+        }
+        return encode(fitting(answers, reserved), true).toByteArray();
+    }
+
+    private static BatchResponse[] fitting(BatchResponse[] answers, boolean oneOfAnySize) {
+        BatchResponse[] fitting = answers.clone();
+        long bytes = 0;
+        for (int i = 0; i < answers.length; i++) {
+            long with = encode(Arrays.copyOf(fitting, i + 1), true).splicedBytes();
+            if (with == bytes || with <= PAYLOAD_BYTES_MAX || oneOfAnySize && bytes == 0) {
+                bytes = with;
+            } else {
+                fitting[i] = new BatchResponse.Oversized(
+                        encode(new BatchResponse[] {answers[i]}, true).splicedBytes());
+            }
+        }
+        return fitting;
+    }
+
+    private static SplicedBytes encode(BatchResponse[] answers, boolean backReferences) {
+        SplicedBytes bytes = new SplicedBytes(CAPACITY, backReferences ? new PayloadReferences(0) : null);
+        bytes.writer().u8(answers.length);
+        for (BatchResponse answer : answers) {
+            answer.write(bytes.writer());
+        }
+        return bytes;
+    }
+
+    static BatchResponse[] read(byte[] bytes) {
+        ByteReader in = PayloadPool.reader(bytes);
+        BatchResponse[] answers = new BatchResponse[in.u8()];
+        for (int i = 0; i < answers.length; i++) {
+            answers[i] = BatchResponse.read(in);
+        }
+        return answers;
+    }
+}

@@ -1,0 +1,81 @@
+package io.covey.cluster;
+
+import com.hazelcast.map.EntryProcessor;
+import com.hazelcast.nio.ObjectDataInput;
+import com.hazelcast.nio.ObjectDataOutput;
+import io.covey.bucket.Bucket;
+import io.covey.bucket.BucketVersion;
+import java.io.IOException;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares a copy that another member has with the bucket at its owner and, where the owner is not behind, at the backups. A backup that is behind
+ * does not confirm. Changes nothing.
+ */
+final class CompareReplicasProcessor extends BucketProcessor<Integer> {
+    /** There is no bucket. */
+    static final int ABSENT = 0;
+
+    /** There is a bucket that is older than the copy. */
+    static final int BEHIND = 1;
+
+    /** There is a bucket that is as new as the copy, or one that comes back with the owner's disk ({@link PartitionHost#discarded}). */
+    static final int THERE = 2;
+
+    private BucketVersion copy;
+    private boolean forBackup;
+    private transient boolean there;
+
+    /** For reading. */
+    CompareReplicasProcessor() {
+        this(BucketVersion.ZERO);
+    }
+
+    /** @param copy the version of the other copy; zero where there is none */
+    CompareReplicasProcessor(BucketVersion copy) {
+        this(copy, false);
+    }
+
+    private CompareReplicasProcessor(BucketVersion copy, boolean forBackup) {
+        super(ClusterSerialization.LOOK_PROCESSOR);
+        this.copy = copy;
+        this.forBackup = forBackup;
+    }
+
+    @Override
+    public Integer process(Map.Entry<Integer, BucketHolder> entry) {
+        int state = state(entry.getValue());
+        if (forBackup && state != THERE) {
+            throw new ReplicaDivergedException("a backup is behind a copy that another member has");
+        }
+        there = state == THERE;
+        return state;
+    }
+
+    private int state(@Nullable BucketHolder holder) {
+        Bucket bucket = holder == null ? null : holder.bucket();
+        if (bucket != null) {
+            return bucket.version().compareTo(copy) < 0 ? BEHIND : THERE;
+        }
+        PartitionHost host = host();
+        return host.comesBack(holder) ? THERE : ABSENT;
+    }
+
+    @Override
+    public @Nullable EntryProcessor<Integer, BucketHolder, Integer> getBackupProcessor() {
+        return there && !copy.equals(BucketVersion.ZERO) ? new CompareReplicasProcessor(copy, true) : null;
+    }
+
+    @Override
+    public void writeData(ObjectDataOutput out) throws IOException {
+        BucketSerializer.writeVersion(copy, out);
+        out.writeBoolean(forBackup);
+    }
+
+    @Override
+    public void readData(ObjectDataInput in) throws IOException {
+        copy = BucketSerializer.readVersion(in);
+        forBackup = in.readBoolean();
+    }
+}

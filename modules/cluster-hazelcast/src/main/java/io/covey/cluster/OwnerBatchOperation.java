@@ -1,0 +1,126 @@
+package io.covey.cluster;
+
+import com.hazelcast.nio.ObjectDataInput;
+import com.hazelcast.nio.ObjectDataOutput;
+import com.hazelcast.spi.exception.RetryableHazelcastException;
+import io.covey.bucket.BatchOutcome;
+import io.covey.bucket.Bucket;
+import io.covey.grid.MemberOperation;
+import io.covey.protocol.PayloadReader;
+import io.covey.protocol.PayloadReferences;
+import io.covey.storage.PayloadPool;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Carries the batches of one sender to all partitions that one thread of a member owns. The thread applies them one after the other, and one answer
+ * to all goes back when every backup has answered (ADR 0010). A sender that gets no answer, or one that says unconfirmed, repeats the batch.
+ *
+ * <p>Hazelcast finds the thread by the partition of the first batch.
+ */
+final class OwnerBatchOperation extends MemberOperation {
+    /** So many batches at most: what the backups hold of them fits the bits of a long. */
+    static final int BATCHES_MAX = Long.SIZE;
+
+    private final List<Part> parts;
+    private final boolean backReferences;
+    private final boolean largeAnswer;
+
+    /** A batch and the partition that it is for. */
+    record Part(int partition, EncodedBatch batch) {}
+
+    /** For reading. */
+    OwnerBatchOperation(int classId) {
+        parts = new ArrayList<>();
+        backReferences = false;
+        largeAnswer = classId == ClusterSerialization.MEMBER_BATCHES_WITH_LARGE_ANSWER;
+    }
+
+    OwnerBatchOperation(List<Part> parts) {
+        this(parts, false, false);
+    }
+
+    /**
+     * @param backReferences whether a payload that several batches share is sent once
+     * @param largeAnswer whether the sender has reserved memory for an answer that was {@link BatchResponse.Oversized} before
+     */
+    OwnerBatchOperation(List<Part> parts, boolean backReferences, boolean largeAnswer) {
+        this.backReferences = backReferences;
+        this.largeAnswer = largeAnswer;
+        this.parts = parts;
+        onThreadOf(parts.get(0).partition); // where each batch is checked by itself
+    }
+
+    @Override
+    protected void begin() {
+        PartitionHost host = PartitionHost.of(here());
+        PartitionLocator places = host.places();
+        if (places == null) {
+            throw new RetryableHazelcastException("this member is not ready");
+        }
+        Replication replication = new Replication(this, host, places, parts.size(), largeAnswer);
+        for (int i = 0; i < parts.size(); i++) {
+            Part part = parts.get(i);
+            if (!places.isServedHere(part.partition)
+                    || !places.member().isSameThread(part.partition, getPartitionId())) {
+                replication.answered(i, new BatchResponse.Unconfirmed());
+            } else {
+                apply(i, part, host, places, replication);
+            }
+        }
+        replication.begin();
+    }
+
+    private void apply(int index, Part part, PartitionHost host, PartitionLocator places, Replication replication) {
+        BucketHolder holder = places.holder(part.partition);
+        Bucket bucket = holder == null ? null : holder.bucket();
+        if (bucket == null) {
+            host.missing(part.partition, holder);
+            replication.answered(index, new BatchResponse.Missing());
+            return;
+        }
+        int assignmentVersion = host.assignmentVersion(here(), part.partition);
+        BatchOutcome outcome = host.apply(here(), part.partition, bucket, part.batch);
+        if (outcome instanceof BatchOutcome.Applied applied) {
+            if (!host.note(part.partition, bucket, applied.step(), part.batch)) {
+                replication.answered(index, new BatchResponse.Unconfirmed());
+                return;
+            }
+            replication.applied(index, part, applied, assignmentVersion);
+        } else {
+            replication.answered(index, BatchResponse.of(outcome));
+        }
+    }
+
+    @Override
+    public int getFactoryId() {
+        return ClusterSerialization.FACTORY_ID;
+    }
+
+    @Override
+    public int getClassId() {
+        return largeAnswer
+                ? ClusterSerialization.MEMBER_BATCHES_WITH_LARGE_ANSWER
+                : ClusterSerialization.MEMBER_BATCHES;
+    }
+
+    @Override
+    protected void writeInternal(ObjectDataOutput out) throws IOException {
+        PayloadReferences references = backReferences ? new PayloadReferences(0) : null;
+        out.writeInt(parts.size());
+        for (Part part : parts) {
+            out.writeInt(part.partition);
+            part.batch.write(out, references);
+        }
+    }
+
+    @Override
+    protected void readInternal(ObjectDataInput in) throws IOException {
+        PayloadReader payloads = PayloadPool.payloadReader();
+        int count = in.readInt();
+        for (int i = 0; i < count; i++) {
+            parts.add(new Part(in.readInt(), EncodedBatch.read(in, payloads)));
+        }
+    }
+}

@@ -1,0 +1,253 @@
+package io.covey.cluster;
+
+import com.hazelcast.cluster.Member;
+import com.hazelcast.core.HazelcastException;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.HazelcastInstanceNotActiveException;
+import com.hazelcast.map.IMap;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Moves the partitions of this member to other members while the node goes on serving. One partition moves after the other, and clients are served
+ * where the partition is until then. A member that has handed over everything can end without anybody noticing.
+ *
+ * <p>From any thread.
+ */
+public final class PartitionDrain {
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionDrain.class);
+
+    private static final String LEAVING_PREFIX = "leaving/";
+
+    /** All nodes that may leave are in one entry, so that two that ask at the same time cannot both miss the other. */
+    private static final String ADMITTED = "leaving";
+
+    private static final String SEPARATOR = ",";
+    private static final long ADMISSION_NANOS_MAX = 20_000_000_000L;
+    private static final long ADMISSION_PAUSE_MILLIS = 200;
+    /** After so long, no node that has announced its end is still there. */
+    private static final int ANNOUNCED_HOURS = 24;
+
+    private static final long REGISTRY_MILLIS_MAX = 2_000;
+    private static final int TRIES_MAX = 40;
+    private static final long PAUSE_MILLIS = 250;
+
+    private final HazelcastInstance hazelcast;
+    private final IMap<String, Object> registry;
+    private final String nodeId;
+    private final ReplicaCheck replicas;
+    private final DataMemberPromotion promotion;
+    private final int backupCount;
+    private @Nullable Thread running;
+    private volatile String failure = "";
+    private final AtomicInteger refusals = new AtomicInteger();
+
+    PartitionDrain(
+            HazelcastInstance hazelcast,
+            String nodeId,
+            ReplicaCheck replicas,
+            DataMemberPromotion promotion,
+            int backupCount) {
+        this.promotion = promotion;
+        this.hazelcast = hazelcast;
+        this.registry = hazelcast.getMap(HazelcastConfiguration.CLUSTER);
+        this.nodeId = nodeId;
+        this.replicas = replicas;
+        this.backupCount = backupCount;
+    }
+
+    /**
+     * Tells the others that this member is about to leave. When all nodes stop at once, none of them then waits until others take its buckets. Blocks for up to
+     * two seconds.
+     */
+    public void announce() {
+        answer(registry.setAsync(LEAVING_PREFIX + nodeId, true, ANNOUNCED_HOURS, TimeUnit.HOURS));
+    }
+
+    /**
+     * Announces that this member leaves, but only where enough others stay to take its partitions. Members that have announced their own leaving before do not count
+     * as staying. Blocks for up to half a minute.
+     *
+     * @param heirsMin how many others must stay
+     * @return why this member must not leave; the empty string where it may
+     * @throws InterruptedException when interrupted
+     */
+    public String announce(int heirsMin) throws InterruptedException {
+        long limit = System.nanoTime() + ADMISSION_NANOS_MAX;
+        HazelcastException last = null;
+        do {
+            try {
+                Object before = registry.get(ADMITTED);
+                Set<String> admitted = nodes(before);
+                int left = heirs(admitted);
+                if (left < heirsMin) {
+                    return "it would leave " + left + " nodes, and " + heirsMin
+                            + " are needed: cluster.minimum-members, and one more than cluster.backup-count";
+                }
+                if (admitted.contains(nodeId)) {
+                    return "";
+                }
+                admitted.retainAll(others(false).map(PartitionDrain::id).toList());
+                admitted.add(nodeId);
+                String now = String.join(SEPARATOR, admitted);
+                if (before == null
+                        ? registry.putIfAbsent(ADMITTED, now) == null
+                        : registry.replace(ADMITTED, before, now)) {
+                    return "";
+                }
+            } catch (HazelcastException unknown) {
+                last = unknown; // the next try reads whether the entry has changed
+            }
+            Thread.sleep(ADMISSION_PAUSE_MILLIS);
+        } while (System.nanoTime() - limit < 0);
+        return "the other nodes could not be asked whether they stay" + (last == null ? "" : ": " + last.getClass());
+    }
+
+    /** How many nodes the cluster counts that will take partitions, but do not yet: they are down, or have just joined. Blocks. */
+    public int missing() {
+        try {
+            Set<String> admitted = nodes(registry.get(ADMITTED));
+            long joining =
+                    others(true).filter(other -> isStaying(other, admitted)).count();
+            int members = hazelcast.getCluster().getMembers().size();
+            return (int) joining + Math.max(0, AgreedSize.of(registry, 0) - members);
+        } catch (HazelcastException unknown) {
+            return 0;
+        }
+    }
+
+    private static Set<String> nodes(@Nullable Object listed) {
+        return listed == null
+                ? new TreeSet<>()
+                : new TreeSet<>(Arrays.asList(listed.toString().split(SEPARATOR, -1)));
+    }
+
+    /** How many other members can take partitions and are not about to leave. Blocks for up to two seconds for each. */
+    public int heirs() {
+        return heirs(nodes(answer(registry.getAsync(ADMITTED))));
+    }
+
+    private int heirs(Set<String> admitted) {
+        return (int) others(false).filter(other -> isStaying(other, admitted)).count();
+    }
+
+    private boolean isStaying(Member other, Set<String> admitted) {
+        return !admitted.contains(id(other))
+                && !Boolean.TRUE.equals(answer(registry.getAsync(LEAVING_PREFIX + id(other))));
+    }
+
+    /** @param lite whether those without partitions: they have just joined, or are leaving */
+    private Stream<Member> others(boolean lite) {
+        return hazelcast.getCluster().getMembers().stream()
+                .filter(member -> !member.localMember() && member.isLiteMember() == lite);
+    }
+
+    private static String id(Member member) {
+        return String.valueOf(member.getAttribute(HazelcastConfiguration.NODE_ID));
+    }
+
+    private static @Nullable Object answer(CompletionStage<?> asked) {
+        try {
+            return asked.toCompletableFuture().get(REGISTRY_MILLIS_MAX, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException unknown) {
+            return null;
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return null;
+        }
+    }
+
+    /**
+     * Begins to move the partitions, unless they are moving already. Hazelcast refuses that for a moment after another member has ended, so the hand-over tries again
+     * for some seconds.
+     */
+    public synchronized void begin() {
+        promotion.stopped();
+        Thread before = running;
+        if (isWithoutData() || before != null && before.isAlive()) {
+            return;
+        }
+        failure = "";
+        Thread moving = new Thread(this::move, "covey-hand-over");
+        moving.setDaemon(true);
+        moving.start();
+        running = moving;
+    }
+
+    private void move() {
+        String refusal = "";
+        try {
+            for (int tries = 0; tries < TRIES_MAX; tries++) {
+                refusal = tryToMove();
+                if (refusal.isEmpty()) {
+                    LOG.info("this member has handed over all partitions");
+                    return;
+                }
+                LOG.info("the partitions cannot be handed over yet, it is tried again: {}", refusal);
+                refusals.incrementAndGet();
+                Thread.sleep(PAUSE_MILLIS);
+            }
+        } catch (InterruptedException | HazelcastInstanceNotActiveException ended) {
+            refusal = "the member ends";
+        }
+        failure = refusal;
+        LOG.warn("the partitions could not be handed over: {}", refusal);
+    }
+
+    /** Blocks until all partitions have moved. Returns why Hazelcast refuses, or the empty string. */
+    private String tryToMove() {
+        // An earlier attempt may have succeeded although it threw.
+        if (!hazelcast.getCluster().getLocalMember().isLiteMember()) {
+            try {
+                hazelcast.getCluster().demoteLocalDataMember();
+            } catch (HazelcastInstanceNotActiveException ended) {
+                throw ended;
+            } catch (RuntimeException notNow) {
+                return String.valueOf(notNow.getMessage());
+            }
+        }
+        return "";
+    }
+
+    /** How often Hazelcast has refused. */
+    int refusals() {
+        return refusals.get();
+    }
+
+    /** How many partitions have a copy here. */
+    public int partitionsHere() {
+        return replicas.heldHere();
+    }
+
+    /** Why the hand-over failed; the empty string where it did not, or has not ended. */
+    public String failure() {
+        return failure;
+    }
+
+    /** Whether this member has no partition and takes none. */
+    public boolean isWithoutData() {
+        Member here = hazelcast.getCluster().getLocalMember();
+        return here.isLiteMember() && replicas.heldHere() == 0;
+    }
+
+    /**
+     * Tells, in words, how many partitions lack copies at the other members. The empty string where none does, or where there are too few members for all copies.
+     * Blocks for up to two seconds.
+     */
+    public String behind() {
+        long others = hazelcast.getCluster().getMembers().stream()
+                .filter(member -> !member.isLiteMember())
+                .count();
+        return others <= backupCount ? "" : replicas.behind();
+    }
+}

@@ -1,0 +1,78 @@
+package io.covey.cluster;
+
+import com.hazelcast.core.HazelcastInstanceNotActiveException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs a task again and again on a thread of its own, until somebody stops it or the member ends. */
+final class PeriodicTask {
+    private static final Logger LOG = LoggerFactory.getLogger(PeriodicTask.class);
+
+    interface Task {
+        void run() throws InterruptedException;
+    }
+
+    private final String name;
+    private final LongSupplier periodMillis;
+    private final Task task;
+    private final Semaphore due = new Semaphore(0);
+    private volatile boolean stopped;
+
+    /** @param name of the thread */
+    PeriodicTask(String name, long periodMillis, Task task) {
+        this(name, () -> periodMillis, task);
+    }
+
+    /** @param periodMillis the pause, asked anew after each run */
+    PeriodicTask(String name, LongSupplier periodMillis, Task task) {
+        this.name = name;
+        this.periodMillis = periodMillis;
+        this.task = task;
+    }
+
+    /** Starts the thread; to be called once. */
+    void start() {
+        Thread thread = new Thread(this::run, name);
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** Ends the thread after the current run. */
+    void stop() {
+        stopped = true;
+    }
+
+    /** Runs the task again as soon as the current run has ended. From any thread. */
+    void soon() {
+        due.release();
+    }
+
+    boolean isStopped() {
+        return stopped;
+    }
+
+    private void run() {
+        try {
+            while (!stopped) {
+                runOnce();
+                var unused = due.tryAcquire(periodMillis.getAsLong(), TimeUnit.MILLISECONDS);
+                due.drainPermits();
+            }
+        } catch (InterruptedException | HazelcastInstanceNotActiveException ended) {
+            LOG.debug("the member ends");
+        }
+    }
+
+    private void runOnce() throws InterruptedException {
+        try {
+            task.run();
+        } catch (HazelcastInstanceNotActiveException ended) {
+            throw ended;
+        } catch (RuntimeException notNow) {
+            LOG.debug("{}: it is tried again soon", name, notNow);
+        }
+    }
+}

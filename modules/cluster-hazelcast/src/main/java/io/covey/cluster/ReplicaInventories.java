@@ -1,0 +1,62 @@
+package io.covey.cluster;
+
+import com.hazelcast.cluster.Member;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.map.IMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link ReplicaInventory} of each member, in the cluster's map. From any thread; methods block. */
+final class ReplicaInventories {
+    private final HazelcastInstance hazelcast;
+    private final IMap<String, Object> marks;
+    private final String prefix;
+    private final Function<Member, String> name;
+
+    /**
+     * @param prefix of the entries' keys
+     * @param name follows the prefix in a member's key
+     */
+    ReplicaInventories(HazelcastInstance hazelcast, String prefix, Function<Member, String> name) {
+        this.hazelcast = hazelcast;
+        this.marks = hazelcast.getMap(HazelcastConfiguration.CLUSTER);
+        this.prefix = prefix;
+        this.name = name;
+    }
+
+    /** Publishes the inventory of the member with this name. */
+    void tell(String ofName, ReplicaInventory inventory) {
+        marks.set(prefix + ofName, inventory.toBytes());
+    }
+
+    /** Removes the inventory of this name. */
+    void forget(String ofName) {
+        marks.delete(prefix + ofName);
+    }
+
+    /** A member's inventory, or null before the member has told it. */
+    @Nullable
+    ReplicaInventory of(Member member) {
+        return marks.get(prefix + name.apply(member)) instanceof byte[] bytes ? ReplicaInventory.read(bytes) : null;
+    }
+
+    /**
+     * The inventories of all members by name, the oldest member first.
+     *
+     * @throws RecoveryPlan.NotYet while one is missing
+     */
+    Map<String, ReplicaInventory> all() throws RecoveryPlan.NotYet {
+        Map<String, ReplicaInventory> all = new LinkedHashMap<>();
+        for (Member member : hazelcast.getCluster().getMembers()) {
+            ReplicaInventory told = of(member);
+            if (told == null) {
+                throw RecoveryPlan.NotYet.routine(
+                        "the member " + member.getAddress() + " has not told yet what it holds");
+            }
+            all.put(name.apply(member), told);
+        }
+        return all;
+    }
+}

@@ -1,0 +1,103 @@
+package io.covey.cluster;
+
+import io.covey.bucket.Bucket;
+import io.covey.bucket.BucketVersion;
+import io.covey.protocol.ByteReader;
+import io.covey.protocol.ByteWriter;
+import io.covey.protocol.Lists;
+import io.covey.storage.RecoveredReplica;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+
+/**
+ * The list of bucket copies that a member brings: from its disk, or from a side of a split that it has given up.
+ *
+ * @param formation the formation of the cluster that the disk belongs to, or the empty string
+ * @param nodes the incarnations of nodes that the copies know; all of them are gone
+ * @param copies one for each partition
+ * @param agreed the agreed size of the cluster that the disk knows, see {@link AgreedSize}; 0 for none
+ * @param left whether the node was drained. Then others have all these copies or newer ones, so the inventory does not count
+ * @param timeMillis the latest time in the copies; 0 where there is no copy
+ */
+record ReplicaInventory(
+        String formation, List<Long> nodes, List<Copy> copies, long agreed, boolean left, long timeMillis) {
+    private static final int CAPACITY = 1024;
+
+    /**
+     * A partition's copy.
+     *
+     * @param state one of the constants
+     * @param version the bucket's version; of no meaning for an absent copy
+     */
+    record Copy(int state, BucketVersion version) {
+        static final int ABSENT = 0;
+        static final int SOUND = 1;
+        static final int DAMAGED = 2;
+    }
+
+    /** @param found the member's copies: one for each partition, or an empty list */
+    static ReplicaInventory of(ClusterStorage storage, List<RecoveredReplica> found, int partitions) {
+        List<Copy> copies = new ArrayList<>();
+        TreeSet<Long> nodes = new TreeSet<>();
+        long timeMillis = 0;
+        for (int partition = 0; partition < partitions; partition++) {
+            RecoveredReplica recovered = found.isEmpty() ? null : found.get(partition);
+            Bucket bucket = recovered == null ? null : recovered.bucket();
+            if (recovered == null || bucket == null) {
+                boolean damaged = recovered != null && recovered.damage() != null;
+                copies.add(new Copy(damaged ? Copy.DAMAGED : Copy.ABSENT, BucketVersion.ZERO));
+            } else {
+                copies.add(new Copy(recovered.isSound() ? Copy.SOUND : Copy.DAMAGED, bucket.version()));
+                timeMillis = Math.max(timeMillis, bucket.timeMillis());
+                for (long node : bucket.nodes()) {
+                    nodes.add(node);
+                }
+            }
+        }
+        return new ReplicaInventory(
+                storage.formation(), List.copyOf(nodes), copies, storage.agreed(), storage.hasLeft(), timeMillis);
+    }
+
+    /** Returns whether the disk has data but belongs to no formation, which is how {@code covey restore} leaves it. */
+    boolean isRestored() {
+        return formation.isEmpty() && copies.stream().anyMatch(ReplicaInventory::isUsed);
+    }
+
+    /** Returns whether both disks have data of some partition, at different versions. */
+    boolean differsFrom(ReplicaInventory other) {
+        for (int partition = 0; partition < Math.min(copies.size(), other.copies.size()); partition++) {
+            Copy mine = copies.get(partition);
+            Copy theirs = other.copies.get(partition);
+            if (isUsed(mine) && isUsed(theirs) && !mine.version().equals(theirs.version())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isUsed(Copy copy) {
+        return !copy.version().equals(BucketVersion.ZERO);
+    }
+
+    boolean isEmpty() {
+        return formation.isEmpty() && copies.stream().allMatch(copy -> copy.state() == Copy.ABSENT);
+    }
+
+    byte[] toBytes() {
+        ByteWriter out = new ByteWriter(CAPACITY);
+        out.string(formation);
+        Lists.write(nodes, ByteWriter::i64, out);
+        Lists.write(copies, (to, copy) -> copy.version().write(to.u8(copy.state())), out);
+        out.i64(agreed).bool(left).i64(timeMillis);
+        return out.toByteArray();
+    }
+
+    static ReplicaInventory read(byte[] bytes) {
+        ByteReader in = new ByteReader(bytes);
+        String formation = in.string();
+        List<Long> nodes = Lists.read(in, ByteReader::i64);
+        List<Copy> copies = Lists.read(in, each -> new Copy(each.u8(), BucketVersion.read(each)));
+        return new ReplicaInventory(formation, nodes, copies, in.i64(), in.bool(), in.i64());
+    }
+}

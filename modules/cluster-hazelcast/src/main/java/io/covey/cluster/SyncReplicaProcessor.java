@@ -1,0 +1,99 @@
+package io.covey.cluster;
+
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.map.EntryProcessor;
+import com.hazelcast.nio.ObjectDataInput;
+import com.hazelcast.nio.ObjectDataOutput;
+import io.covey.bucket.Bucket;
+import io.covey.bucket.BucketVersion;
+import io.covey.grid.GridMember;
+import java.io.IOException;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks that a bucket has all its copies. The owner answers how many backups the partition has; each backup compares its version with the owner's. A
+ * backup that is behind does not confirm, so the whole question fails, and copies the whole bucket from the owner. [replicas are equal]
+ */
+final class SyncReplicaProcessor extends BucketProcessor<Integer> {
+    /** The owner has no bucket: it is lost, or on a disk that is not here. */
+    static final int MISSING = 0;
+
+    /** Too few backups are assigned. */
+    static final int UNASSIGNED = 1;
+
+    /** All backups are assigned; where the answer arrives, they have confirmed, too. */
+    static final int FOLLOWED = 2;
+
+    private static final Logger LOG = LoggerFactory.getLogger(SyncReplicaProcessor.class);
+
+    private int partition;
+    private @Nullable BucketVersion owners;
+
+    /** For reading. */
+    SyncReplicaProcessor() {
+        super(ClusterSerialization.FOLLOW_PROCESSOR);
+    }
+
+    SyncReplicaProcessor(int partition) {
+        super(ClusterSerialization.FOLLOW_PROCESSOR);
+        this.partition = partition;
+    }
+
+    @Override
+    public Integer process(Map.Entry<Integer, BucketHolder> entry) {
+        BucketHolder holder = entry.getValue();
+        Bucket bucket = holder == null ? null : holder.bucket();
+        if (owners != null) {
+            return follow(bucket, owners);
+        }
+        HazelcastInstance here = here();
+        if (bucket == null) {
+            return MISSING;
+        }
+        if (!host().allReplicasPresent(here, partition)) {
+            return UNASSIGNED;
+        }
+        owners = bucket.version();
+        return FOLLOWED;
+    }
+
+    private int follow(@Nullable Bucket bucket, BucketVersion atLeast) {
+        if (bucket == null || bucket.version().compareTo(atLeast) < 0) {
+            LOG.info("a replica is behind and copies the owner's whole bucket; partition={}", partition);
+            GridMember.of(here()).copyAnew(HazelcastConfiguration.BUCKETS, partition);
+            throw new ReplicaDivergedException("a replica of bucket " + partition + " is at "
+                    + (bucket == null ? "nothing" : bucket.version()) + ", its owner at " + atLeast);
+        }
+        return FOLLOWED;
+    }
+
+    @Override
+    public @Nullable EntryProcessor<Integer, BucketHolder, Integer> getBackupProcessor() {
+        if (owners == null) {
+            return null;
+        }
+        SyncReplicaProcessor backup = new SyncReplicaProcessor(partition);
+        backup.owners = owners;
+        return backup;
+    }
+
+    @Override
+    public void writeData(ObjectDataOutput out) throws IOException {
+        out.writeInt(partition);
+        out.writeBoolean(owners != null);
+        if (owners != null) {
+            BucketSerializer.writeVersion(owners, out);
+        }
+    }
+
+    @Override
+    public void readData(ObjectDataInput in) throws IOException {
+        partition = in.readInt();
+        if (in.readBoolean()) {
+            owners = BucketSerializer.readVersion(in);
+        }
+    }
+}

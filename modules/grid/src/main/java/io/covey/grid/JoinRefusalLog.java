@@ -1,0 +1,50 @@
+package io.covey.grid;
+
+import com.hazelcast.logging.ILogger;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** Logs members that are refused, or that refuse this one: the same once a minute, since members try again each second. Any thread may use it. */
+final class JoinRefusalLog {
+    private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final int KNOWN_MAX = 100;
+    private static final int CLASS_NAME_CHARS_MAX = 200;
+
+    private final ILogger log;
+    private final RefusedMembers counts;
+    private final Map<String, Long> told = new LinkedHashMap<>();
+
+    JoinRefusalLog(ILogger log, RefusedMembers counts) {
+        this.log = log;
+        this.counts = counts;
+    }
+
+    void count(RefusedMembers.Reason reason) {
+        counts.count(reason);
+    }
+
+    void tell(String address, String what) {
+        warn("the node at " + address + " " + what);
+    }
+
+    /** Counts and logs a class that is not on the {@link ClassAllowList}. The name comes from the network. */
+    void forbiddenClass(String name) {
+        count(RefusedMembers.Reason.FORBIDDEN_CLASS);
+        String shown =
+                name.substring(0, Math.min(name.length(), CLASS_NAME_CHARS_MAX)).replaceAll("[^\\w.$]", "?");
+        warn("rejected data with a class outside the deserialization allow-list; class=" + shown
+                + "; check who can reach cluster.port, and set cluster.secret");
+    }
+
+    private void warn(String text) {
+        if (isNew(text, System.nanoTime())) {
+            log.warning(text);
+        }
+    }
+
+    private synchronized boolean isNew(String text, long nowNanos) {
+        told.values().removeIf(at -> nowNanos - at > PAUSE_NANOS);
+        return told.size() < KNOWN_MAX && told.putIfAbsent(text, nowNanos) == null;
+    }
+}

@@ -1,0 +1,118 @@
+package io.covey.management;
+
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.ext.web.RoutingContext;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** What a person sees who opens the dashboard and may not: what to do, in English or Chinese. Programs get JSON. */
+enum AccessDeniedPage {
+    /** No user is named who could come from another machine. */
+    CLOSED(
+            "This dashboard is open to the node's own machine only",
+            "To open it from here, go through SSH: <pre>ssh -L 8080:localhost:8080 THE-NODE</pre> and then"
+                    + " <code>http://localhost:8080</code>. Or let users in. On the node: <pre>covey passwd operators anna\n"
+                    + "covey start --set management.users-file=operators --set management.operators=anna --set management.trust-local=false</pre>",
+            "此控制台只对节点本机开放",
+            "要从这里打开，可以使用 SSH 隧道：<pre>ssh -L 8080:localhost:8080 节点地址</pre>然后访问 <code>http://localhost:8080</code>。"
+                    + "也可以添加用户。在节点上执行：<pre>covey passwd operators anna\n"
+                    + "covey start --set management.users-file=operators --set management.operators=anna --set management.trust-local=false</pre>"),
+    /** Local requests need credentials, and there are none. */
+    NO_USERS(
+            "This dashboard has no users yet",
+            "<code>management.trust-local</code> is false, so every request needs credentials. Create a user on the node:"
+                    + " <pre>covey passwd operators anna</pre> Then set <code>management.users-file=operators</code> and"
+                    + " <code>management.operators=anna</code>, and restart the node.",
+            "此控制台还没有用户",
+            "<code>management.trust-local</code> 为 false，所有请求都需要凭据。请在节点上创建用户：<pre>covey passwd operators anna</pre>"
+                    + "然后设置 <code>management.users-file=operators</code> 和 <code>management.operators=anna</code>，并重启节点。"),
+    /** The browser has asked for user and password, and nobody has given the right ones. */
+    CREDENTIALS(
+            "Who are you?",
+            "This dashboard needs a user name and a password. Load the page again to enter them. On the node,"
+                    + " <code>covey passwd FILE USER</code> sets a password; <code>management.users-file</code> names the file.",
+            "请登录",
+            "此控制台需要用户名和密码。请刷新页面重新输入。在节点上可以用 <code>covey passwd 文件 用户名</code> 设置密码，"
+                    + "文件由 <code>management.users-file</code> 指定。"),
+    /** Too many wrong passwords, or too many at a time. */
+    LATER(
+            "Please wait a moment",
+            "There were too many attempts to log in. Load the page again in a minute.",
+            "请稍候",
+            "登录尝试次数过多。请一分钟后刷新页面。"),
+    /** The name in the address bar may be another site's. */
+    NAME(
+            "This name is not known to the node",
+            "Open the dashboard by the node's address or as <code>localhost</code>, or add the name to"
+                    + " <code>management.allowed-hosts</code>.",
+            "节点不认识这个主机名",
+            "请用节点的 IP 地址或 <code>localhost</code> 打开控制台，或者把该主机名加入 <code>management.allowed-hosts</code>。"),
+    /** Another site has put the dashboard into its own page. */
+    FOREIGN(
+            "Open the dashboard by itself",
+            "Another web site tried to show it. Type the node's address into the browser.",
+            "请直接打开控制台",
+            "有其他网站试图嵌入此页面。请在浏览器地址栏中输入节点地址。");
+
+    private static final String STYLE =
+            "body{font:16px/1.6 system-ui,sans-serif;max-width:36rem;margin:15vh auto;padding:0 1.5rem}"
+                    + "h1{font-size:1.5rem;line-height:1.3}pre{overflow:auto;padding:.8rem;border:1px solid #8886;border-radius:8px;white-space:pre-wrap}";
+    private static final String POLICY = "default-src 'none'; style-src 'sha256-" + hash(STYLE)
+            + "'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+
+    private final String title;
+    private final String advice;
+    private final String chineseTitle;
+    private final String chineseAdvice;
+
+    AccessDeniedPage(String title, String advice, String chineseTitle, String chineseAdvice) {
+        this.title = title;
+        this.advice = advice;
+        this.chineseTitle = chineseTitle;
+        this.chineseAdvice = chineseAdvice;
+    }
+
+    /** Whether a person has opened the dashboard, and not a program. */
+    static boolean isWanted(HttpServerRequest request) {
+        String accepted = request.getHeader(HttpHeaders.ACCEPT);
+        return CsrfCheck.isRead(request)
+                && "/".equals(request.path())
+                && accepted != null
+                && accepted.contains("text/html");
+    }
+
+    void send(RoutingContext context, int status) {
+        boolean chinese = prefersChinese(context.request().getHeader(HttpHeaders.ACCEPT_LANGUAGE));
+        String heading = chinese ? chineseTitle : title;
+        DashboardRoutes.secure(context.response(), POLICY)
+                .setStatusCode(status)
+                .putHeader(HttpHeaders.CONTENT_TYPE, "text/html; charset=utf-8")
+                .end("<!doctype html><html lang=\"" + (chinese ? "zh-CN" : "en")
+                        + "\"><head><meta charset=\"utf-8\"><meta name=\"viewport\" content=\"width=device-width\">"
+                        + "<meta name=\"color-scheme\" content=\"light dark\"><title>Covey</title><style>" + STYLE
+                        + "</style></head><body><h1>" + heading + "</h1><p>" + (chinese ? chineseAdvice : advice)
+                        + "</p></body></html>\n");
+    }
+
+    /** Whether Chinese stands before English. Browsers list languages in the user's order. */
+    private static boolean prefersChinese(@Nullable String languages) {
+        String list = languages == null ? "" : languages.toLowerCase(Locale.ROOT);
+        int chinese = list.indexOf("zh");
+        int english = list.indexOf("en");
+        return chinese >= 0 && (english < 0 || chinese < english);
+    }
+
+    private static String hash(String style) {
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(style.getBytes(StandardCharsets.UTF_8));
+            return Base64.getEncoder().encodeToString(digest);
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException(impossible); // every Java has it
+        }
+    }
+}

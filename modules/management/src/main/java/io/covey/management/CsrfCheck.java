@@ -1,0 +1,63 @@
+package io.covey.management;
+
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Recognises requests that a browser sends for a page from elsewhere. That page acts in the name of a person who knows nothing of it. */
+final class CsrfCheck {
+    private static final Set<String> OWN = Set.of("same-origin", "none");
+    private static final String DASHBOARD_HEADER = "x-covey-dashboard";
+    private static final Pattern STATIC_FILE = Pattern.compile(DashboardFiles.PATH + "\\w+/[\\w-]+\\.\\w+");
+
+    private CsrfCheck() {}
+
+    /**
+     * CSRF check: true for a cross-site request, except a read-only navigation.
+     *
+     * @param hosts the names of this machine
+     * @param authenticated whether the request passes only with valid credentials
+     */
+    static boolean isOfForeignPage(HttpServerRequest request, Set<String> hosts, boolean authenticated) {
+        String origin = request.getHeader(HttpHeaders.ORIGIN);
+        if (origin != null
+                && !authority(origin).equalsIgnoreCase(request.getHeader(HttpHeaders.HOST))
+                && !isProxiedDashboard(
+                        request, authenticated || LocalRequest.isNameOfThisHost(authority(origin), hosts))) {
+            return true;
+        }
+        String site = request.getHeader("Sec-Fetch-Site");
+        if (site == null || OWN.contains(site.toLowerCase(Locale.ROOT))) {
+            return false;
+        }
+        boolean isFollowedLink = isRead(request)
+                && "navigate".equalsIgnoreCase(request.getHeader("Sec-Fetch-Mode"))
+                && "document".equalsIgnoreCase(request.getHeader("Sec-Fetch-Dest"));
+        return !isFollowedLink;
+    }
+
+    static boolean isRead(HttpServerRequest request) {
+        return request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD);
+    }
+
+    /**
+     * Recognises the dashboard behind a proxy that rewrites Host, as nginx does by default, so that Origin differs from
+     * it. Its static files are not secret. Another site cannot add the dashboard's header, since CORS preflights are denied.
+     *
+     * @param rebindingExcluded false if the page may have reached the proxy by DNS rebinding
+     */
+    private static boolean isProxiedDashboard(HttpServerRequest request, boolean rebindingExcluded) {
+        return isRead(request)
+                ? STATIC_FILE.matcher(String.valueOf(request.path())).matches()
+                : rebindingExcluded && request.headers().contains(DASHBOARD_HEADER);
+    }
+
+    /** Returns host and port of an origin. The scheme is ignored, since a proxy may terminate TLS for this node. */
+    private static String authority(String origin) {
+        int scheme = origin.indexOf("://");
+        return scheme > 0 ? origin.substring(scheme + 3) : "/";
+    }
+}

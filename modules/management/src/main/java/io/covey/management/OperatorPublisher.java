@@ -1,0 +1,125 @@
+package io.covey.management;
+
+import io.covey.broker.Node;
+import io.covey.control.EventLoop;
+import io.covey.protocol.ControlPacket;
+import io.covey.protocol.Delivery;
+import io.covey.protocol.Properties;
+import io.covey.protocol.PubAck;
+import io.covey.protocol.PubComp;
+import io.covey.protocol.PubRec;
+import io.covey.protocol.PubRel;
+import io.covey.protocol.Publish;
+import io.covey.protocol.QoS;
+import io.covey.protocol.ReasonCode;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Publishes messages for an operator, and tells what became of each. Owned by the event loop. */
+final class OperatorPublisher implements OperatorClient.Owner {
+    private static final int IN_FLIGHT_MAX = 100;
+
+    private final Iterator<Publish> messages;
+    private final Consumer<Outcome> done;
+    private final List<ReasonCode> reasons = new ArrayList<>();
+    private int inFlight;
+    private int window;
+    private int lastPacketId;
+    private boolean told;
+
+    /**
+     * What became of the messages.
+     *
+     * @param reasons the reason code of each message that was answered
+     * @param failure why the others were not, or the empty string
+     */
+    record Outcome(List<ReasonCode> reasons, String failure) {}
+
+    private OperatorPublisher(List<Publish> messages, Consumer<Outcome> done) {
+        this.messages = messages.iterator();
+        this.done = done;
+    }
+
+    /**
+     * Publishes these messages in their order. From any thread.
+     *
+     * @param messages their Packet Identifiers do not count
+     * @param done runs once, on the event loop
+     */
+    static void begin(Node node, EventLoop loop, List<Publish> messages, Consumer<Outcome> done) {
+        OperatorClient.connect(node, loop, new OperatorPublisher(messages, done));
+    }
+
+    @Override
+    public void connected(OperatorClient client, int receiveMaximum) {
+        window = Math.min(IN_FLIGHT_MAX, receiveMaximum);
+        proceed(client);
+    }
+
+    private void proceed(OperatorClient client) {
+        while (messages.hasNext() && inFlight < window) {
+            Publish next = messages.next();
+            if (next.qos() == QoS.AT_MOST_ONCE) {
+                client.packet(next);
+                reasons.add(ReasonCode.SUCCESS);
+            } else {
+                inFlight++;
+                lastPacketId = lastPacketId % 65_535 + 1;
+                client.packet(new Publish(
+                        false,
+                        next.qos(),
+                        next.retain(),
+                        next.topic(),
+                        lastPacketId,
+                        next.properties(),
+                        next.payload()));
+            }
+        }
+        if (!messages.hasNext() && inFlight == 0) {
+            client.leave();
+            tell("");
+        }
+    }
+
+    @Override
+    public void answered(OperatorClient client, ControlPacket packet) {
+        if (packet instanceof PubAck ack) {
+            finished(client, ack.reason());
+        } else if (packet instanceof PubRec received) {
+            if (received.reason().isError()) {
+                finished(client, received.reason());
+            } else {
+                reasons.add(received.reason());
+                client.packet(new PubRel(received.packetId(), ReasonCode.SUCCESS, Properties.EMPTY));
+            }
+        } else if (packet instanceof PubComp) {
+            inFlight--;
+            proceed(client);
+        }
+    }
+
+    private void finished(OperatorClient client, ReasonCode reason) {
+        reasons.add(reason);
+        inFlight--;
+        proceed(client);
+    }
+
+    @Override
+    public void received(Delivery delivery) {
+        throw new IllegalStateException("it has subscribed to nothing");
+    }
+
+    @Override
+    public void ended(String why) {
+        tell(why);
+    }
+
+    private void tell(String failure) {
+        if (!told) {
+            told = true;
+            done.accept(new Outcome(reasons, failure));
+        }
+    }
+}

@@ -1,0 +1,154 @@
+package io.covey.observability;
+
+import io.covey.observability.ClientHistory.Event;
+import io.covey.observability.ClientHistory.Kind;
+import io.covey.observability.ClientHistory.Seen;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** What {@link ClientHistory} knows of one client. Its stripe's lock guards it. */
+final class ClientHistoryEntry {
+    /** Events that are remembered of one client. Equal ones count as one. */
+    static final int EVENTS_MAX = 8;
+
+    /** Characters of a reason in words that are remembered, since a client's own text may stand in it. */
+    static final int WORDS_MAX = 256;
+
+    /** An estimate of the objects of one client, and of one event with its address. */
+    private static final int CLIENT_BYTES = 200;
+
+    private static final int EVENT_BYTES = 130;
+
+    private static final Refusal CONNECTED = new Refusal("it connected", "");
+
+    private final List<Happening> events = new ArrayList<>(2); // oldest first
+    private @Nullable ClientEndpoint contact;
+    private long connectedMillis;
+    private boolean connected;
+
+    private static final class Happening {
+        private final Kind kind;
+        private final String reason;
+        private Refusal words;
+        private ClientEndpoint contact;
+        private long millis;
+        private int times;
+
+        Happening(Kind kind, String reason, Refusal words, ClientEndpoint contact) {
+            this.kind = kind;
+            this.reason = reason;
+            this.words = words;
+            this.contact = contact;
+        }
+
+        boolean is(Kind other, String otherReason, Refusal otherWords) {
+            return kind == other
+                    && reason.equals(otherReason)
+                    && (kind == Kind.SUBSCRIPTION_REFUSED || words.equals(otherWords));
+        }
+    }
+
+    void connected(ClientEndpoint from, long nowMillis) {
+        contact = from;
+        connectedMillis = nowMillis;
+        connected = true;
+        add(Kind.CONNECTED, "success", CONNECTED, from, nowMillis);
+    }
+
+    /** The connection from there has ended. Where the client has a later one already, it stays connected. */
+    void disconnected(ClientEndpoint from) {
+        if (contact != null && contact.address().equals(from.address())) {
+            connected = false;
+        }
+    }
+
+    void add(Kind kind, String reason, Refusal words, ClientEndpoint from, long nowMillis) {
+        if (isEndOfViolation(kind, reason, from)) {
+            return;
+        }
+        boolean isShort = words.why().length() <= WORDS_MAX && words.remedy().length() <= WORDS_MAX;
+        Refusal kept = isShort ? words : new Refusal(cut(words.why(), WORDS_MAX), cut(words.remedy(), WORDS_MAX));
+        Happening event = null;
+        for (int i = events.size() - 1; i >= 0 && event == null; i--) {
+            event = events.get(i).is(kind, reason, kept) ? events.remove(i) : null;
+        }
+        if (event == null) {
+            event = new Happening(kind, reason, kept, from);
+            if (events.size() == EVENTS_MAX) {
+                events.remove(0);
+            }
+        }
+        event.contact = from.equals(contact) ? Objects.requireNonNull(contact) : from; // one object for both
+        event.words = kept;
+        event.millis = nowMillis;
+        event.times++;
+        events.add(event);
+    }
+
+    /** Each violation of the protocol ends the connection, which is no further event. */
+    private boolean isEndOfViolation(Kind kind, String reason, ClientEndpoint from) {
+        Happening last = events.isEmpty() ? null : events.get(events.size() - 1);
+        return (kind == Kind.REFUSED || kind == Kind.DISCONNECTED)
+                && last != null
+                && last.kind == Kind.VIOLATION
+                && last.reason.equals(reason)
+                && last.contact.address().equals(from.address());
+    }
+
+    boolean isConnected() {
+        return connected;
+    }
+
+    /** From where its newest connection came; null if it never had one here. */
+    @Nullable
+    ClientEndpoint contact() {
+        return contact;
+    }
+
+    boolean isInTrouble() {
+        for (Happening event : events) {
+            if (ClientHistory.isTrouble(event.kind, event.times)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Only for clients that have connected. */
+    Seen seen(String clientId, long nowMillis) {
+        return new Seen(
+                clientId, Objects.requireNonNull(contact, "it connected"), connected, nowMillis - connectedMillis);
+    }
+
+    /** Newest first. */
+    List<Event> events(long nowMillis) {
+        List<Event> all = new ArrayList<>(events.size());
+        for (int i = events.size() - 1; i >= 0; i--) {
+            Happening event = events.get(i);
+            all.add(new Event(
+                    event.kind,
+                    event.reason,
+                    event.words.why(),
+                    event.words.remedy(),
+                    event.contact,
+                    nowMillis - event.millis,
+                    event.times));
+        }
+        return all;
+    }
+
+    /** About how much memory this takes. Texts count with two bytes a character, though most need one. */
+    long bytes(String key) {
+        long bytes = CLIENT_BYTES + 2L * key.length();
+        for (Happening event : events) {
+            bytes += EVENT_BYTES + 2L * event.contact.user().length();
+        }
+        return bytes;
+    }
+
+    static String cut(String text, int max) {
+        return text.length() <= max ? text : text.substring(0, max) + "...";
+    }
+}

@@ -1,0 +1,59 @@
+package io.covey.server;
+
+import io.covey.broker.Authenticator;
+import io.covey.broker.EnhancedAuthentication;
+import io.covey.broker.Peer;
+import io.covey.connection.AuthenticationStep;
+import io.covey.protocol.Connect;
+import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Has clients wait before they connect that fight over one client id: each CONNECT ends the other's connection, and both come back at once. Other clients do not
+ * wait.
+ */
+final class FlappingThrottle implements Authenticator {
+    private static final int WAIT_SECONDS_MAX = 10;
+
+    private final int perMinuteMax;
+    private final ToIntFunction<String> takeovers;
+    private final Timer timer;
+    private final Consumer<Peer> slowed;
+    private final Authenticator next;
+
+    /** Runs a task after a while, on any thread. */
+    interface Timer {
+        void after(int seconds, Runnable task);
+    }
+
+    /**
+     * @param perMinuteMax takeovers of one client id in a minute; after more its clients wait, each time a second longer
+     * @param takeovers how often a client id was taken over lately
+     * @param slowed hears of each client that has to wait
+     */
+    FlappingThrottle(
+            int perMinuteMax, ToIntFunction<String> takeovers, Timer timer, Consumer<Peer> slowed, Authenticator next) {
+        this.perMinuteMax = perMinuteMax;
+        this.takeovers = takeovers;
+        this.timer = timer;
+        this.slowed = slowed;
+        this.next = next;
+    }
+
+    @Override
+    public void authenticate(Connect connect, Peer peer, Consumer<AuthenticationStep> answer) {
+        int beyond = takeovers.applyAsInt(connect.clientId()) - perMinuteMax;
+        if (beyond <= 0) {
+            next.authenticate(connect, peer, answer);
+        } else {
+            slowed.accept(peer);
+            timer.after(Math.min(beyond, WAIT_SECONDS_MAX), () -> next.authenticate(connect, peer, answer));
+        }
+    }
+
+    @Override
+    public @Nullable EnhancedAuthentication enhanced(Connect connect, String method, Peer peer) {
+        return next.enhanced(connect, method, peer);
+    }
+}

@@ -1,0 +1,98 @@
+package io.covey.server;
+
+import io.covey.broker.Node;
+import io.covey.grid.RefusedMembers;
+import io.covey.local.BucketLoad;
+import io.covey.observability.BrokerMetrics;
+import io.covey.observability.Health;
+import io.covey.observability.LoopLag;
+import io.covey.observability.SystemStatus;
+import io.covey.wire.ConnectionGate;
+import io.covey.wire.LoopTraffic;
+import io.covey.wire.VertxEventLoops;
+import io.vertx.core.Vertx;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+
+/** Shows what the node does in figures: to Prometheus as metrics, and to clients as messages below $SYS. */
+final class NodeStatistics {
+    private final ServerSettings settings;
+    private final BrokerMetrics metrics;
+    private final BucketLoad load;
+    private final ConnectionGate gate;
+    private final RunningNode running;
+    private final Backend backend;
+    private final SystemStatus status;
+    private final int publishSeconds;
+    private final long startedNanos = System.nanoTime();
+
+    NodeStatistics(
+            ServerSettings settings,
+            BrokerMetrics metrics,
+            BucketLoad load,
+            ConnectionGate gate,
+            RunningNode running,
+            Backend backend) {
+        this.settings = settings;
+        this.metrics = metrics;
+        this.load = load;
+        this.gate = gate;
+        this.running = running;
+        this.backend = backend;
+        status = new SystemStatus(metrics);
+        publishSeconds = settings.configuration().integer("mqtt.sys-topics.interval");
+    }
+
+    /** The time since the node began to start. */
+    long uptimeMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos);
+    }
+
+    /** Adds the values of this process to the metrics. */
+    void show(Health health, ReadinessProbe readinessProbe) {
+        metrics.addBuckets(load::owned, this::oldestQueuedSeconds, load::bytes, load.bytesMax());
+        metrics.addListeners(gate::halfOpen, gate::outputBytes);
+        metrics.addLink(backend::linkDropped);
+        for (RefusedMembers.Reason reason : RefusedMembers.Reason.values()) {
+            metrics.addRefusedNodes(reason.name().toLowerCase(Locale.ROOT), () -> backend.refusedNodes(reason));
+        }
+        metrics.addPartitions(settings.partitions(), backend::ownedPartitions, backend::underReplicatedPartitions);
+        metrics.addCluster(running::members, running::membersNeeded, running::routes);
+        metrics.addHealth(health);
+        metrics.addSilence(readinessProbe::silentSeconds);
+        metrics.lookUpSessionsIn(running);
+    }
+
+    /** Adds the traffic of the event loops to the metrics. */
+    void show(VertxEventLoops deployed) {
+        for (int shard = 0; shard < settings.shards(); shard++) {
+            LoopTraffic traffic = deployed.traffic(shard);
+            metrics.addTraffic(
+                    traffic::packetsReceived, traffic::packetsSent, traffic::bytesReceived, traffic::bytesSent);
+            LoopLag.watch(deployed.loops().get(shard), shard, metrics);
+        }
+    }
+
+    /** Publishes the messages below $SYS from now on, if the operator wants them. */
+    void publishFromNowOn(Vertx vertx) {
+        if (publishSeconds > 0) {
+            vertx.setPeriodic(TimeUnit.SECONDS.toMillis(publishSeconds), timer -> publish());
+        }
+    }
+
+    /** Publishes the messages below $SYS, after the members have exchanged their figures. */
+    void publish() {
+        Node current = running.node();
+        if (publishSeconds > 0 && current != null && !running.isStopping()) {
+            current.exchangeFigures(
+                    status.figures(),
+                    members -> current.tellSystemTopics(status.messages(
+                            members, uptimeMillis(), backend.clock().millis())));
+        }
+    }
+
+    private double oldestQueuedSeconds() {
+        long at = load.oldestQueuedAtMillis();
+        return at < 0 ? 0 : Math.max(0, backend.clock().millis() - at) / 1_000.0;
+    }
+}

@@ -1,0 +1,249 @@
+package io.covey.tls;
+
+import java.net.Socket;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Date;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedTrustManager;
+import javax.security.auth.x500.X500Principal;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The authorities whose certificates a listener accepts from clients, and what they have revoked. {@link #refresh} reads the files again, and
+ * {@link #revocation} applies the changes to connected clients. From any thread.
+ */
+public final class ClientTrustManager extends X509ExtendedTrustManager {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientTrustManager.class);
+    private static final byte[] NOTHING = {};
+
+    private final Path file;
+    private final @Nullable Path listsFile;
+    private final Clock clock;
+    private volatile TrustAnchors trusted;
+
+    /** Subjects of the certificates that were removed from the file. Only their chains need another signature check. */
+    private final Set<X500Principal> removed = ConcurrentHashMap.newKeySet();
+
+    private volatile @Nullable RevocationLists lists;
+    private final AtomicInteger revision = new AtomicInteger();
+    private byte[] read;
+    private byte[] readLists;
+    private boolean outdated;
+    private int expiredAnchors;
+
+    /** The mistake that the log has told last for each file, so that it is not repeated with each look. */
+    private final Map<Path, String> told = new HashMap<>();
+
+    private ClientTrustManager(Path file, @Nullable Path listsFile, Clock clock) throws CertificateException {
+        this.file = file;
+        this.listsFile = listsFile;
+        this.clock = clock;
+        this.read = CertificateReader.bytes(file, false);
+        this.trusted = TrustAnchors.read(file, read, clock);
+        this.readLists = NOTHING;
+    }
+
+    /** Reads the certificates of the authorities: PEM, in any order. */
+    public static ClientTrustManager read(Path file) throws CertificateException {
+        return read(file, Clock.systemUTC());
+    }
+
+    static ClientTrustManager read(Path file, Clock clock) throws CertificateException {
+        return new ClientTrustManager(file, null, clock);
+    }
+
+    /** The same authorities, whose revocation lists are in a file: PEM, or one list as DER. */
+    public ClientTrustManager withRevocationLists(Path of) throws CertificateException {
+        return withRevocationLists(of, clock);
+    }
+
+    ClientTrustManager withRevocationLists(Path of, Clock by) throws CertificateException {
+        ClientTrustManager checking = new ClientTrustManager(file, of, by);
+        checking.readLists = CertificateReader.bytes(of, false);
+        checking.lists = RevocationLists.read(of, checking.readLists, by);
+        checking.warnOfOldLists();
+        return checking;
+    }
+
+    /** Changes when clients that were accepted before may be refused now. */
+    public int revision() {
+        return revision.get();
+    }
+
+    /** When the first of the revocation lists expires; null without lists, or where they do not. */
+    public @Nullable Instant listsExpire() {
+        RevocationLists present = lists;
+        Date next = present == null ? null : present.nextUpdate();
+        return next == null ? null : next.toInstant();
+    }
+
+    /** Returns when the next certificate in the file expires, or {@link Instant#MAX} if all have. */
+    public Instant nextExpiry() {
+        return trusted.nextExpiry();
+    }
+
+    /** Returns whether the file has a key of a type that BoringSSL does not accept from clients. */
+    public boolean hasEdDsaOrP521Key() {
+        return trusted.hasEdDsaOrP521Key();
+    }
+
+    /**
+     * Checks the chain of a connected client again. Expiry of a certificate or revocation list is not a revocation: it
+     * only affects new connections.
+     *
+     * @return why the chain is no longer accepted, or null
+     */
+    public @Nullable String revocation(X509Certificate[] chain) {
+        TrustAnchors anchors = trusted;
+        RevocationLists current = lists;
+        if (current != null && current.revokes(chain, anchors.certificates())) {
+            return "its certificate has been revoked";
+        }
+        boolean affected = Arrays.stream(chain)
+                .anyMatch(link -> removed.contains(link.getIssuerX500Principal())
+                        || removed.contains(link.getSubjectX500Principal()));
+        return affected && !anchors.anchors(chain)
+                ? "its CA or pinned certificate was removed from client-ca-file"
+                : null;
+    }
+
+    /** Reads the files again, and uses what has changed for new connections. A file that cannot be used is logged, and what it had before stays. Blocks on the disk. */
+    public synchronized void refresh() {
+        refresh(file, "the authorities that were read before stay in use", bytes -> {
+            if (!Arrays.equals(bytes, read)) {
+                read = bytes;
+                replaceAnchors(TrustAnchors.read(file, bytes, clock));
+                revision.incrementAndGet();
+                LOG.info("new authorities for the certificates of clients; file={}", file);
+            }
+        });
+        warnOfExpiredAnchors();
+        Path of = listsFile;
+        if (of != null) {
+            refresh(of, "the revocation lists that were read before stay in use", bytes -> {
+                if (!Arrays.equals(bytes, readLists)) {
+                    readLists = bytes;
+                    lists = RevocationLists.read(of, bytes, clock);
+                    revision.incrementAndGet();
+                    LOG.info("new revocation lists; file={} expire={}", of, listsExpire());
+                }
+            });
+            warnOfOldLists();
+        }
+    }
+
+    private void replaceAnchors(TrustAnchors next) {
+        Set<X509Certificate> kept = Set.copyOf(next.certificates());
+        trusted.certificates().stream()
+                .filter(each -> !kept.contains(each))
+                .forEach(each -> removed.add(each.getSubjectX500Principal()));
+        trusted = next;
+    }
+
+    private void warnOfExpiredAnchors() {
+        int count = trusted.expiredCount();
+        if (count > expiredAnchors) {
+            revision.incrementAndGet(); // their clients must not resume TLS sessions either
+            LOG.warn(
+                    "CA or pinned certificates have expired, and their clients are rejected; file={} expired={} total={}; renew or remove them",
+                    file,
+                    count,
+                    trusted.certificates().size());
+        }
+        expiredAnchors = count;
+    }
+
+    /** Uses the bytes of a file. */
+    private interface Use {
+        void of(byte[] bytes) throws CertificateException;
+    }
+
+    private void refresh(Path from, String otherwise, Use use) {
+        try {
+            use.of(CertificateReader.bytes(from, false));
+            told.remove(from);
+        } catch (CertificateException mistake) {
+            String message = String.valueOf(mistake.getMessage());
+            if (!message.equals(told.put(from, message))) {
+                LOG.warn("{}: {}; {}", from, message, otherwise);
+            }
+        }
+    }
+
+    private void warnOfOldLists() {
+        Instant expire = listsExpire();
+        boolean old = expire != null && expire.isBefore(clock.instant());
+        if (old != outdated) {
+            outdated = old;
+            revision.incrementAndGet();
+            if (old) {
+                LOG.warn(
+                        "a revocation list in {} has expired at {}: clients of its authority are refused until the file has a newer one",
+                        listsFile,
+                        expire);
+            }
+        }
+    }
+
+    private void checkRevoked(X509Certificate[] chain) throws java.security.cert.CertificateException {
+        RevocationLists present = lists;
+        if (present != null) {
+            present.check(chain, trusted.certificates());
+        }
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, @Nullable SSLEngine engine)
+            throws java.security.cert.CertificateException {
+        trusted.check(manager -> manager.checkClientTrusted(chain, authType, engine));
+        checkRevoked(chain);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, @Nullable Socket socket)
+            throws java.security.cert.CertificateException {
+        trusted.check(manager -> manager.checkClientTrusted(chain, authType, socket));
+        checkRevoked(chain);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType)
+            throws java.security.cert.CertificateException {
+        trusted.check(manager -> manager.checkClientTrusted(chain, authType));
+        checkRevoked(chain);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType, @Nullable SSLEngine engine)
+            throws java.security.cert.CertificateException {
+        throw new java.security.cert.CertificateException("these authorities are for clients");
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType, @Nullable Socket socket)
+            throws java.security.cert.CertificateException {
+        throw new java.security.cert.CertificateException("these authorities are for clients");
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType)
+            throws java.security.cert.CertificateException {
+        throw new java.security.cert.CertificateException("these authorities are for clients");
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return trusted.certificates().toArray(X509Certificate[]::new);
+    }
+}

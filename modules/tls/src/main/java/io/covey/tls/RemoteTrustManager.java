@@ -1,0 +1,101 @@
+package io.covey.tls;
+
+import java.net.Socket;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.util.Arrays;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The authorities whose certificates this node accepts from the servers that it connects to. {@link #refresh} reads the file again; connections that exist go
+ * on. Two of them are equal if they have the same file. From any thread.
+ */
+public final class RemoteTrustManager extends X509ExtendedTrustManager {
+    private static final Logger LOG = LoggerFactory.getLogger(RemoteTrustManager.class);
+
+    private final Path file;
+    private volatile TrustAnchors trusted;
+    private byte[] read;
+
+    private RemoteTrustManager(Path file) throws CertificateException {
+        this.file = file;
+        this.read = CertificateReader.bytes(file, false);
+        this.trusted = TrustAnchors.read(file, read, Clock.systemUTC());
+    }
+
+    /** Reads the certificates of the authorities, or of the servers themselves: PEM, in any order. */
+    public static RemoteTrustManager read(Path file) throws CertificateException {
+        return new RemoteTrustManager(file);
+    }
+
+    /** Reads the file again, and uses what has changed for new connections. Blocks on the disk. */
+    public synchronized void refresh() {
+        byte[] bytes = read;
+        try {
+            bytes = CertificateReader.bytes(file, false);
+            if (!Arrays.equals(bytes, read)) {
+                trusted = TrustAnchors.read(file, bytes, Clock.systemUTC());
+                LOG.info("new authorities for the certificates of servers; file={}", file);
+            }
+        } catch (CertificateException mistake) {
+            LOG.warn("{}: {}; the authorities that were read before stay in use", file, mistake.getMessage());
+        }
+        read = bytes; // also where they cannot be used, so that the log tells of them once
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType, @Nullable SSLEngine engine)
+            throws java.security.cert.CertificateException {
+        trusted.check(manager -> manager.checkServerTrusted(chain, authType, engine));
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType, @Nullable Socket socket)
+            throws java.security.cert.CertificateException {
+        trusted.check(manager -> manager.checkServerTrusted(chain, authType, socket));
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType)
+            throws java.security.cert.CertificateException {
+        trusted.check(manager -> manager.checkServerTrusted(chain, authType));
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, @Nullable SSLEngine engine)
+            throws java.security.cert.CertificateException {
+        throw new java.security.cert.CertificateException("these authorities are for servers");
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, @Nullable Socket socket)
+            throws java.security.cert.CertificateException {
+        throw new java.security.cert.CertificateException("these authorities are for servers");
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType)
+            throws java.security.cert.CertificateException {
+        throw new java.security.cert.CertificateException("these authorities are for servers");
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return trusted.certificates().toArray(X509Certificate[]::new);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof RemoteTrustManager authorities && file.equals(authorities.file);
+    }
+
+    @Override
+    public int hashCode() {
+        return file.hashCode();
+    }
+}

@@ -1,0 +1,78 @@
+package io.covey.wire;
+
+import io.covey.protocol.ConnAck;
+import io.covey.protocol.Connect;
+import io.covey.protocol.ControlPacket;
+import io.covey.protocol.ReasonCode;
+import java.security.cert.X509Certificate;
+import org.jspecify.annotations.Nullable;
+
+/** What a connection's CONNECT and CONNACK mean to the wire: who the client is by its certificate, and whether it could log in. Owned by the connection's loop. */
+final class ConnectInspector {
+    private final MqttChannel mqtt;
+    private final ListenerSettings settings;
+    private final ConnectionGate gate;
+
+    /** The client id from the certificate of a client that left the choice to the server, until CONNACK has told it. */
+    private String assignedId = "";
+
+    ConnectInspector(MqttChannel mqtt, ListenerSettings settings, ConnectionGate gate) {
+        this.mqtt = mqtt;
+        this.settings = settings;
+        this.gate = gate;
+    }
+
+    /**
+     * Returns the client's first packet, with the name from its certificate where the listener wants that. Refuses a client whose certificate has no name, and
+     * returns null.
+     */
+    @Nullable
+    ControlPacket first(ControlPacket packet) {
+        TlsSettings tls = settings.tls();
+        CertificateIdentity identity = tls == null ? settings.proxiedIdentity() : tls.identity();
+        if (identity == null || !(packet instanceof Connect connect)) {
+            return packet;
+        }
+        X509Certificate certificate = mqtt.certificate();
+        if (certificate == null && mqtt.certifiedName() == null && !identity.isRequired()) {
+            return packet;
+        }
+        String name =
+                certificate == null ? mqtt.certifiedName() : identity.name().of(certificate);
+        if (name == null) {
+            refuse(identity, certificate == null);
+            return null;
+        }
+        Connect named = identity.named(connect, name);
+        if (connect.version().isV5() && connect.clientId().isEmpty()) {
+            assignedId = named.clientId();
+        }
+        return named;
+    }
+
+    private void refuse(CertificateIdentity identity, boolean byProxy) {
+        String key = "listeners." + settings.name();
+        gate.notReached(
+                settings.name(),
+                mqtt.remoteAddress(),
+                "certificate_identity",
+                byProxy
+                        ? "its proxy tells of no certificate that has a common name"
+                        : "its certificate has no " + identity.field(),
+                byProxy
+                        ? "have the proxy send the name (send-proxy-v2-ssl-cn in HAProxy), or set " + key
+                                + ".client-certificates to optional"
+                        : key + ".certificate-identity-field says which part of it names the client");
+        mqtt.send(identity.refusal());
+        mqtt.close();
+    }
+
+    /** Returns the broker's answer, with the client id that the client does not know yet. */
+    ConnAck answered(ConnAck answer) {
+        if (answer.reason() == ReasonCode.BAD_USER_NAME_OR_PASSWORD) {
+            gate.logInFailed(mqtt.remote());
+        }
+        boolean tells = !assignedId.isEmpty() && answer.reason() == ReasonCode.SUCCESS;
+        return tells ? CertificateIdentity.tellingId(answer, assignedId) : answer;
+    }
+}
