@@ -13,14 +13,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The size of the cluster that its nodes have agreed on. Majorities are counted of this size. It grows by one some time after a node has joined, and shrinks by one
- * when a node is drained. A node that only ends still counts, since it comes back. The cluster's map has the size, and so has each disk, for the time after all
- * nodes were down.
+ * The cluster size that the nodes have agreed on, from which quorums are computed. It grows by one some time after a
+ * node joins, and shrinks by one when a node is drained. A node that only stops still counts, since it is expected to
+ * return. The size is stored in the cluster map, and on each disk for a full cluster restart.
  *
- * <p>The size changes by one at a time: a majority of the old size and a majority of the new size always have a node in common. Between two steps down passes more
- * time than a lease lasts, so that no lease is left from the larger cluster.
+ * <p>The size changes in steps of one, so that a quorum of the old size always overlaps a quorum of the new size. Two
+ * decrements are more than one lease duration apart, so that no lease of the larger cluster remains.
  *
- * <p>All methods but {@link #shrink} run on the cluster's thread.
+ * <p>All methods except {@link #shrink} run on the cluster thread.
  */
 final class AgreedSize {
     private static final String KEY = "size";
@@ -30,8 +30,8 @@ final class AgreedSize {
     private static final long PAUSE_MILLIS = 50;
 
     /**
-     * The size grows only after this many looks in a row have found more nodes than agreed. A node that died and came back can be listed twice, until the others
-     * have expelled its earlier member.
+     * The size grows only after this many consecutive polls have found more nodes than agreed. A restarted node can be
+     * listed twice until its previous member is expelled.
      */
     private static final int LARGER_LOOKS_MIN = 40;
 
@@ -44,7 +44,7 @@ final class AgreedSize {
     private final Executor thread;
     private final IntConsumer told;
 
-    /** The nodes at the last look. */
+    /** The number of nodes at the last poll. */
     private volatile int present;
 
     private int largerLooks;
@@ -54,9 +54,9 @@ final class AgreedSize {
     private Size known = Size.UNKNOWN;
 
     /**
-     * A size with its version.
+     * A versioned cluster size.
      *
-     * @param change counts the changes over the whole life of the cluster
+     * @param change the number of size changes since the cluster was created
      */
     record Size(int change, int nodes) {
         static final Size UNKNOWN = new Size(0, 0);
@@ -81,8 +81,8 @@ final class AgreedSize {
     }
 
     /**
-     * @param thread the cluster's thread
-     * @param told hears each new size
+     * @param thread the cluster thread
+     * @param told receives each new size
      */
     AgreedSize(
             HazelcastInstance hazelcast,
@@ -98,7 +98,7 @@ final class AgreedSize {
         this.told = told;
     }
 
-    /** The newest size that the disks know; where they know none, the expected size. */
+    /** Returns the newest size recorded on any disk, or the expected size if there is none. */
     static int newest(Collection<ReplicaInventory> disks, int expected) {
         Size newest = Size.UNKNOWN;
         for (ReplicaInventory disk : disks) {
@@ -109,20 +109,20 @@ final class AgreedSize {
         return newest.nodes == 0 ? expected : newest.nodes;
     }
 
-    /** The size in the cluster's map; where there is none, the expected size. */
+    /** Returns the size in the cluster map, or the expected size if there is none. */
     static int of(IMap<String, Object> registry, int expected) {
         return registry.get(KEY) instanceof Long encoded ? Size.of(encoded).nodes : expected;
     }
 
-    /** The agreed size; 0 before this node knows it. */
+    /** Returns the agreed size, or 0 if this node does not know it yet. */
     int nodes() {
         return known.nodes;
     }
 
     /**
-     * Reads the size from the cluster's map. The oldest member also lets it grow where more nodes are there.
+     * Polls the size from the cluster map. The oldest member also increments it if more nodes are present.
      *
-     * @param nodes how many nodes are there
+     * @param nodes the number of nodes present
      * @param leads whether this member is the oldest of a formed cluster
      */
     void look(int nodes, boolean leads) {
@@ -133,11 +133,11 @@ final class AgreedSize {
 
     private void answered(@Nullable Object value, @Nullable Throwable failure) {
         if (failure != null) {
-            return; // the next look asks again
+            return; // the next poll retries
         }
         if (value instanceof Long encoded) {
             Size now = Size.of(encoded);
-            // A smaller size counts only once the drained node is gone.
+            // A smaller size takes effect only after the drained node has left.
             if (now.isNewerThan(known) && (now.nodes >= present || known.nodes == 0 || now.nodes > known.nodes)) {
                 LOG.info("the cluster is made of {} nodes", now.nodes);
                 known = now;
@@ -158,12 +158,12 @@ final class AgreedSize {
         }
     }
 
-    /** Notes the size on the disk. Where the disk cannot be written now, a later look does so. */
+    /** Records the size on disk. If the write fails, a later poll retries it. */
     private void note() {
         try {
             if (known.nodes > 0) {
-                // Nodes that came lately are not in the agreed size yet. Where they are more than the backups, they may
-                // have all copies of a partition, so a recovery must wait for them too.
+                // Nodes that joined recently are not in the agreed size yet. If they outnumber the backups, they may
+                // hold all replicas of a partition, so a recovery must wait for them too.
                 int holders = Math.max(known.nodes, present - settings.buckets().backupsRequired());
                 storage.recordAgreed(new Size(known.change, holders).encoded());
             }
@@ -188,7 +188,8 @@ final class AgreedSize {
     }
 
     /**
-     * Makes the size smaller by one, because this node was drained. Blocks; where another node was drained just before, for as long as a lease lasts.
+     * Decrements the size because this node was drained. Blocks, for up to one lease duration if another node was just
+     * drained.
      *
      * @throws InterruptedException when interrupted
      */
@@ -209,14 +210,15 @@ final class AgreedSize {
                 Thread.sleep(PAUSE_MILLIS); // the oldest member writes the size soon after the cluster is formed
                 continue;
             }
-            // The size may not count nodes yet that came lately.
+            // The size may not include nodes that joined recently.
             Size smaller = Size.of(encoded).next(Math.max(1, Math.max(Size.of(encoded).nodes, present) - 1));
-            // The time comes first: another node that is drained at the same moment then waits, or finds another size.
+            // Write the timestamp first, so that a concurrent drain either waits or reads the new size.
             boolean mine = last == null
                     ? registry.putIfAbsent(SHRUNK_AT, now) == null
                     : registry.replace(SHRUNK_AT, last, now);
             if (mine) {
-                // The disk must know before the size shrinks. Otherwise it could count in place of another node's disk.
+                // Mark the disk as drained before the size shrinks, or a recovery could count it in place of another
+                // node's disk.
                 storage.recordLeft(true);
                 if (registry.replace(KEY, encoded, smaller.encoded())) {
                     return;

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries applied batches from an owner to all backups that one thread of a member keeps. The answer has a bit for each batch: whether that backup
- * has it now.
+ * Replicates applied batches from an owner to all backups on one partition thread of a member. The response has one bit
+ * per batch, which is set if the backup has the batch.
  */
 final class BackupBatchOperation extends MemberOperation {
     private static final Logger LOG = LoggerFactory.getLogger(BackupBatchOperation.class);
@@ -26,10 +26,10 @@ final class BackupBatchOperation extends MemberOperation {
     private final List<Part> parts;
     private final boolean backReferences;
 
-    /** An applied batch and what it did to its partition's version. */
+    /** An applied batch and the version change that it caused. */
     record Part(int partition, EncodedBatch batch, ReplicationStep step) {}
 
-    /** For reading. */
+    /** For deserialization. */
     BackupBatchOperation() {
         parts = new ArrayList<>();
         backReferences = false;
@@ -64,14 +64,15 @@ final class BackupBatchOperation extends MemberOperation {
     }
 
     /**
-     * Applies a batch to a backup and notes it for the log, on the partition's thread.
+     * Applies a batch to a backup and appends it to the log. Runs on the partition thread.
      *
-     * <p>This method does not check that the sender owns the partition, because the tables of two members may differ for a moment. It need not: a partition
-     * gets another owner without its old one's help only after the old one has left the list of members, and Hazelcast refuses messages of such a member. A
-     * batch that came before that is in this backup, and so in the bucket that the new owner begins with. After the new owner's first batch the generation
-     * has changed, and the old owner's batches do not fit any more (ADR 0014).
+     * <p>The sender is not checked to be the owner, because partition tables may briefly differ between members. This
+     * is safe: ownership changes without the old owner's cooperation only after it has left the member list, and
+     * Hazelcast rejects messages from non-members. A batch that arrived earlier is in this backup, and therefore in the
+     * bucket that the new owner starts from. The new owner's first batch changes the generation, so later batches of
+     * the old owner no longer match (ADR 0014).
      *
-     * @return whether the backup has the batch now. The backup may say so after {@link PartitionHost#flush}
+     * @return whether the backup has the batch. It may confirm that after {@link PartitionHost#flush}
      */
     static boolean holds(
             PartitionHost host,

@@ -7,23 +7,27 @@ import io.covey.bucket.BatchResult;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 
-/** What an owner answers to a batch; its bytes begin with one that tells which. */
+/** An owner's response to a batch. The first byte of its encoding is the type. */
 sealed interface BatchResponse {
 
-    /** Applied; valid once the backups have confirmed. */
+    /** The batch was applied. Valid only after the backups have confirmed it. */
     record Applied(BatchResult result) implements BatchResponse {}
 
-    /** The bucket refused it. */
+    /** The bucket rejected the batch. */
     record Refused(BatchRejection refusal) implements BatchResponse {}
 
-    /** The owner has no such bucket. */
+    /** The owner has no bucket for the partition. */
     record Missing() implements BatchResponse {}
 
-    /** Applied, but while the backups were sent a replica left or the lease ran out: not to be acted on. */
+    /**
+     * The batch may have been applied, but a replica left or the lease expired during replication. The sender must
+     * retry.
+     */
     record Unconfirmed() implements BatchResponse {}
 
     /**
-     * Applied, but the result has too many large payloads for this answer. The sender reserves memory and repeats the batch.
+     * The batch was applied, but the result's large payloads exceed the response limit. The sender reserves memory and
+     * retries.
      *
      * @param bytes the size of the result's payloads
      */

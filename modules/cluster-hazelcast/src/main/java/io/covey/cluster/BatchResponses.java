@@ -6,9 +6,9 @@ import io.covey.protocol.SplicedBytes;
 import io.covey.storage.PayloadPool;
 import java.util.Arrays;
 
-/** The bytes of an owner's answers to {@link OwnerBatchOperation}, in the order of the batches. */
+/** Encodes an owner's responses to an {@link OwnerBatchOperation}, in the order of the batches. */
 final class BatchResponses {
-    /** The bytes of large payloads that one answer carries without a reservation by its receiver. */
+    /** The bytes of large payloads that a response may carry unless its receiver has reserved memory. */
     static final long PAYLOAD_BYTES_MAX = 2 << 20;
 
     private static final int CAPACITY = 512;
@@ -16,7 +16,7 @@ final class BatchResponses {
     private BatchResponses() {}
 
     /**
-     * Encodes the answers. Results whose large payloads do not fit are left out, and their senders repeat the batches.
+     * Encodes the responses. Results whose large payloads do not fit are omitted, and the sender retries their batches.
      *
      * @param reserved whether the receiver has reserved memory, so that one result may have any size
      */

@@ -6,13 +6,13 @@ import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 import org.jspecify.annotations.Nullable;
 
-/** Runs where a partition's bucket is: on the partition's thread, at the owner or at a backup. */
+/** An entry processor that runs on the partition thread of a bucket's owner or backup. */
 abstract class BucketProcessor<R>
         implements EntryProcessor<Integer, BucketHolder, R>, HazelcastInstanceAware, IdentifiedDataSerializable {
     private final int classId;
     private transient @Nullable HazelcastInstance hazelcast;
 
-    /** @param classId the number of the class in {@link ClusterSerialization} */
+    /** @param classId the class's id in {@link ClusterSerialization} */
     BucketProcessor(int classId) {
         this.classId = classId;
     }
@@ -22,7 +22,7 @@ abstract class BucketProcessor<R>
         hazelcast = hazelcastInstance;
     }
 
-    /** The member that this processor runs on. */
+    /** Returns the member on which this processor runs. */
     final HazelcastInstance here() {
         return given(hazelcast);
     }

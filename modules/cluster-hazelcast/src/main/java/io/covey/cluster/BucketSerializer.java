@@ -11,7 +11,10 @@ import io.covey.protocol.ByteWriter;
 import io.covey.protocol.SplicedBytes;
 import java.io.IOException;
 
-/** Writes and reads whole buckets, for partitions that move and replicas that are copied anew. Runs on the partition's thread, or while no batch may run. */
+/**
+ * Serializes complete buckets for partition migration and replica sync. Runs on the partition thread, or while no batch
+ * can run.
+ */
 final class BucketSerializer implements StreamSerializer<BucketHolder> {
     private static final int TYPE_ID = 9_071;
     private static final int STEP_CAPACITY = 64;
@@ -64,7 +67,7 @@ final class BucketSerializer implements StreamSerializer<BucketHolder> {
         return ReplicationStep.read(new ByteReader(bytes(in)));
     }
 
-    /** Reads bytes that follow their length. */
+    /** Reads a length-prefixed byte array. */
     static byte[] bytes(ObjectDataInput in) throws IOException {
         byte[] bytes = new byte[in.readInt()];
         in.readFully(bytes);

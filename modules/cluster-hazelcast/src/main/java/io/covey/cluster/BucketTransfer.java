@@ -45,7 +45,10 @@ final class BucketTransfer {
         /** Returns the name by which other members {@link #fetch} from this one. */
         String self();
 
-        /** Returns {@link BucketTransfer#chunk} of a member. Blocks, and throws {@link HazelcastException} if the member does not answer. */
+        /**
+         * Returns {@link BucketTransfer#chunk} of a member. Blocks, and throws {@link HazelcastException} if the member
+         * does not respond.
+         */
         byte[] fetch(String member, String digest, int offset);
     }
 
@@ -77,7 +80,8 @@ final class BucketTransfer {
     }
 
     /**
-     * Decodes a bucket. Blocks while it fetches payloads; the sender answers without its partition threads, so two members cannot deadlock.
+     * Decodes a bucket. Blocks while it fetches payloads; the sender responds without its partition threads, so two
+     * members cannot deadlock.
      *
      * @throws HazelcastException if a payload cannot be fetched. The transfer must then be retried
      */

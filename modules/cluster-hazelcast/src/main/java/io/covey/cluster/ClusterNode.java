@@ -44,21 +44,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This process as a node of a cluster. It has a Hazelcast member with its share of the buckets, and a Vert.x instance whose event bus reaches the other nodes.
+ * This process as a cluster node: a Hazelcast member that holds a share of the buckets, and a Vert.x instance whose
+ * event bus reaches the other nodes.
  *
- * <table><caption>Life</caption>
- * <tr><td>{@link #start}</td><td>joins, or forms, the cluster; blocks until Hazelcast and Vert.x run</td></tr>
- * <tr><td>{@link #attach}</td><td>the broker's node for this incarnation is there, and hears of everything from now on</td></tr>
- * <tr><td>{@link #begin}</td><td>the incarnation is over and another begins. The member stays in the cluster and keeps its buckets. If each member left when its
- *     lease lapses, a pause of the network could take all buckets away</td></tr>
- * <tr><td>{@link #handOver}</td><td>the buckets move to the other members while the node still serves those that have not</td></tr>
- * <tr><td>{@link #stop}</td><td>leaves, and hands over what is left</td></tr></table>
+ * <table><caption>Lifecycle</caption>
+ * <tr><td>{@link #start}</td><td>joins or forms the cluster; blocks until Hazelcast and Vert.x are running</td></tr>
+ * <tr><td>{@link #attach}</td><td>connects the broker of this incarnation, which receives all events from then
+ * on</td></tr>
+ * <tr><td>{@link #begin}</td><td>starts a new incarnation. The member stays in the cluster and keeps its buckets: if
+ * members left when their lease expired, a brief network outage could remove all replicas</td></tr>
+ * <tr><td>{@link #handOver}</td><td>migrates the buckets to other members while the node serves the remaining
+ * ones</td></tr>
+ * <tr><td>{@link #stop}</td><td>migrates what is left and leaves the cluster</td></tr></table>
  *
- * <p>Methods that block must not be called on an event loop.
+ * <p>Blocking methods must not be called on an event loop.
  */
 public final class ClusterNode {
     private static final long START_SECONDS_MAX = 60;
-    /** How long a start waits until DNS knows the names of a majority. */
+    /** How long startup waits for DNS to resolve a quorum of member names. */
     private static final int NAMES_SECONDS_MAX = 5;
 
     private static final long VERTX_STOP_SECONDS_MAX = 5;
@@ -69,8 +72,8 @@ public final class ClusterNode {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterNode.class);
 
     static {
-        // On the wall clock Hazelcast would take heartbeats for outdated when a member's clock is set, and the oldest
-        // member would tell the cluster another time.
+        // With the wall clock, Hazelcast would treat heartbeats as stale after a clock step, and the oldest member
+        // would change the cluster time.
         GridTime.install(ProcessClock.time()::millis);
     }
 
@@ -96,11 +99,14 @@ public final class ClusterNode {
     private volatile @Nullable ClusterListener listener;
     private volatile boolean stopping;
 
-    /** Whether a merge has ended while no listener was attached. On the cluster's thread, as the next two fields. */
+    /**
+     * Whether a merge finished while no listener was attached. This and the next two fields belong to the cluster
+     * thread.
+     */
     private boolean mergedUnheard;
 
     private @Nullable ClusterListener told;
-    /** Whether the listener has heard that its node may begin. */
+    /** Whether the listener has been notified that its node may start. */
     private boolean begun;
 
     private ClusterNode(
@@ -150,14 +156,15 @@ public final class ClusterNode {
     }
 
     /**
-     * Starts a member and a Vert.x instance over it.
+     * Starts a Hazelcast member without a disk, and a clustered Vert.x instance on top of it.
      *
-     * @param incarnation a number drawn at random (63 bits), never reused
-     * @param load hears how much the buckets of this member hold
-     * @param options of the Vert.x instance; this method sets the address of its event bus
-     * @param extras more for the builder of the Vert.x instance, such as metrics
-     * @param haltSwitch ends the process when a bucket fails
-     * @throws IllegalStateException with one clear line when the node cannot start: a port in use, a host that is not this machine's
+     * @param incarnation a random 63-bit number that is never reused
+     * @param load receives the sizes of this member's buckets
+     * @param options the Vert.x options; this method sets the event bus address
+     * @param extras customizes the Vert.x builder, for example with metrics
+     * @param haltSwitch halts the process when a bucket fails
+     * @throws IllegalStateException with a one-line message if the node cannot start, for example because a port is in
+     *     use
      */
     public static ClusterNode start(
             ClusterSettings settings,
@@ -170,9 +177,9 @@ public final class ClusterNode {
     }
 
     /**
-     * The same for a member with a disk.
+     * Starts a Hazelcast member with the given storage, and a clustered Vert.x instance on top of it.
      *
-     * @param storage closed by the caller, after {@link #stop}
+     * @param storage closed by the caller after {@link #stop}
      */
     public static ClusterNode start(
             ClusterSettings settings,
@@ -251,7 +258,8 @@ public final class ClusterNode {
         options.getEventBusOptions()
                 .setHost(settings.address().host())
                 .setPort(settings.address().eventBusPort())
-                // A connection that begins while the network is cut would hold up all messages for a minute afterwards.
+                // Otherwise a connection attempt during a network partition would block all messages for a minute
+                // afterwards.
                 .setConnectTimeout(EVENT_BUS_CONNECT_MILLIS_MAX)
                 .setClusterPingInterval(TimeUnit.SECONDS.toMillis(2))
                 .setClusterPingReplyInterval(TimeUnit.SECONDS.toMillis(5));
@@ -281,7 +289,10 @@ public final class ClusterNode {
         link = bus;
     }
 
-    /** Lets only nodes with a certificate of the cluster's authorities send and receive. The host's name does not count, since nodes go by addresses that change. */
+    /**
+     * Requires mutual TLS with a certificate from the cluster's CAs. Host names are not verified, since node addresses
+     * change.
+     */
     private static void secure(EventBusOptions options, ClusterSettings.EventBusTls tls) {
         options.setSsl(true)
                 .setClientAuth(ClientAuth.REQUIRED)
@@ -303,42 +314,52 @@ public final class ClusterNode {
         }
     }
 
-    /** The Vert.x instance that everything of this node runs on. */
+    /** Returns the Vert.x instance on which this node runs. */
     public Vertx vertx() {
         return Objects.requireNonNull(vertx);
     }
 
-    /** The way to the buckets for a shard of the current incarnation. Answers come on the shard's loop. From any thread. */
+    /**
+     * Creates a bucket gateway for a shard of the current incarnation. Responses arrive on the shard's event loop.
+     * Thread-safe.
+     */
     public BucketGateway gateway(EventLoop loop) {
         return buckets.gateway(loop);
     }
 
-    /** The way to other nodes, and to other shards of this one. */
+    /** Returns the link to other nodes and to the other shards of this node. */
     public NodeLink link() {
         return Objects.requireNonNull(link);
     }
 
-    /** How many messages from and to other nodes were dropped since the start. That costs time only [store first]. From any thread. */
+    /**
+     * Returns the number of inter-node messages dropped since startup. A drop causes delay but no loss [store first].
+     * Thread-safe.
+     */
     public long linkDropped() {
         EventBusNodeLink bus = link;
         return bus == null ? 0 : bus.dropped();
     }
 
-    /** The nodes that this one has refused. From any thread. */
+    /** Returns the counts of member connections that this node refused. Thread-safe. */
     public RefusedMembers refusedMembers() {
         return refusedMembers;
     }
 
-    /** The cluster's time, which the oldest member tells the others. A node that serves clients must hold this clock. */
+    /**
+     * Returns the cluster clock, which follows the oldest member. A node must hold this clock while it serves clients.
+     */
     public SteadyClock clock() {
         return host.clock();
     }
 
     /**
-     * The broker's node for the current incarnation is there. Its listener hears the present state and all changes. From any thread.
+     * Attaches the broker of the current incarnation. Its listener receives the current state and all later changes.
+     * Thread-safe.
      *
-     * @param bucketTerm takes the number of the view with the newest departure. Returns the term under which the node may change the buckets that its member owns at
-     *     this moment, or {@link ApplyContext#NO_TERM}. Partitions' threads ask twice for each batch [serves while it belongs]
+     * @param bucketTerm maps the number of the view with the latest departure to the term under which the node may
+     *     currently change the buckets that it owns, or to {@link ApplyContext#NO_TERM}. Partition threads call it
+     *     twice per batch [serves while it belongs]
      */
     public void attach(LongUnaryOperator bucketTerm, ClusterListener attached) {
         host.setBucketTerm(bucketTerm);
@@ -357,16 +378,16 @@ public final class ClusterNode {
     }
 
     /**
-     * Ends the current incarnation and begins another in the same member. The old listener hears nothing more, and owners refuse batches of the old incarnation as
-     * soon as they know. Blocks until the cluster's map has the new incarnation.
+     * Starts a new incarnation in the same member. The old listener receives no more events, and owners reject batches
+     * of the old incarnation once they learn of the change. Blocks until the cluster map has the new incarnation.
      *
-     * @throws IllegalStateException where the map did not take it; the caller should try again
+     * @throws IllegalStateException if the map could not be updated; the caller should retry
      */
     public void begin(long incarnation) {
         listener = null;
         buckets.forgetGateways();
         host.begin(incarnation);
-        host.clock().release(); // nobody of the next incarnation has read the time yet
+        host.clock().release(); // the next incarnation has not read the time yet
         onThread(() -> {
             told = null;
             membership.detach();
@@ -381,8 +402,8 @@ public final class ClusterNode {
     }
 
     /**
-     * Hands the buckets over to the other members and leaves. After {@code millisMax} the member leaves without. Blocks, and closes Vert.x, so it must not run on
-     * one of Vert.x's threads.
+     * Migrates the buckets to other members and leaves the cluster. After {@code millisMax}, leaves without finishing.
+     * Blocks and closes Vert.x, so it must not run on a Vert.x thread.
      */
     public void stop(long millisMax) {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millisMax);
@@ -401,7 +422,7 @@ public final class ClusterNode {
         terminate();
     }
 
-    /** Ends all threads that watch the cluster, and forgets the listener. */
+    /** Stops all background threads and detaches the listener. */
     private void endWatching() {
         stopping = true;
         listener = null;
@@ -412,7 +433,7 @@ public final class ClusterNode {
         lostBuckets.stop();
     }
 
-    /** Leaves at once, without handing anything over. The process goes on. */
+    /** Leaves the cluster immediately, without migrating buckets. The process keeps running. */
     public void terminate() {
         endWatching();
         hazelcast.getLifecycleService().terminate();
@@ -421,8 +442,8 @@ public final class ClusterNode {
     }
 
     /**
-     * Makes the cluster smaller by this node, which has handed over all its buckets and serves nobody. Blocks; where another node has left just before, for as long
-     * as a lease lasts.
+     * Removes this drained node from the agreed cluster size. Blocks, for up to one lease duration if another node has
+     * just left.
      *
      * @throws InterruptedException when interrupted
      */
@@ -431,14 +452,14 @@ public final class ClusterNode {
         lostBuckets.leftForGood();
     }
 
-    /** Moves all buckets of this member to the others while the node goes on serving. */
+    /** Returns the drain that migrates this member's buckets while the node keeps serving. */
     public PartitionDrain handOver() {
         return handOver;
     }
 
     /**
-     * Tells, in words, what is missing until every partition has all its copies and this member has its share of them. The empty string where nothing is missing.
-     * Blocks for up to two seconds.
+     * Describes what is missing until every partition is fully replicated and this member holds its share. Returns the
+     * empty string if nothing is. Blocks for up to two seconds.
      */
     public String replicasBehind() {
         String waitsFor = waitsFor();
@@ -453,43 +474,46 @@ public final class ClusterNode {
     }
 
     /**
-     * Tells, in words, what the node waits for before it may begin: until the cluster is formed, or until the owners have the newer buckets that this member brings.
-     * The empty string where it waits for nothing. From any thread.
+     * Describes what the node waits for before it can start: cluster formation, or owners adopting its newer replicas.
+     * Returns the empty string if it is not waiting. Thread-safe.
      */
     public String waitsFor() {
         String forming = formation.status();
         return forming.isEmpty() ? lostBuckets.status() : forming;
     }
 
-    /** How many partitions have no bucket, since all members that held it were down. Known to the oldest member and to those with copies. From any thread. */
+    /**
+     * Returns the number of partitions whose replicas are all unavailable. Only the oldest member and members with
+     * recovered replicas know it. Thread-safe.
+     */
     public int lostPartitions() {
         return lostBuckets.lost();
     }
 
-    /** How many partitions this member owns at the moment. From any thread. */
+    /** Returns the number of partitions that this member owns. Thread-safe. */
     public int ownedPartitions() {
         return buckets.owned();
     }
 
     /**
-     * How many of the owned partitions may lack a backup, or have one that is behind the owner. A partition that has moved counts for some seconds, until its
-     * replicas were asked. From any thread.
+     * Returns the number of owned partitions that may have a missing or lagging backup. A migrated partition counts for
+     * a few seconds, until its replicas have been checked. Thread-safe.
      */
     public int underReplicatedPartitions() {
         return replicas.behindHere();
     }
 
-    /** Tells all members whether this member's disk is full. From any thread. */
+    /** Announces to all members whether this member's disk is full. Thread-safe. */
     public void storageFull(boolean now) {
         membership.announceFull(now);
     }
 
-    /** For tests: whether this member's disk may hold something of a partition. */
+    /** For tests: returns whether this member's disk may hold data of a partition. */
     boolean mayHoldOnDisk(int partition) {
         return host.storage().mayHold(partition);
     }
 
-    /** For tests: a copy of a partition's bucket from its owner, wherever in the cluster that is; null while it has none. Blocks. */
+    /** For tests: fetches a copy of a partition's bucket from its owner, or returns null if there is none. Blocks. */
     public @Nullable Bucket copy(int partition) {
         return buckets.copy(partition);
     }
@@ -522,7 +546,10 @@ public final class ClusterNode {
         lostBuckets.start();
     }
 
-    /** Lets the incarnation begin once the owners have all that this member has brought. From then on its vote counts for leases. */
+    /**
+     * Starts the incarnation once the owners have all replicas that this member recovered. From then on it votes on
+     * leases.
+     */
     private void mayBegin() {
         if (told != null && !begun && lostBuckets.counts()) {
             begun = true;
@@ -532,7 +559,7 @@ public final class ClusterNode {
 
     private void received(ShardAddress target, NodeMessage message) {
         ClusterListener attached = listener;
-        // While this member merges, its node must not answer: its vote would count on the side that it goes over to.
+        // During a merge the node must not respond, because its vote would count on the side that it is joining.
         if (attached != null && lostBuckets.counts()) {
             attached.message(target, message);
         }
@@ -559,8 +586,8 @@ public final class ClusterNode {
             tell(attached -> attached.ended(String.valueOf(different.getMessage())));
             return;
         }
-        // The others do not know the incarnation that this node announced on its own side of the split, so it needs a
-        // new one. The listener is read once: attach() tells one that comes later.
+        // The other side does not know the incarnation that this node announced during the split, so it needs a new
+        // one. The listener is read once; attach() notifies one that arrives later.
         ClusterListener attached = listener;
         mergedUnheard = attached == null;
         if (attached != null) {

@@ -3,7 +3,7 @@ package io.covey.cluster;
 import com.hazelcast.nio.serialization.DataSerializableFactory;
 import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 
-/** Numbers the classes whose instances members send each other. A number keeps its meaning across releases. */
+/** Assigns type ids to the classes that members send each other. An id keeps its meaning across releases. */
 final class ClusterSerialization implements DataSerializableFactory {
     static final int FACTORY_ID = 9_071;
     static final int FORMATION_PROCESSOR = 4;

@@ -7,11 +7,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node takes part in its cluster. Name, buckets and lease must be the same on every node.
+ * A node's cluster settings. The name, bucket settings and lease duration must be the same on every node.
  *
  * @param clusterName nodes with the same name form a cluster
- * @param secret what all nodes of the cluster must know, or null if the name is enough
- * @param tls how the event bus speaks TLS, or null if it speaks none
+ * @param secret the shared secret that authenticates nodes, or null for none
+ * @param tls the TLS settings of the event bus, or null for plain text
  */
 public record ClusterSettings(
         String clusterName,
@@ -21,17 +21,17 @@ public record ClusterSettings(
         Timing timing,
         @Nullable Secret secret,
         @Nullable EventBusTls tls) {
-    /** How many backups Hazelcast can keep. */
+    /** The maximum backup count that Hazelcast supports. */
     public static final int BACKUP_COUNT_MAX = 6;
 
     /**
-     * What the nodes of a cluster know and nobody else.
+     * The shared secret with which nodes authenticate each other.
      *
-     * @param isRequired whether nodes that do not prove it are refused
-     * @param former a secret that is accepted as well while the cluster changes over to this one; null for none
+     * @param isRequired whether nodes without the secret are refused
+     * @param former the previous secret, which is also accepted during a rotation; null for none
      */
     public record Secret(String text, boolean isRequired, @Nullable String former) {
-        /** Leaves out the text, so that it never gets into a log. */
+        /** Omits the secret, so that it is never logged. */
         @Override
         public String toString() {
             return "Secret[isRequired=" + isRequired + "]";
@@ -39,16 +39,16 @@ public record ClusterSettings(
     }
 
     /**
-     * How nodes show each other on the event bus that they belong to the cluster. Both are key stores of the kind PKCS#12, in memory: Vert.x takes nothing else for the
-     * event bus that could hold every kind of key.
+     * Mutual TLS settings of the event bus. Both stores are in-memory PKCS#12, the only format that Vert.x accepts
+     * there for every key type.
      *
-     * @param identity the node's certificate and its private key
-     * @param authorities those whose certificates other nodes may show
-     * @param password of both
+     * @param identity the node's certificate and private key
+     * @param authorities the CAs that may issue the certificates of other nodes
+     * @param password the password of both stores
      * @param expires when the certificate expires
      */
     public record EventBusTls(Buffer identity, Buffer authorities, String password, Instant expires) {
-        /** Leaves out the key, so that it never gets into a log. */
+        /** Omits the key, so that it is never logged. */
         @Override
         public String toString() {
             return "EventBusTls";
@@ -56,11 +56,11 @@ public record ClusterSettings(
     }
 
     /**
-     * Where the other nodes reach this one.
+     * The address at which other nodes reach this one.
      *
-     * @param host the address that this node binds to and at which the others reach it; a name is resolved once
-     * @param port Hazelcast's port. Where it is in use the start fails
-     * @param eventBusPort the event bus's port on the same address
+     * @param host the bind and advertised address; a name is resolved once
+     * @param port Hazelcast's port. Startup fails if it is in use
+     * @param eventBusPort the event bus port on the same address
      */
     public record Address(String host, int port, int eventBusPort) {
         public Address {
@@ -74,10 +74,10 @@ public record ClusterSettings(
     /**
      * The nodes of the cluster.
      *
-     * @param addresses {@code host:port} of the nodes to join, this one included, or {@code host} where the port is this node's. A name stands for all its
-     *     current addresses
-     * @param expected how many nodes the cluster has, at least 1; half of them cannot form a cluster
-     * @param minimum fewer nodes than this never form a cluster
+     * @param addresses {@code host:port} of the nodes to join, including this one; the port defaults to this node's. A
+     *     name expands to all its current addresses
+     * @param expected the number of nodes, at least 1. Forming a cluster needs more than half of them
+     * @param minimum the fewest nodes that may form a cluster
      */
     public record Members(List<String> addresses, int expected, int minimum) {
         public Members {
@@ -89,13 +89,13 @@ public record ClusterSettings(
     }
 
     /**
-     * The buckets and their copies.
+     * Partitioning and replication settings.
      *
-     * @param partitionCount how many buckets there are; fixed for the cluster's life
-     * @param backupCount copies of each bucket beside the owner's, 0 to 6
-     * @param backupsRequired the owner refuses batches while fewer backups than this are assigned to members. Below {@code backupCount} only where the operator
-     *     accepts that an acknowledged message may have fewer copies
-     * @param limits how much a bucket may hold
+     * @param partitionCount the number of buckets, fixed when the cluster is created
+     * @param backupCount replicas of each bucket in addition to the owner's, 0 to 6
+     * @param backupsRequired the owner rejects batches while fewer backups than this are assigned. A value below
+     *     {@code backupCount} allows acknowledged messages with fewer replicas
+     * @param limits the size limits of a bucket
      */
     public record Buckets(int partitionCount, int backupCount, int backupsRequired, BucketLimits limits) {
         public Buckets {
@@ -110,16 +110,17 @@ public record ClusterSettings(
     }
 
     /**
-     * Times of the cluster layer.
+     * Timeouts and intervals of the cluster layer.
      *
-     * @param heartbeatIntervalSeconds how often members show that they live
-     * @param heartbeatMaxSeconds the others expel a member after this long without a heartbeat; well above any pause of the virtual machine
-     * @param backupTimeoutMillis how long an owner waits for its backups before it answers that the batch's fate is unknown
-     * @param mergeDelaySeconds how often a side of a split cluster looks for the others
-     * @param joinSeconds how long a starting member looks for a cluster to join before it begins one with those that it reaches; members that start together wait
-     *     that long too
-     * @param stopSecondsMax how long an orderly stop may take to hand buckets over before the member leaves without
-     * @param leaseMillis how long a node may serve without an answer of a majority; nodes check that all have the same value
+     * @param heartbeatIntervalSeconds how often members send heartbeats
+     * @param heartbeatMaxSeconds a member is expelled after this long without a heartbeat. Must be well above any JVM
+     *     pause
+     * @param backupTimeoutMillis how long an owner waits for its backups before it reports the batch as unconfirmed
+     * @param mergeDelaySeconds how often one side of a split brain searches for the other
+     * @param joinSeconds how long a starting member searches for a cluster before it starts one with the members that
+     *     it reaches. Members that start together also wait this long
+     * @param stopSecondsMax how long a graceful stop may spend migrating buckets
+     * @param leaseMillis how long a node may serve without a response from a quorum. Must be equal on all nodes
      */
     public record Timing(
             int heartbeatIntervalSeconds,
@@ -132,7 +133,7 @@ public record ClusterSettings(
         /** Heartbeats every second, expelled after 12 s; backups 1 s; merge check every 5 s; 2 s to join; 30 s to stop; lease 5 s. */
         public static final Timing DEFAULT = new Timing(1, 12, 1_000, 5, 2, 30, 5_000);
 
-        /** The same times with another lease. */
+        /** Returns these settings with another lease duration. */
         public Timing withLease(int millis) {
             return new Timing(
                     heartbeatIntervalSeconds,
@@ -145,32 +146,32 @@ public record ClusterSettings(
         }
     }
 
-    /** @throws IllegalArgumentException with the setting that is wrong, as the constructors of the groups do */
+    /** @throws IllegalArgumentException naming the invalid setting */
     public ClusterSettings {
         require(!clusterName.isBlank(), "the cluster's name is empty");
     }
 
-    /** A cluster without a secret. */
+    /** Creates settings without a secret or TLS. */
     public ClusterSettings(String clusterName, Address address, Members members, Buckets buckets, Timing timing) {
         this(clusterName, address, members, buckets, timing, null, null);
     }
 
-    /** The same cluster with a secret. */
+    /** Returns these settings with a secret. */
     public ClusterSettings withSecret(@Nullable Secret known) {
         return new ClusterSettings(clusterName, address, members, buckets, timing, known, tls);
     }
 
-    /** The same cluster with TLS on the event bus, or without. */
+    /** Returns these settings with the given event bus TLS, or without TLS for null. */
     public ClusterSettings withTls(@Nullable EventBusTls spoken) {
         return new ClusterSettings(clusterName, address, members, buckets, timing, secret, spoken);
     }
 
-    /** How many members must be present for the first formation of the cluster. */
+    /** Returns how many members must be present to form the cluster for the first time. */
     public int formationQuorum() {
         return quorumOf(members.expected);
     }
 
-    /** How many of so many members must be present for them to decide anything. */
+    /** Returns the quorum of a cluster with this many members. */
     int quorumOf(int count) {
         return Math.max(members.minimum, count / 2 + 1);
     }

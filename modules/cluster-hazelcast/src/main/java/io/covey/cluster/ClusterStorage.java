@@ -12,8 +12,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member stores on its disk: the copies of buckets that were there at its start, the journal, and notes about the cluster. A member without a disk has
- * neither copies nor a journal. From any thread, except where a method says otherwise.
+ * A member's persistent state: the replicas recovered at startup, the journal and cluster metadata. An in-memory member
+ * has neither recovered replicas nor a journal. Thread-safe unless a method notes otherwise.
  */
 public final class ClusterStorage {
     private final @Nullable StorageDirectory directory;
@@ -21,16 +21,16 @@ public final class ClusterStorage {
     private final boolean synced;
     private final RecoveryOverride allowance;
     private volatile List<RecoveredReplica> copies;
-    /** Whether a member without a disk was drained. */
+    /** Whether an in-memory member was drained. */
     private volatile boolean leftInMemory;
 
     /**
-     * A member with a disk, which was read before.
+     * Creates the storage of a member whose disk has been recovered.
      *
-     * @param copies one for each partition
-     * @param recoveryMembers how many members' disks are enough to form the cluster again after all members were down; 0 for all. With too few disks acknowledged
-     *     messages may be missing, so the operator decides
-     * @param salvage whether the cluster uses damaged copies where no sound one is left
+     * @param copies one per partition
+     * @param recoveryMembers how many members' disks suffice after a full cluster restart; 0 for all. Too few disks can
+     *     lose acknowledged messages, so only the operator may lower it
+     * @param salvage whether to use a damaged replica if no intact one is left
      */
     public ClusterStorage(
             StorageDirectory directory,
@@ -54,17 +54,17 @@ public final class ClusterStorage {
         this.allowance = new RecoveryOverride(recoveryMembers, salvage);
     }
 
-    /** A member without a disk, whose operator accepts no loss. */
+    /** Returns in-memory storage that accepts no data loss in a recovery. */
     static ClusterStorage none() {
         return inMemory(0, false);
     }
 
     /**
-     * A member without a disk.
+     * Returns in-memory storage.
      *
-     * @param recoveryMembers a partition may have lost all its copies, while members bring some from another side of a split. So many members are enough to choose
-     *     one of these copies; 0 for all members less the backups
-     * @param salvage whether a partition begins empty where no member has a copy
+     * @param recoveryMembers how many members suffice to choose among replicas from another side of a split brain,
+     *     after a partition has lost all its own; 0 for all members minus the backup count
+     * @param salvage whether a partition starts empty if no member has a replica
      */
     public static ClusterStorage inMemory(int recoveryMembers, boolean salvage) {
         return new ClusterStorage(recoveryMembers, salvage);
@@ -74,17 +74,19 @@ public final class ClusterStorage {
         return disk == null ? BucketJournal.NONE : disk;
     }
 
-    /** Whether batches are confirmed only after every replica has synced its disk. */
+    /** Returns whether batches are confirmed only after every replica has synced its disk. */
     boolean isSynced() {
         return synced;
     }
 
-    /** What this member's operator lets a recovery go on without. */
+    /** Returns the recovery overrides that are configured on this member. */
     RecoveryOverride allowance() {
         return allowance;
     }
 
-    /** The id of the formation of the cluster that the directory belongs to; the empty string before one. */
+    /**
+     * Returns the id of the cluster formation that the directory belongs to, or the empty string if there is none yet.
+     */
     String formation() {
         return directory == null ? "" : directory.formation();
     }
@@ -98,31 +100,31 @@ public final class ClusterStorage {
                         .anyMatch(bucket -> bucket != null && !bucket.version().equals(BucketVersion.ZERO));
     }
 
-    /** Notes on the disk which formation the directory belongs to; blocks. */
+    /** Records on disk which formation the directory belongs to. Blocks. */
     void recordFormation(String formation) {
         if (directory != null && !directory.formation().equals(formation)) {
             directory.recordFormation(formation);
         }
     }
 
-    /** Notes on the disk the size of the cluster that the nodes have agreed on ({@link AgreedSize}); blocks. */
+    /** Records the {@link AgreedSize} on disk. Blocks. */
     void recordAgreed(long size) {
         if (directory != null && !directory.formation().isEmpty()) {
             directory.recordAgreed(size);
         }
     }
 
-    /** The agreed size as {@link #recordAgreed} noted it last; 0 for none. */
+    /** Returns the size that {@link #recordAgreed} last recorded, or 0. */
     long agreed() {
         return directory == null ? 0 : directory.agreed();
     }
 
-    /** Whether this member was drained and has not joined again since. Then the copies on its disk do not count. */
+    /** Returns whether this member was drained and has not rejoined. Recovery then ignores the replicas on its disk. */
     boolean hasLeft() {
         return directory == null ? leftInMemory : directory.hasLeft();
     }
 
-    /** Notes on the disk that this member was drained, or that it has joined again; blocks. */
+    /** Records on disk that this member was drained, or that it has rejoined. Blocks. */
     void recordLeft(boolean forGood) {
         if (directory == null) {
             leftInMemory = forGood;
@@ -132,27 +134,30 @@ public final class ClusterStorage {
     }
 
     /**
-     * Whether the disk can take the batches of a replica. A disk that says that its node was drained cannot: nobody would look there for confirmed batches. On the
-     * partition's thread.
+     * Returns whether the disk can store a replica's batches. A disk that is marked as drained cannot, since recovery
+     * would ignore it. Runs on the partition thread.
      */
     boolean isWritable(int partition, Bucket bucket) {
         // A restored disk takes no batches until a recovery has adopted its data, or they would overwrite it.
         return !hasLeft() && !isRestored() && journal().isWritable(partition, bucket);
     }
 
-    /** The copies that were on the disk at the start, one for each partition; empty without a disk, or once the cluster needs none of them. */
+    /**
+     * Returns the replicas recovered at startup, one per partition. Empty without a disk, or once the cluster needs
+     * none of them.
+     */
     List<RecoveredReplica> copies() {
         return copies;
     }
 
-    /** The bucket of a partition as it was on this disk at the start, or null. */
+    /** Returns a partition's bucket as it was recovered at startup, or null. */
     @Nullable
     Bucket copy(int partition) {
         List<RecoveredReplica> known = copies;
         return known.isEmpty() ? null : known.get(partition).bucket();
     }
 
-    /** Drops the copies of all partitions but these from memory, since the cluster has the others. */
+    /** Releases the recovered replicas of all other partitions, which the cluster already has. */
     void releaseExcept(Set<Integer> missing) {
         List<RecoveredReplica> known = copies;
         if (known.stream().noneMatch(copy -> missing.contains(copy.partition()) && isThere(copy))) {
@@ -170,16 +175,16 @@ public final class ClusterStorage {
         return copy.bucket() != null || copy.damage() != null;
     }
 
-    /** The node's name in its directory, or the empty string where there is none. */
+    /** Returns the node name recorded in the directory, or the empty string. */
     String node() {
         return directory == null ? "" : directory.node();
     }
 
     /**
-     * Stores a bucket that was restored in the cluster. Where this disk had the same copy, its files go on from there; otherwise the whole bucket is written. On
-     * the partition's thread.
+     * Stores a bucket that the cluster has restored. If this disk has the same version, its files are reused; otherwise
+     * a snapshot is written. Runs on the partition thread.
      *
-     * @return whether the disk has the bucket now
+     * @return whether the disk now has the bucket
      */
     boolean keep(int partition, Bucket restored) {
         List<RecoveredReplica> known = copies;
@@ -196,7 +201,7 @@ public final class ClusterStorage {
         return journal().writeWhole(partition, restored) && journal().flush();
     }
 
-    /** Whether this member's files may hold something of a partition. On the partition's thread. */
+    /** Returns whether this member's files may hold data of a partition. Runs on the partition thread. */
     boolean mayHold(int partition) {
         return disk != null && disk.mayHold(partition);
     }

@@ -8,10 +8,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings that must be the same on every node. Each member tells its own as an attribute. A node with a shorter lease would take leases for over that others
- * still hold [serves while it belongs]. A node with fewer backups would confirm batches too early [acknowledged means kept].
+ * Settings that must be equal on every node. Each member publishes its values as an attribute. A node with a shorter
+ * lease would consider leases expired that others still hold [serves while it belongs]. A node with fewer backups would
+ * confirm batches too early [acknowledged means kept].
  *
- * @param values by key of the configuration
+ * @param values by configuration key
  */
 record ClusterWideSettings(Map<String, String> values) {
     static ClusterWideSettings of(ClusterSettings settings) {
@@ -24,9 +25,9 @@ record ClusterWideSettings(Map<String, String> values) {
     }
 
     /**
-     * Compares this member's settings with those of the members that came before it.
+     * Compares this member's settings with those of all older members.
      *
-     * @throws IllegalStateException with one line for the operator, where they differ
+     * @throws IllegalStateException with a one-line message if they differ
      */
     void check(HazelcastInstance hazelcast) {
         for (Member member : hazelcast.getCluster().getMembers()) {
@@ -41,7 +42,10 @@ record ClusterWideSettings(Map<String, String> values) {
         }
     }
 
-    /** The first difference to another member's settings, in words, or null. A key that only one of the two members has is no difference. */
+    /**
+     * Describes the first difference from another member's settings, or returns null. Ignores keys that only one member
+     * has.
+     */
     @Nullable
     String difference(@Nullable String theirs) {
         if (theirs == null) {
@@ -57,7 +61,7 @@ record ClusterWideSettings(Map<String, String> values) {
         return null;
     }
 
-    /** The settings as the attribute's text. */
+    /** Encodes the settings as the value of the member attribute. */
     String encoded() {
         return values.entrySet().stream()
                 .map(entry -> entry.getKey() + "=" + entry.getValue())

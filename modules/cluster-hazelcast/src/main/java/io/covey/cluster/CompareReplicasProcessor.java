@@ -10,29 +10,29 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares a copy that another member has with the bucket at its owner and, where the owner is not behind, at the backups. A backup that is behind
- * does not confirm. Changes nothing.
+ * Compares the version of a recovered replica with the owner's bucket and, if the owner is up to date, with the
+ * backups. A backup that is behind does not confirm. Read-only.
  */
 final class CompareReplicasProcessor extends BucketProcessor<Integer> {
     /** There is no bucket. */
     static final int ABSENT = 0;
 
-    /** There is a bucket that is older than the copy. */
+    /** The bucket is older than the recovered replica. */
     static final int BEHIND = 1;
 
-    /** There is a bucket that is as new as the copy, or one that comes back with the owner's disk ({@link PartitionHost#discarded}). */
+    /** The bucket is at least as new, or will be recovered from the owner's disk ({@link PartitionHost#discarded}). */
     static final int THERE = 2;
 
     private BucketVersion copy;
     private boolean forBackup;
     private transient boolean there;
 
-    /** For reading. */
+    /** For deserialization. */
     CompareReplicasProcessor() {
         this(BucketVersion.ZERO);
     }
 
-    /** @param copy the version of the other copy; zero where there is none */
+    /** @param copy the version of the recovered replica, or zero if there is none */
     CompareReplicasProcessor(BucketVersion copy) {
         this(copy, false);
     }

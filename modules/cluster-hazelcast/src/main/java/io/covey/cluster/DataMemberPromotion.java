@@ -10,16 +10,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets this member take partitions. A member joins without any: Hazelcast would move some to it at once, and nobody could use these before the
- * member's node holds a lease. So the member waits for that lease. It does not wait where no other member has partitions, or where the cluster is not
- * formed yet.
+ * Promotes this member from a Hazelcast lite member to a data member. A member joins as a lite member, because
+ * partitions that migrated to it would be unavailable until its node holds a lease. Promotion waits for that lease,
+ * unless no other member holds partitions or the cluster is not formed yet.
  *
- * <p>From any thread; the waiting is on a thread of its own.
+ * <p>Thread-safe; waits on its own thread.
  */
 final class DataMemberPromotion implements Runnable {
     /**
-     * How long a member without a lease takes no partitions. After that it does, because the marks of the cluster's formation must not be on too few
-     * members for long.
+     * How long promotion waits for a lease. It then proceeds anyway, so that the formation markers are not
+     * under-replicated for long.
      */
     static final long UNLEASED_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
@@ -35,8 +35,8 @@ final class DataMemberPromotion implements Runnable {
     private volatile boolean stopped;
 
     /**
-     * @param mayOwn whether the node may serve partitions now, or others wait for it as a backup
-     * @param alone runs when this member has become the only one with partitions of a formed cluster
+     * @param mayOwn whether the node may serve partitions now, or is needed as a backup
+     * @param alone runs when this member has become the only data member of a formed cluster
      */
     DataMemberPromotion(HazelcastInstance hazelcast, BooleanSupplier mayOwn, Runnable alone) {
         this.hazelcast = hazelcast;
@@ -45,17 +45,18 @@ final class DataMemberPromotion implements Runnable {
     }
 
     /**
-     * Takes partitions at once where this member is needed for a cluster to be formed. Blocks until it is clear whether it is, within bounds.
+     * Promotes this member immediately if it is needed to form the cluster. Blocks, with a timeout, until that is
+     * known.
      *
-     * @param checkDirectory runs first, since a member with partitions overwrites their files
-     * @throws IllegalStateException where that does not become clear, or the directory must not join this cluster
+     * @param checkDirectory runs first, since a data member overwrites the files of its partitions
+     * @throws IllegalStateException on timeout, or if the directory must not join this cluster
      */
     void whereNotFormed(Runnable checkDirectory) {
         RuntimeException last = null;
         try {
             for (long tries = 0; tries < TimeUnit.SECONDS.toMillis(DECISION_SECONDS_MAX) / PAUSE_MILLIS; tries++) {
                 try {
-                    if (!isOnlyOne()) { // without a member that has partitions, there are no marks to compare with
+                    if (!isOnlyOne()) { // without a data member, there are no markers to compare with
                         checkDirectory.run();
                     }
                     if (isOnlyOne() || !Formation.isFormed(hazelcast)) {
@@ -75,7 +76,7 @@ final class DataMemberPromotion implements Runnable {
         throw new IllegalStateException("the cluster's members do not tell whether it is formed", last);
     }
 
-    /** Waits for the node's lease, and takes partitions then. */
+    /** Waits for the node's lease, then promotes the member. */
     @Override
     public void run() {
         try {
@@ -126,12 +127,12 @@ final class DataMemberPromotion implements Runnable {
         return hazelcast.getCluster().getMembers().stream().allMatch(Member::isLiteMember);
     }
 
-    /** The member takes no partitions any more that it does not take already. */
+    /** Prevents any later promotion. */
     void stop() {
         stopped = true;
     }
 
-    /** The same; blocks until it is certain. */
+    /** Like {@link #stop}, but also waits for a promotion that is in progress. */
     synchronized void stopped() {
         stopped = true;
     }

@@ -14,9 +14,10 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A batch and its bytes, each made from the other once and only when needed: a batch for an owner in this process is written only for its
- * backups, and an owner elsewhere passes on the bytes that it got. The bytes of a batch with large payloads are never kept, since they would be one copy per partition.
- * Handed from thread to thread with its operation, used by one at a time.
+ * A batch and its encoding, each derived from the other lazily and at most once. A local owner encodes a batch only for
+ * its backups, and a remote owner forwards the bytes that it received. The encoding of a batch with large payloads is
+ * never cached, since that would be one copy per partition. Passed between threads with its operation, and used by one
+ * at a time.
  */
 final class EncodedBatch {
     private static final int CAPACITY = 512;
@@ -70,7 +71,7 @@ final class EncodedBatch {
         return known;
     }
 
-    /** From now on it is the batch at this time: the owner's, for the backups and the disks. */
+    /** Sets the batch's timestamp to the owner's time, for the backups and the log. */
     void at(long millis) {
         Batch known = batch();
         if (known.timeMillis() != millis) {
@@ -81,7 +82,7 @@ final class EncodedBatch {
         }
     }
 
-    /** The batch as it is written to a log. */
+    /** Returns the form of the batch that is written to the log. */
     EncodedBatch forLog() {
         Batch known = batch();
         Batch logged = known.forLog();
@@ -99,12 +100,12 @@ final class EncodedBatch {
         out.write(encoded, 0, length);
     }
 
-    /** How many of {@link #encoded} are the batch's, once it was called. */
+    /** Returns the number of valid bytes in {@link #encoded}, which must have been called. */
     int length() {
         return length;
     }
 
-    /** The batch's bytes, from the first on. */
+    /** Returns an array that starts with the encoded batch; see {@link #length}. */
     byte[] encoded() {
         byte[] encoded = bytes;
         if (encoded == null) {

@@ -9,20 +9,20 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes sure that the owner of a partition and all its backups keep the bucket, in memory and on their own disks. The processor may carry a copy: replicas
- * without a bucket, or with an older one, take that copy. The answer is yes only where all replicas have confirmed.
+ * Ensures that a partition's owner and all its backups have the bucket, in memory and on disk. If the processor carries
+ * a copy, replicas with no bucket or an older one adopt it. Returns true only if all replicas have confirmed.
  */
 final class EnsureReplicaProcessor extends BucketProcessor<Boolean> {
     private int partition;
 
-    /** Absent where replicas only look at what they have. */
+    /** Null if the replicas are only checked. */
     private byte @Nullable [] copy;
 
     private boolean forBackup;
     private transient boolean kept;
 
     /**
-     * For reading.
+     * For deserialization.
      *
      * @param classId RESTORE_PROCESSOR with a copy, KEPT_PROCESSOR without
      */
@@ -37,12 +37,12 @@ final class EnsureReplicaProcessor extends BucketProcessor<Boolean> {
         this.forBackup = forBackup;
     }
 
-    /** Asks whether all replicas keep the bucket; changes nothing. */
+    /** Creates a processor that checks whether all replicas have the bucket on disk. */
     static EnsureReplicaProcessor check(int partition) {
         return new EnsureReplicaProcessor(partition, null, false);
     }
 
-    /** Gives all replicas a copy, unless theirs is as new. */
+    /** Creates a processor that installs a copy on all replicas that are older. */
     static EnsureReplicaProcessor restore(int partition, byte[] copy) {
         return new EnsureReplicaProcessor(partition, copy, false);
     }

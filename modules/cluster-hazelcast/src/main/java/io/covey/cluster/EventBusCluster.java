@@ -12,9 +12,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Vert.x's cluster manager without a registry of addresses. The address {@code name@node} reaches the member with that node id; an attribute of the member tells
- * where its event bus listens. All other addresses are local. The registry of vertx-hazelcast loses entries after crashes and merges (vert.x#4394), and blocks
- * while partitions move.
+ * A Vert.x cluster manager without an address registry. The address {@code name@node} routes to the member with that
+ * node id, whose event bus address is a member attribute. All other addresses are local. The registry of
+ * vertx-hazelcast loses entries after crashes and merges (vert.x#4394), and blocks during partition migration.
  */
 final class EventBusCluster extends HazelcastClusterManager {
     private static final char AT = '@';
@@ -27,7 +27,7 @@ final class EventBusCluster extends HazelcastClusterManager {
         this.hazelcast = hazelcast;
     }
 
-    /** The address at which only this node listens. */
+    /** Returns the address on which only this node listens. */
     static String address(String name, String nodeId) {
         return name + AT + nodeId;
     }
@@ -82,7 +82,7 @@ final class EventBusCluster extends HazelcastClusterManager {
     @SuppressWarnings("UnsynchronizedOverridesSynchronized") // does nothing
     public void stateChanged(LifecycleEvent event) {}
 
-    /** A member that has ended cannot leave again. */
+    /** Skips leaving if the member has already shut down. */
     @Override
     public void leave(Completable<Void> done) {
         if (hazelcast.getLifecycleService().isRunning()) {

@@ -23,17 +23,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries messages between nodes over Vert.x's clustered event bus. Each node listens at one address of its own. Messages to one node gather until the link's
- * event loop sends them together, as a frame. The link drops and counts messages that find no room, or whose node is gone [store first].
+ * Sends messages between nodes over the clustered Vert.x event bus. Each node listens on its own address. The link's
+ * event loop batches the messages for one node into a frame. Messages are dropped and counted if the buffer is full or
+ * the target node has left [store first].
  */
 final class EventBusNodeLink implements NodeLink {
 
     private static final String NAME = "covey";
 
-    /** How often a frame goes to each node, even without messages. */
+    /** The heartbeat interval: each node is sent a frame this often, even without messages. */
     private static final long HELLO_MILLIS = 3_000;
 
-    /** The link reports a member after this long without a frame from it. */
+    /** A warning is logged after this long without a frame from a member. */
     private static final long SILENCE_MILLIS = 10_000;
 
     private static final int REASON_CHARS_MAX = 200;
@@ -52,8 +53,9 @@ final class EventBusNodeLink implements NodeLink {
     private @Nullable String unreadable;
 
     /**
-     * @param seals prove that frames come from nodes of this cluster
-     * @param receiver takes messages for this node's incarnation: on the link's event loop, or on the sender's thread where that is this node
+     * @param seals authenticates frames with the cluster secret
+     * @param receiver receives messages for this incarnation: on the link's event loop, or on the sender's thread if
+     *     they are local
      */
     EventBusNodeLink(
             Vertx vertx,
@@ -69,7 +71,7 @@ final class EventBusNodeLink implements NodeLink {
         this.receiver = receiver;
     }
 
-    /** Begins to listen; {@code ready} runs on the link's event loop. */
+    /** Starts listening. {@code ready} runs on the link's event loop. */
     void start(String nodeId, Consumer<@Nullable Throwable> ready) {
         context.runOnContext(begin -> {
             // Frames are buffers, so no class has to be deserialized by name.
@@ -96,7 +98,7 @@ final class EventBusNodeLink implements NodeLink {
         }
     }
 
-    /** How many messages were dropped since the start. */
+    /** Returns the number of messages dropped since startup. */
     long dropped() {
         return dropped.sum();
     }
@@ -160,7 +162,7 @@ final class EventBusNodeLink implements NodeLink {
         return null;
     }
 
-    /** Forgets nodes that left, sends the others a frame, and reports members that are silent. */
+    /** Removes departed peers, sends a heartbeat frame to the others, and logs those that are silent. */
     private void attend() {
         Map<Long, String> members = membership.nodeIds();
         peers.keySet().removeIf(node -> !members.containsKey(node));
@@ -182,7 +184,7 @@ final class EventBusNodeLink implements NodeLink {
         }
     }
 
-    /** Another node's incarnation, and the messages that wait for it. */
+    /** A remote incarnation and its outgoing buffer. */
     private final class Peer {
         private final long node;
         private final MessageProducer<Buffer> producer;
@@ -193,7 +195,7 @@ final class EventBusNodeLink implements NodeLink {
         private boolean silent;
         private final String nodeId;
 
-        /** The number of the newest frame from this node. On the link's event loop. */
+        /** The highest frame number received from this node. Confined to the link's event loop. */
         private long newest;
 
         Peer(long node, String nodeId) {
@@ -233,7 +235,7 @@ final class EventBusNodeLink implements NodeLink {
                 }
                 producer.write(frame).onComplete(done -> written(length, payloadBytes));
             } catch (RuntimeException connectionEnds) {
-                // Vert.x throws where the connection ends at this moment, and never completes the write.
+                // Vert.x throws if the connection is closing, and never completes the write.
                 dropped.increment();
                 written(length, payloadBytes);
             }
@@ -248,7 +250,7 @@ final class EventBusNodeLink implements NodeLink {
             pending.written(length, payloadBytes);
         }
 
-        /** Whether a frame was not received before. Somebody who records frames could send them again. */
+        /** Replay protection: returns false for a frame number that was already received. */
         boolean isNew(long number) {
             if (number != FrameAuthenticator.UNSEALED && number <= newest) {
                 return false;

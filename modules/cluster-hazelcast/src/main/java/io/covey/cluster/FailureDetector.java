@@ -13,8 +13,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for members that are gone without a word: four times a second, and much more often while a machine is asked whether it is there, and for some seconds after a
- * connection to a member has ended. On the cluster's thread.
+ * Detects members that fail without leaving. Polls four times a second, and much more often while a TCP probe is
+ * pending or just after a connection to a member closed. Runs on the cluster thread.
  */
 final class FailureDetector {
     /** Less than {@link HostLiveness#PAUSE_MILLIS_MAX}. */
@@ -31,7 +31,7 @@ final class FailureDetector {
     private long alertNanos = System.nanoTime() - ALERT_NANOS;
     private @Nullable ScheduledFuture<?> next;
 
-    /** @param processEnded takes each incarnation that has left and whose process has ended */
+    /** @param processEnded receives each departed incarnation whose process has exited */
     FailureDetector(
             HazelcastInstance hazelcast,
             ClusterSettings.Timing timing,
@@ -44,19 +44,22 @@ final class FailureDetector {
         this.looks = List.of(new LeaderFailover(hazelcast)::look, unreachable::look, ended::look);
     }
 
-    /** @param unlessStopped runs a task on the cluster's thread while there is one */
+    /** @param unlessStopped runs a task on the cluster thread, unless that has stopped */
     void start(Executor unlessStopped) {
         GridMember.of(hazelcast).whenDisconnected(() -> unlessStopped.execute(this::alert));
         unlessStopped.execute(this::look);
     }
 
-    /** A member left; this was the incarnation of its node. */
+    /** Starts checking whether the process of a departed member has exited. */
     void left(Member member, long incarnation) {
         ended.left(member, incarnation);
         alert();
     }
 
-    /** Whether a member that has left may still serve its clients, since it left without a word and its lease is not over yet. */
+    /**
+     * Returns whether a departed member may still serve clients, because it became unreachable and its lease has not
+     * expired.
+     */
     boolean mayServe(UUID member) {
         return unreachable.mayServe(member);
     }

@@ -20,16 +20,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the cluster's buckets exactly once, or brings them back from the members' disks after all members were down. A node uses buckets only after it has seen the
- * mark FORMED. Where the oldest member ends before that, the next oldest goes on.
+ * Creates the cluster's buckets exactly once, or recovers them from the members' disks after a full cluster restart. A
+ * node uses buckets only after it has seen the marker FORMED. If the oldest member fails before that, the next oldest
+ * continues.
  *
- * <table><caption>Marks, which the oldest member writes into the cluster's map</caption>
- * <tr><td>none</td><td>each member tells what its disk has. If no disk has anything the next mark is FORMING, else RECOVERING</td></tr>
- * <tr><td>FORMING</td><td>each member notes the formation on its disk. Then the oldest member puts an empty bucket into each partition</td></tr>
- * <tr><td>RECOVERING</td><td>for each partition, the member whose disk has the newest copy gives that copy to the owner and the backups</td></tr>
- * <tr><td>FORMED</td><td>nobody makes buckets any more. {@link LostPartitionRecovery} brings back those that are missing</td></tr></table>
+ * <table><caption>Markers, which the oldest member writes to the cluster map</caption>
+ * <tr><td>none</td><td>each member publishes an inventory of its disk. If all are empty the next marker is FORMING,
+ * otherwise RECOVERING</td></tr>
+ * <tr><td>FORMING</td><td>each member records the formation id on disk. The oldest member then creates an empty bucket
+ * in each partition</td></tr>
+ * <tr><td>RECOVERING</td><td>for each partition, the member with the newest replica sends it to the owner and
+ * backups</td></tr>
+ * <tr><td>FORMED</td><td>no more buckets are created. {@link LostPartitionRecovery} restores missing
+ * ones</td></tr></table>
  *
- * <p>The map of the marks has as many backups as Hazelcast allows. The marks vanish only with the last member. Then the disks show that there was a cluster.
+ * <p>The cluster map has Hazelcast's maximum backup count, so the markers disappear only with the last member. The
+ * disks then show that a cluster existed.
  */
 final class Formation implements Runnable {
     private static final String MARK = "formation";
@@ -65,8 +71,9 @@ final class Formation implements Runnable {
     private volatile boolean stopped;
 
     /**
-     * @param formed runs once, on the formation's thread, when the node may use the buckets. Gets the incarnations of nodes from before all members were down
-     * @param foreignDirectory runs where this member's disk belongs to another formation of the cluster. The member must end
+     * @param formed runs once, on the formation thread, when the node may use the buckets. Receives the incarnations
+     *     from before a full cluster restart
+     * @param foreignDirectory runs if this member's disk belongs to another formation. The member must then stop
      */
     Formation(
             HazelcastInstance hazelcast,
@@ -91,12 +98,15 @@ final class Formation implements Runnable {
                 member -> String.valueOf(member.getAttribute(HazelcastConfiguration.NODE_ID)));
     }
 
-    /** Whether the cluster is formed, by the mark. Blocks; throws where no member answers. */
+    /** Returns whether the marker is FORMED. Blocks, and throws if no member responds. */
     static boolean isFormed(HazelcastInstance hazelcast) {
         return FORMED.equals(hazelcast.getMap(HazelcastConfiguration.CLUSTER).get(MARK));
     }
 
-    /** Writes the marks again, where the members that had them are gone. Does nothing where this member has not seen the cluster formed. Blocks. */
+    /**
+     * Rewrites the markers after all members that held them have left. Does nothing unless this member has seen the
+     * cluster formed. Blocks.
+     */
     void renew() {
         if (!status.isEmpty()) {
             return;
@@ -108,17 +118,17 @@ final class Formation implements Runnable {
         marks.putIfAbsent(MARK, FORMED);
     }
 
-    /** Ends {@link #run}. */
+    /** Stops {@link #run}. */
     void stop() {
         stopped = true;
     }
 
-    /** Tells the operator what the formation waits for; the empty string once the cluster is formed. From any thread. */
+    /** Describes what formation is waiting for, or returns the empty string once the cluster is formed. Thread-safe. */
     String status() {
         return status;
     }
 
-    /** Takes part in the formation until the cluster is formed. On a thread of its own. */
+    /** Participates until the cluster is formed. Runs on its own thread. */
     @Override
     public void run() {
         try {
@@ -130,7 +140,7 @@ final class Formation implements Runnable {
         }
     }
 
-    /** Does this member's next part. Returns whether the cluster is formed. */
+    /** Performs this member's next step. Returns whether the cluster is formed. */
     boolean runOnce() {
         try {
             Object mark = marks.get(MARK);
@@ -166,7 +176,7 @@ final class Formation implements Runnable {
         }
     }
 
-    /** Logs the status after a while: members that start together find each other within seconds. */
+    /** Logs the status after a delay, since members that start together find each other within seconds. */
     private void tellWhoIsWaitedFor() {
         String what = whoIsWaitedFor();
         status = what;
@@ -233,7 +243,7 @@ final class Formation implements Runnable {
         }
     }
 
-    /** Ends this member and returns false if a merge has brought it into another formation. Blocks; from any thread. */
+    /** Stops this member and returns false if a merge has brought it into another formation. Blocks; thread-safe. */
     boolean mayStay() {
         try {
             checkDirectory();
@@ -266,7 +276,10 @@ final class Formation implements Runnable {
         storage.recordFormation(formation);
     }
 
-    /** Lets the node use the buckets. A disk of another formation must stay as it is, so its member ends. */
+    /**
+     * Lets the node use the buckets. If its disk belongs to another formation, the member stops and the disk is
+     * unchanged.
+     */
     private void join() {
         checkDirectory();
         if (marks.get(ID) instanceof String formation) {
@@ -280,7 +293,10 @@ final class Formation implements Runnable {
         formed.accept(earlier);
     }
 
-    /** Sets this node's clock to the cluster's time. To be called before the node serves, also after it came from another side of a split. Blocks. */
+    /**
+     * Sets this node's clock to the cluster time. Must be called before the node serves, also after a split-brain
+     * merge. Blocks.
+     */
     void takeTime() {
         if (marks.get(TIME_AHEAD) instanceof Long millis) { // members of the first release write none
             host.setTimeAhead(millis);
@@ -310,8 +326,8 @@ final class Formation implements Runnable {
     }
 
     private boolean restore(RecoveryPlan plan) {
-        // Every member records the formation before the mark FORMED. So a disk that is still restored then took no
-        // part.
+        // Every member records the formation before the marker FORMED, so a disk that is still marked as restored by
+        // then took no part.
         if (marks.get(ID) instanceof String formation) {
             adopt(formation);
         }
@@ -321,7 +337,7 @@ final class Formation implements Runnable {
                 continue;
             }
             if (!buckets.restore(partition, bucket)) {
-                return false; // its backups are not assigned yet, or a disk does not take it
+                return false; // its backups are not assigned yet, or a disk write failed
             }
             LOG.info("a bucket is restored from this disk; partition={} version={}", partition, bucket.version());
         }
@@ -334,7 +350,7 @@ final class Formation implements Runnable {
                 && members.iterator().next().localMember();
     }
 
-    /** Leads the formation's next step, as the oldest member. Returns whether all buckets are there. */
+    /** Runs the next step as the oldest member. Returns whether all buckets exist. */
     private boolean lead(@Nullable Object mark) throws RecoveryPlan.NotYet {
         if (mark == null && isAnyUsed()) {
             LOG.error("buckets are in use, but the mark of the cluster's formation was lost: none is made");
@@ -395,8 +411,9 @@ final class Formation implements Runnable {
     }
 
     /**
-     * Lets the cluster's time go on from the latest time on any disk. The oldest member's clock may be behind that, and new messages would expire too early.
-     * Hazelcast's own time must not jump: every member's last heartbeat would look old, and the members would expel each other.
+     * Resumes the cluster time from the latest time on any disk. The oldest member's clock may be earlier, which would
+     * expire new messages too soon. This is an offset because Hazelcast's own time must not jump: all heartbeats would
+     * look stale, and members would expel each other.
      */
     private void tellTime(Collection<ReplicaInventory> disks) {
         long storedMillis =
@@ -418,7 +435,7 @@ final class Formation implements Runnable {
         return ready;
     }
 
-    /** Whether every partition has its bucket. Makes an empty one where the partition may begin empty. */
+    /** Returns whether every partition has its bucket. Creates an empty one for each partition that may start empty. */
     private boolean areAllThere(IntPredicate mayBeginEmpty) {
         for (int partition = 0; partition < buckets.partitionCount(); partition++) {
             if (state(partition, mayBeginEmpty.test(partition)) == FormationProcessor.ABSENT) {

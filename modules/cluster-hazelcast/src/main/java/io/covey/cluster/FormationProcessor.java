@@ -11,24 +11,24 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers whether a partition has its bucket. When the cluster is formed for the first time, also puts an empty bucket into the partition, on its
- * owner and its backups.
+ * Reports whether a partition has its bucket. During the first formation, also creates an empty bucket on the owner and
+ * backups.
  */
 final class FormationProcessor extends BucketProcessor<Integer> {
     /** There is no bucket. */
     static final int ABSENT = 0;
 
-    /** There is a bucket that no batch has reached yet. */
+    /** The bucket exists and has not applied any batch. */
     static final int EMPTY = 1;
 
-    /** There is a bucket in use, or one that comes back with the owner's disk ({@link PartitionHost#discarded}). */
+    /** The bucket is in use, or will be recovered from the owner's disk ({@link PartitionHost#discarded}). */
     static final int USED = 2;
 
     private int partition;
     private boolean create;
     private transient boolean empty;
 
-    /** For reading. */
+    /** For deserialization. */
     FormationProcessor() {
         super(ClusterSerialization.FORMATION_PROCESSOR);
     }

@@ -10,19 +10,21 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Seals the frames between nodes, so that nobody without the cluster's secret can send any. A seal has the frame's number and a MAC, and travels as a header of the
- * event bus, which nodes without a secret ignore. Only the link's event loop uses this.
+ * Authenticates inter-node frames with the cluster secret. A seal consists of the frame number and a MAC. It is sent as
+ * an event bus header, which nodes without a secret ignore. Confined to the link's event loop.
  */
 final class FrameAuthenticator {
     static final String HEADER = "covey-seal";
 
-    /** A seal by the secret that replaces the one of the first seal. Nodes that do not know that secret yet ignore it. */
+    /**
+     * During a secret rotation, carries a second seal made with the new secret. Nodes without that secret ignore it.
+     */
     static final String NEWER_HEADER = "covey-newer-seal";
 
-    /** Stands for the number of a frame whose seal is missing or wrong. */
+    /** Returned instead of a frame number if the seal is missing or invalid. */
     static final long BROKEN = -1;
 
-    /** Stands for the number of a frame that needs no seal. */
+    /** Returned instead of a frame number if no seal is required. */
     static final long UNSEALED = 0;
 
     private static final byte PURPOSE = 3;
@@ -31,7 +33,7 @@ final class FrameAuthenticator {
     private final @Nullable ClusterSecret secret;
     private long sent;
 
-    /** @param secret null for a cluster without one */
+    /** @param secret null if the cluster has none */
     FrameAuthenticator(@Nullable ClusterSecret secret) {
         this.secret = secret;
     }
@@ -40,7 +42,7 @@ final class FrameAuthenticator {
         return secret != null;
     }
 
-    /** The options with which a frame is sent to a node. Only for a cluster with a secret. */
+    /** Returns the delivery options that carry a frame's seal. Requires a secret. */
     DeliveryOptions sealed(String nodeId, byte[] frame) {
         byte[] number = ByteBuffer.allocate(Long.BYTES).putLong(++sent).array();
         ClusterSecret known = Objects.requireNonNull(secret);
@@ -60,7 +62,7 @@ final class FrameAuthenticator {
         return Base64.getEncoder().encodeToString(seal);
     }
 
-    /** The number of a frame with these headers, as {@link #numberOf} tells it. */
+    /** Like {@link #numberOf}, but accepts a valid seal in either header. */
     long numberIn(MultiMap headers, String nodeId, byte[] frame) {
         String newer = headers.get(NEWER_HEADER);
         long number = newer == null ? BROKEN : numberOf(newer, nodeId, frame);
@@ -68,9 +70,9 @@ final class FrameAuthenticator {
     }
 
     /**
-     * The number of a frame that this node has received, or {@link #BROKEN}, or {@link #UNSEALED}.
+     * Verifies a received frame and returns its number, {@link #BROKEN} or {@link #UNSEALED}.
      *
-     * @param nodeId of this node
+     * @param nodeId the id of this node
      */
     long numberOf(@Nullable String header, String nodeId, byte[] frame) {
         if (secret == null || header == null && !secret.isRequired()) {

@@ -18,15 +18,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one shard's batches to the owners of their buckets. Owned by the shard's loop, to which Hazelcast's threads hand the answers.
+ * Sends one shard's batches to the bucket owners. Confined to the shard's event loop, to which Hazelcast's threads pass
+ * the responses.
  *
- * <p>Batches of one turn for the same thread of a member travel in one message ({@link Bundle}). The lane repeats a batch that was not confirmed, and the
- * batch goes the same way again.
+ * <p>Batches of one loop iteration for the same partition thread of a member share one message ({@link Bundle}). The
+ * lane retries a batch that was not confirmed.
  */
 final class HazelcastBucketGateway implements BucketGateway {
     /**
-     * When a batch has been unconfirmed for so long, the backups compare their versions with the owner's, and a backup that is behind copies the whole bucket. Not
-     * earlier, because a partition that moves does not confirm for a while either.
+     * After a batch has been unconfirmed for this long, backups compare their versions with the owner's, and a lagging
+     * one copies the bucket. The delay avoids doing that during a migration, which also withholds confirmation.
      */
     static final int COMPARED_AFTER_MICROS = 500_000;
 
@@ -38,38 +39,41 @@ final class HazelcastBucketGateway implements BucketGateway {
     private final long patienceMicros;
     private final @Nullable Attempt[] inFlight;
 
-    /** By partition: the number of the newest batch. */
+    /** Per partition: the sequence number of the latest batch. */
     private final long[] sequences;
 
-    /** By partition: since when answers have said that this batch is unconfirmed, or when the replicas were compared last; 0 before the first such answer. */
+    /**
+     * Per partition: when the current batch was first reported unconfirmed, or when replicas were last compared; 0 if
+     * neither happened.
+     */
     private final long[] unconfirmedSinceMicros;
 
-    /** By partition: whether this batch travels in a message of its own, because one that it shared with others had no answer. */
+    /** Per partition: whether the current batch is sent alone, because a shared message got no response. */
     private final boolean[] goesAlone;
 
     private final Map<PartitionLocator.Place, Bundle> bundles = new HashMap<>();
-    /** Bundles whose answer has not come and is still waited for. */
+    /** Bundles that are waiting for a response. */
     private final Set<Bundle> awaited = new HashSet<>();
-    /** How many messages are on their way, those that were given up included. */
+    /** The number of messages in flight, including abandoned ones. */
     private final AtomicInteger underWay = new AtomicInteger();
 
     private boolean watching;
 
-    /** Batches that all replicas have written, and that may not be on their disks yet. */
+    /** Batches that all replicas have written but may not have synced. */
     private List<Unsynced> unsynced = new ArrayList<>();
 
     private boolean syncing;
 
     private record Unsynced(Attempt attempt, BatchResult result) {}
 
-    /** One try to send one batch. */
+    /** One attempt to send a batch. */
     private static final class Attempt {
         private final int partition;
         private final Batch batch;
         private final Answer answer;
         private final List<byte[]> largePayloads;
 
-        /** The size of the answer if the owner has reported it as oversized, else 0. */
+        /** The size of the response if the owner has reported it as oversized, otherwise 0. */
         private long answerBytes;
 
         Attempt(int partition, Batch batch, Answer answer) {
@@ -84,7 +88,7 @@ final class HazelcastBucketGateway implements BucketGateway {
         }
     }
 
-    /** The batches for one thread of a member: some are on their way, the others wait until those are answered. */
+    /** The batches for one partition thread of a member. While some are in flight, the others wait. */
     private static final class Bundle {
         private final PartitionLocator.Place place;
         private final List<Attempt> waiting = new ArrayList<>();
@@ -98,9 +102,7 @@ final class HazelcastBucketGateway implements BucketGateway {
         }
     }
 
-    /**
-     * @param patienceMillis how long the shard waits for an answer before it repeats the batches
-     */
+    /** @param patienceMillis the response timeout, after which batches are retried */
     HazelcastBucketGateway(HazelcastBuckets buckets, EventLoop loop, int patienceMillis) {
         this.buckets = buckets;
         this.loop = loop;
@@ -234,13 +236,13 @@ final class HazelcastBucketGateway implements BucketGateway {
         }
     }
 
-    /** Hands an answer to the loop, from the thread that read it. The last answer that is under way ends the rest of the loop. */
+    /** Passes a response from the I/O thread to the event loop. The last outstanding response wakes the loop. */
     private void arrived(@Nullable LargeTransfer transfer, Runnable answer) {
         loop.submit(
                 transfer == null
                         ? answer
                         : () -> {
-                            transfer.release(); // on the loop, so that answers which wait for it still count
+                            transfer.release(); // on the loop, so that queued responses still count
                             answer.run();
                         });
         if (underWay.decrementAndGet() == 0) {
@@ -250,7 +252,7 @@ final class HazelcastBucketGateway implements BucketGateway {
 
     private void answered(Bundle bundle, List<Attempt> sent, @Nullable Object value, @Nullable Throwable failure) {
         if (bundle.sent != sent) {
-            return; // given up before
+            return; // already abandoned
         }
         bundle.sent = null;
         awaited.remove(bundle);
@@ -266,9 +268,8 @@ final class HazelcastBucketGateway implements BucketGateway {
             } else if (answers != null) {
                 completed(attempt, answers[i]);
             } else {
-                // A backup that stands still keeps back the answer to all batches of the message, so they go apart next
-                // time.
-                // If only the first partition was moving, the other batches may share a message again.
+                // One stalled backup delays the response to all batches of a message, so they are retried separately.
+                // If only the first partition was migrating, the other batches may share a message again.
                 goesAlone[attempt.partition] |= i == 0 || !(failure instanceof RetryableException);
                 unknown(attempt, failure == null ? "unanswered" : cause(failure));
             }
@@ -276,7 +277,7 @@ final class HazelcastBucketGateway implements BucketGateway {
         sendAtEndOfTurn(bundle);
     }
 
-    /** Checks from time to time, while messages are on their way, for those that have had no answer for too long. */
+    /** Schedules a check for response timeouts while messages are in flight. */
     private void watch() {
         if (!watching) {
             watching = true;
@@ -297,7 +298,10 @@ final class HazelcastBucketGateway implements BucketGateway {
         }
     }
 
-    /** Gives up all batches in flight, so that lanes repeat them. Late answers are ignored, and buckets recognise repeats. From any thread. */
+    /**
+     * Abandons all batches in flight, so that lanes retry them. Late responses are ignored, and buckets deduplicate
+     * retries. Thread-safe.
+     */
     void giveUp() {
         loop.submit(() -> {
             bundles.values().forEach(bundle -> bundle.waiting.clear());
@@ -346,7 +350,10 @@ final class HazelcastBucketGateway implements BucketGateway {
         attempt.answer.confirmed(result);
     }
 
-    /** Has all members sync their disks, once at a time; batches that come meanwhile share the next sync. */
+    /**
+     * Requests an fsync on all members. One runs at a time; batches that arrive meanwhile share the next (group
+     * commit).
+     */
     private void sync() {
         if (syncing || unsynced.isEmpty()) {
             return;
@@ -368,7 +375,7 @@ final class HazelcastBucketGateway implements BucketGateway {
         syncing = false;
         for (Unsynced each : covered) {
             if (inFlight[each.attempt.partition] != each.attempt) {
-                continue; // given up meanwhile
+                continue; // abandoned meanwhile
             }
             if (failure == null) {
                 confirmed(each.attempt, each.result);
@@ -384,7 +391,7 @@ final class HazelcastBucketGateway implements BucketGateway {
         attempt.answer.unknown(cause);
     }
 
-    /** Names the kind of a failure by one of a few words, since the word becomes a label of a metric. */
+    /** Maps a failure to one of a few fixed values, since it becomes a metric label. */
     private static String cause(Throwable failure) {
         if (failure instanceof HazelcastInstanceNotActiveException) {
             return "member stopped";

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A member's way to the buckets of its cluster, shared by its shards. */
+/** A member's access to the cluster's buckets, shared by its shards. */
 final class HazelcastBuckets {
     private static final Logger LOG = LoggerFactory.getLogger(HazelcastBuckets.class);
 
@@ -33,8 +33,8 @@ final class HazelcastBuckets {
     private final List<HazelcastBucketGateway> gateways = new CopyOnWriteArrayList<>();
 
     /**
-     * @param patienceMillis how long a member may leave batches without an answer
-     * @param synced whether an answer waits until all replicas have synced
+     * @param patienceMillis the timeout for responses to batches
+     * @param synced whether a response waits until all replicas have synced
      */
     HazelcastBuckets(HazelcastInstance hazelcast, int partitionCount, int patienceMillis, boolean synced) {
         this.patienceMillis = patienceMillis;
@@ -52,23 +52,23 @@ final class HazelcastBuckets {
         return gateway;
     }
 
-    /** The incarnation that the gateways belong to is over: they answer nothing any more. */
+    /** Drops the gateways of an incarnation that is over. */
     void forgetGateways() {
         gateways.clear();
     }
 
-    /** A member has left: what is in flight may wait for it in vain, so it is given up as unknown and repeated. */
+    /** Abandons all batches in flight, since they may be waiting for the departed member. Lanes retry them. */
     void memberLeft() {
         places.memberLeft();
         new ArrayList<>(gateways).forEach(HazelcastBucketGateway::giveUp);
     }
 
-    /** Whether this member is the partition's owner. */
+    /** Returns whether this member owns the partition. */
     boolean isOwnedHere(int partition) {
         return member.isOwner(partition);
     }
 
-    /** How many partitions this member owns. */
+    /** Returns the number of partitions that this member owns. */
     int owned() {
         int count = 0;
         for (int partition = 0; partition < partitionCount(); partition++) {
@@ -77,7 +77,7 @@ final class HazelcastBuckets {
         return count;
     }
 
-    /** What the buckets on this member hold. */
+    /** Returns the size statistics of this member's buckets. */
     BucketLoad load() {
         return PartitionHost.of(member()).load();
     }
@@ -94,7 +94,9 @@ final class HazelcastBuckets {
         return entries.key(partition);
     }
 
-    /** Has the backups of a partition compare their versions with the owner's. One that is behind gets the whole bucket. */
+    /**
+     * Makes a partition's backups compare their versions with the owner's. A lagging backup copies the whole bucket.
+     */
     void compareReplicas(int partition) {
         try {
             var unused = map.submitToKey(entries.key(partition), new SyncReplicaProcessor(partition));
@@ -104,15 +106,15 @@ final class HazelcastBuckets {
     }
 
     /**
-     * Puts a bucket where there is none, or an older one, on the owner and its backups; false where these are not assigned yet, or a disk does not take
-     * it. Blocks.
+     * Installs a bucket on the owner and backups, unless theirs is at least as new. Returns false if they are not
+     * assigned yet or a disk write fails. Blocks.
      */
     boolean restore(int partition, Bucket bucket) {
         byte[] bytes = PartitionHost.of(member()).transfer().encode(bucket).toByteArray();
         return map.executeOnKey(entries.key(partition), EnsureReplicaProcessor.restore(partition, bytes));
     }
 
-    /** The same; false also where owner or backups have not confirmed it. To be tried again, with the same bucket. */
+    /** Like {@link #restore}, but also returns false if a replica did not confirm. Retry with the same bucket. */
     boolean tryToRestore(int partition, Bucket bucket) {
         try {
             return restore(partition, bucket);
@@ -124,7 +126,7 @@ final class HazelcastBuckets {
         }
     }
 
-    /** A copy of a partition's bucket from its owner, or null where that has none at the moment. Blocks. */
+    /** Fetches a copy of a partition's bucket from its owner, or returns null if it has none. Blocks. */
     @Nullable
     Bucket copy(int partition) {
         BucketHolder holder = map.get(entries.key(partition));
@@ -136,19 +138,19 @@ final class HazelcastBuckets {
         member.onPartitionThread(partition, task);
     }
 
-    /** The member itself, as its partitions' threads know it. */
+    /** Returns the member instance that partition threads see, rather than its proxy. */
     HazelcastInstance member() {
         return member.original();
     }
 
-    /** Whether an answer waits until all replicas have synced. */
+    /** Returns whether a response waits until all replicas have synced. */
     boolean isSynced() {
         return synced;
     }
 
     /**
-     * Completes once everything that any member has written by now is on its device: a member that is a replica of what was just confirmed
-     * is among them, or has left, and then everything in flight is given up as unknown.
+     * Completes once every member has synced what it has written so far. That covers the replicas of all confirmed
+     * batches: if one of them has left, all batches in flight are abandoned anyway.
      */
     CompletableFuture<Void> sync() {
         List<CompletableFuture<Object>> answers = new ArrayList<>();
@@ -158,7 +160,7 @@ final class HazelcastBuckets {
         return CompletableFuture.allOf(answers.toArray(new CompletableFuture<?>[0]));
     }
 
-    /** Where the thread is that serves a partition, or null while nobody does. */
+    /** Returns the location of a partition's owner, or null if it has none. */
     PartitionLocator.@Nullable Place owner(int partition) {
         return places.replica(partition, 0);
     }
@@ -168,7 +170,7 @@ final class HazelcastBuckets {
         return new LargeTransfer(transfers);
     }
 
-    /** Sends batches to one member, once. The future's value is what {@link #readAll} reads. */
+    /** Sends batches to one member, without retry. Decode the result with {@link #readAll}. */
     CompletableFuture<Object> send(
             PartitionLocator.Place place, List<OwnerBatchOperation.Part> batches, @Nullable LargeTransfer transfer) {
         return member.askOnce(

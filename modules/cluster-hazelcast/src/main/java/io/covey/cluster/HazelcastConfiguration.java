@@ -19,15 +19,15 @@ import java.net.UnknownHostException;
 import java.util.Collection;
 import java.util.concurrent.ForkJoinPool;
 
-/** Makes Hazelcast's configuration. All that a cluster of buckets does not need is off: discovery by guessing, statistics, calls home. */
+/** Builds the Hazelcast configuration. Unused features are disabled: auto-discovery, statistics and phone-home. */
 final class HazelcastConfiguration {
-    /** The map of the buckets: one entry per partition. */
+    /** The map of buckets, with one entry per partition. */
     static final String BUCKETS = "covey.buckets";
 
-    /** The map of the cluster itself: the marks of its formation, the newest incarnation of each node, the agreed size. */
+    /** The cluster map, which holds the formation markers, each node's latest incarnation and the agreed size. */
     static final String CLUSTER = "covey.cluster";
 
-    /** Member attribute: the node's incarnation at the start of its member. */
+    /** Member attribute: the node's incarnation when its member started. */
     static final String INCARNATION = "covey.incarnation";
 
     /** Member attribute: {@code host:port} of the node's event bus. */
@@ -45,34 +45,35 @@ final class HazelcastConfiguration {
     /** Member attribute that Vert.x reads its node id from. */
     static final String NODE_ID = "__vertx.nodeId";
 
-    /** With less parallelism in the common pool, Hazelcast completes each asynchronous call on a new thread. */
+    /** With lower parallelism in the common pool, Hazelcast completes each asynchronous call on a new thread. */
     private static final int PARALLELISM_MIN = 4;
 
-    /** How long a connection to another member may take. */
+    /** The timeout for connecting to another member. */
     private static final int CONNECT_SECONDS_MAX = 1;
 
     /**
-     * How soon Hazelcast tries again to connect to a member after a fault. Each message to the member tries too, but those tries do not count as faults, and while
-     * one lasts Hazelcast makes no other. With the usual 100 ms a message nearly always came first, so a dead member was expelled only by its missing heartbeats.
+     * The delay before Hazelcast reconnects to a member after a fault. Sending a message also triggers an attempt,
+     * which does not count as a fault and suppresses the scheduled one. With the default of 100 ms that almost always
+     * happens, so only missing heartbeats would expel a dead member.
      */
     private static final int RECONNECT_PAUSE_MILLIS = 1;
 
     /**
-     * Hazelcast expels a member after one more fault than this. A fault is a connection that was reset, one that was refused, or one without an answer within
-     * {@link #CONNECT_SECONDS_MAX}. A process that stands still has no faults, since its kernel answers.
+     * Hazelcast expels a member after more faults than this. A fault is a connection that is reset, refused or not
+     * established within {@link #CONNECT_SECONDS_MAX}. A paused process causes none, since its kernel still responds.
      */
     private static final int FAULTS_MAX = 2;
 
-    /** How long a member may take to move its partitions away. */
+    /** How long a member may take to migrate its partitions away. */
     private static final int DEMOTION_SECONDS_MAX = 3_600;
 
     /**
-     * How many replicas may come side by side after the end of a member. Nobody serves a partition while it moves, so {@link MigrationThrottle} lets all others move one
-     * after the other.
+     * How many replicas are rebuilt concurrently after a member fails. A partition is unavailable while it migrates, so
+     * {@link MigrationThrottle} serializes all other migrations.
      */
     private static final int REPAIRS_AT_ONCE = 12;
 
-    /** How often Hazelcast looks for backups that differ from their owner, and copies them anew. */
+    /** How often Hazelcast's anti-entropy task resyncs backups that differ from their owner. */
     private static final int REPLICA_CHECK_SECONDS = 10;
 
     private final ClusterSettings settings;
@@ -82,7 +83,7 @@ final class HazelcastConfiguration {
         this.settings = settings;
     }
 
-    /** The configuration of one member. */
+    /** Builds the configuration of one member. */
     static Config of(ClusterSettings settings, long incarnation, String nodeId, PartitionHost host) {
         requireParallelism(ForkJoinPool.getCommonPoolParallelism());
         HazelcastConfiguration configuration = new HazelcastConfiguration(settings);
@@ -104,19 +105,19 @@ final class HazelcastConfiguration {
     private void properties() {
         ClusterSettings.Timing timing = settings.timing();
         property("partition.count", settings.buckets().partitionCount());
-        // Otherwise a batch would count as confirmed although its backups never answered [acknowledged means kept].
+        // Otherwise a batch would count as confirmed although its backups never responded [acknowledged means kept].
         property("operation.fail.on.indeterminate.state", true);
         property("operation.backup.timeout.millis", timing.backupTimeoutMillis());
         property("partition.backup.sync.interval", REPLICA_CHECK_SECONDS);
         property("partition.max.parallel.migrations", REPAIRS_AT_ONCE);
         property("partition.max.parallel.replications", 1);
-        // A partition is not served while it moves, and each part of it would be a further round trip. A bucket is one
-        // entry, which nothing can divide.
+        // A partition is unavailable while it migrates, and each chunk would add a round trip. A bucket is a single
+        // entry and cannot be split anyway.
         property("partition.migration.chunks.enabled", false);
         property("partition.migration.fragments.enabled", false);
-        // An answer only wakes a shard's loop. The thread that reads the answer can do that itself (docs/adr/0003).
+        // A response only wakes a shard's event loop, which the I/O thread can do itself (docs/adr/0003).
         property("operation.response.thread.count", 0);
-        // Whoever sends writes to the socket itself, however many send at the same time (docs/adr/0010).
+        // The sending thread always writes to the socket itself, even under concurrency (docs/adr/0010).
         property("io.write.through", true);
         property("concurrent.window.ms", 0);
         property("operation.thread.count", ownPartitionThreads());
@@ -137,18 +138,18 @@ final class HazelcastConfiguration {
         property("jmx", false);
         config.getMetricsConfig().setEnabled(false);
         config.getJetConfig().setEnabled(false);
-        // Nobody uses Hazelcast's counters. By default it looks each second whether they have changed.
+        // Covey uses no CRDT counters, which Hazelcast would otherwise poll every second.
         config.getCRDTReplicationConfig().setReplicationPeriodMillis(Integer.MAX_VALUE);
         config.setClusterName(settings.clusterName());
-        config.setLiteMember(true); // until its node may serve partitions: see Promotion
+        config.setLiteMember(true); // until its node may serve partitions: see DataMemberPromotion
     }
 
-    /** As many partition threads as there are event loops by default, so that neither waits for the other. */
+    /** Matches the default number of event loops, so that neither side is a bottleneck. */
     private static int ownPartitionThreads() {
         return Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
     }
 
-    /** How many threads serve the partitions of a member. Partition p belongs to thread p modulo this number. */
+    /** Returns a member's number of partition threads. Partition p runs on thread p modulo this number. */
     static int partitionThreads(Member member) {
         String count = member.getAttribute(PARTITION_THREADS);
         return count == null ? 1 : Integer.parseInt(count);
@@ -168,7 +169,7 @@ final class HazelcastConfiguration {
         config.setProperty("hazelcast." + name, String.valueOf(value));
     }
 
-    /** Opens one socket, for members only. There is no endpoint for Hazelcast's clients, which could read and change the maps. */
+    /** Opens only the member endpoint. A client endpoint would let Hazelcast clients read and change the maps. */
     private void network() {
         InetAddress own = address(settings);
         String address = own.getHostAddress();
@@ -181,8 +182,8 @@ final class HazelcastConfiguration {
                 .setPortAutoIncrement(false)
                 .setPublicAddress((ipv6 ? "[" + address + "]" : address) + ":"
                         + settings.address().port());
-        // A container that ends takes its address along, so nobody refuses new connections to it. They time out, and a
-        // few timeouts show that the member is gone. The kernel of a living member always answers.
+        // A stopped container's address disappears, so connections to it time out instead of being refused. A few
+        // timeouts prove that the member is gone, since the kernel of a live one always responds.
         socket.setSocketConnectTimeoutSeconds(CONNECT_SECONDS_MAX);
         socket.getInterfaces().setEnabled(true).addInterface(address);
         AdvancedNetworkConfig network = config.getAdvancedNetworkConfig().setEnabled(true);
@@ -190,7 +191,7 @@ final class HazelcastConfiguration {
         JoinConfig join = network.getJoin();
         join.getMulticastConfig().setEnabled(false);
         join.getAutoDetectionConfig().setEnabled(false);
-        // Hazelcast's own lookup of names accepts only addresses of this host where it binds to one of them.
+        // When bound to a specific address, Hazelcast's own name lookup accepts only addresses of this host.
         join.getTcpIpConfig()
                 .setEnabled(false)
                 .setConnectionTimeoutSeconds(settings.timing().joinSeconds());
@@ -200,7 +201,7 @@ final class HazelcastConfiguration {
         property("discovery.enabled", true);
     }
 
-    /** The one address of this member. */
+    /** Resolves this member's address. */
     static InetAddress address(ClusterSettings settings) {
         try {
             return InetAddress.getByName(settings.address().host());

@@ -33,21 +33,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows the members, the incarnations of their nodes, and the partitions that this member owns. All of this runs on the cluster's thread. Events of
- * Hazelcast can be lost, so they are only a reason to look; a timer is another one.
+ * Tracks the members, their nodes' incarnations and the partitions that this member owns. Runs on the cluster thread.
+ * Hazelcast events can be lost, so they only trigger a poll, as does a timer.
  *
- * <p>A member's attribute names the first incarnation of its node. Later ones are in the cluster's map.
+ * <p>A member attribute holds a node's first incarnation. Later ones are in the cluster map.
  */
 final class HazelcastMembership implements MembershipListener, MigrationListener {
     private static final long LOOK_MILLIS = 500;
 
-    /** At each so manieth look the cluster's map is asked for what its events have told, since events can be lost. */
+    /** Every this many polls, the cluster map is read in case one of its events was lost. */
     private static final int LOOKS_PER_QUESTION = 10;
 
     private static final String KEY_PREFIX = "incarnation/";
     static final String FULL_PREFIX = "full/";
 
-    /** Stands for the incarnation of a node that is empty and serves nobody any more. */
+    /** The incarnation of a drained node, which serves no clients. */
     private static final long NONE = -1;
 
     private static final Logger LOG = LoggerFactory.getLogger(HazelcastMembership.class);
@@ -64,14 +64,14 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
     private final Incarnations incarnations = new Incarnations();
     private final AtomicBoolean lookWaits = new AtomicBoolean();
 
-    /** The newest incarnation of each node that was asked for. */
+    /** The latest known incarnation of each node. */
     private final Map<String, Long> newest = new HashMap<>();
 
-    /** Hazelcast's ids of the members by their incarnations, also of those that have left and may still serve. */
+    /** Hazelcast member ids by incarnation, including departed members that may still serve clients. */
     private final Map<Long, UUID> serving = new HashMap<>();
 
     private final Set<String> asked = new HashSet<>();
-    /** Nodes whose disks have no room. */
+    /** Nodes whose disks are full. */
     private final Set<String> full = new HashSet<>();
 
     /** Whether this node's own disk is full. */
@@ -81,7 +81,7 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
     private int looks;
     private int[] owned = {};
     private @Nullable MembershipView view;
-    /** The number of the newest view that lacked a member of the one before. */
+    /** The number of the latest view in which a member departed. */
     private long departure;
 
     private @Nullable ClusterListener listener;
@@ -109,7 +109,7 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
         });
     }
 
-    /** Begins to watch the members. From any thread, once. */
+    /** Starts watching the members. Call once, from any thread. */
     void start() {
         hazelcast.getCluster().addMembershipListener(this);
         hazelcast.getPartitionService().addMigrationListener(this);
@@ -119,7 +119,7 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
         absences.start(this::executeUnlessStopped);
     }
 
-    /** Tells the listener the present state, and every change from now on. On the cluster's thread. */
+    /** Sends the listener the current state, then every change. Runs on the cluster thread. */
     void attach(ClusterListener next) {
         look();
         listener = next;
@@ -134,53 +134,59 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
         }
     }
 
-    /** The incarnation is over, so its listener hears nothing more. On the cluster's thread. */
+    /** Detaches the listener of an incarnation that is over. Runs on the cluster thread. */
     void detach() {
         listener = null;
         incarnations.forgive();
         look();
     }
 
-    /** Adds departed incarnations that buckets still know from before all members were down. On the cluster's thread, before {@link ClusterListener#formed}. */
+    /**
+     * Marks as departed the incarnations that buckets remember from before a full cluster restart. Runs on the cluster
+     * thread, before {@link ClusterListener#formed}.
+     */
     void earlier(List<Long> gone) {
         incarnations.addDeparted(gone);
         look();
     }
 
-    /** Tells the cluster whether this node's disk is full. From any thread. */
+    /** Publishes whether this node's disk is full. Thread-safe. */
     void announceFull(boolean now) {
         fullHere = now;
         var unused = registry.setAsync(FULL_PREFIX + nodeId, now);
     }
 
-    /** The cluster has its buckets. On the cluster's thread. */
+    /** Records that the cluster is formed. Runs on the cluster thread. */
     void formed() {
         formed = true;
     }
 
-    /** Makes the cluster smaller by this node, which was drained. Blocks. */
+    /** Removes this drained node from the agreed cluster size. Blocks. */
     void leftForGood() throws InterruptedException {
         announce(NONE);
         size.shrink();
     }
 
-    /** Tells the cluster this node's new incarnation. Blocks until the cluster's map has it, or throws. Not on the cluster's thread. */
+    /**
+     * Publishes this node's new incarnation. Blocks until the cluster map has it, or throws. Must not run on the
+     * cluster thread.
+     */
     void announce(long incarnation) {
         registry.set(KEY_PREFIX + nodeId, incarnation);
     }
 
-    /** The Vert.x node id of an incarnation, or null where that incarnation is no member. From any thread. */
+    /** Returns the Vert.x node id of an incarnation, or null if it is not a member. Thread-safe. */
     @Nullable
     String nodeIdOf(long incarnation) {
         return nodeIds.get(incarnation);
     }
 
-    /** The incarnations of the members at the last look, each with the id of its node. From any thread. */
+    /** Returns the node ids of all members at the last poll, by incarnation. Thread-safe. */
     Map<Long, String> nodeIds() {
         return nodeIds;
     }
 
-    /** Looks at members and partitions soon; several calls cause one look. From any thread. */
+    /** Schedules a poll of members and partitions. Concurrent calls are coalesced. Thread-safe. */
     void lookSoon() {
         if (lookWaits.compareAndSet(false, true)) {
             executeUnlessStopped(() -> {
@@ -219,7 +225,7 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
         }
     }
 
-    /** Catches what would end the timer, so that there is a next time. */
+    /** Runs a poll and logs its failure, since an exception would cancel the timer. */
     static void untilNextTime(Runnable look) {
         try {
             look.run();
@@ -251,7 +257,7 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
         boolean told = Boolean.TRUE.equals(value);
         boolean here = fullHere;
         if (id.equals(nodeId) && told != here) {
-            // After a merge the cluster's map may have an older value than this node told on its own side of the split.
+            // After a merge, the cluster map may hold an older value than this node published during the split.
             announceFull(here);
             isFull(id, here);
         } else {
@@ -318,7 +324,7 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
         }
     }
 
-    /** The node's newest incarnation, or null until the cluster's map has answered about it. */
+    /** Returns a node's latest incarnation, or null until it has been read from the cluster map. */
     private @Nullable Long incarnationOf(String id, Member member) {
         if (asked.add(id)) {
             var unused = registry.getAsync(KEY_PREFIX + id)

@@ -9,9 +9,9 @@ import io.covey.bucket.Bucket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the bucket with the highest version when two sides of a split join again. Mixing both buckets would deliver again what clients have acknowledged. Where
- * the cluster has no bucket, the policy does not take the merging one, since a newer one may come: {@link LostPartitionRecovery} decides that (ADR 0014). Public, since
- * Hazelcast makes it by name.
+ * Keeps the bucket with the highest version in a split-brain merge. Combining both buckets would redeliver acknowledged
+ * messages. If the cluster has no bucket, the merging one is not adopted, since a newer one may exist:
+ * {@link LostPartitionRecovery} decides that (ADR 0014). Public because Hazelcast instantiates it by name.
  */
 public final class HighestVersionMergePolicy
         implements SplitBrainMergePolicy<Object, MergingValue<Object>, Object>, IdentifiedDataSerializable {

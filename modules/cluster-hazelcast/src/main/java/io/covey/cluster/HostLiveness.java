@@ -4,31 +4,31 @@ import io.covey.grid.GridMember;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides whether another member's machine has vanished: it was silent for long, and then did not answer a question, though it has answered one before. Where a
- * firewall swallows questions no answer means nothing.
+ * Decides whether another member's host is unreachable: it has been silent, and then fails a TCP probe. Only a host
+ * that responded to an earlier probe can fail, because a firewall may drop probes.
  */
 final class HostLiveness {
-    /** How long a machine may take to answer. An operating system asks a second time after a second, so one packet may be lost. */
+    /** The probe timeout. TCP retransmits a SYN after one second, so this tolerates one lost packet. */
     private static final int ANSWER_MILLIS = 1_500;
 
-    /** How soon a machine that has never answered is asked again. */
+    /** The probe interval for a host that has never responded. */
     private static final int NEXT_QUESTION_MILLIS = 60_000;
 
-    /** After a longer pause between two looks this process itself stood still. What it has not heard meanwhile tells nothing. */
+    /** A longer gap between polls means that this process was paused, so silence during the gap proves nothing. */
     static final int PAUSE_MILLIS_MAX = 500;
 
-    /** What to do after a look. */
+    /** The action to take after a poll. */
     enum Step {
         NOTHING,
-        /** Ask the machine; {@link #look} gets the answer from now on. */
+        /** Start a probe, and pass its result to later calls of {@link #look}. */
         ASK,
-        /** Drop the question. */
+        /** Cancel the probe. */
         FORGET,
-        /** Go on without the member. */
+        /** Expel the member. */
         GIVE_UP
     }
 
-    /** So long before a lease ends a majority goes on without its holder. */
+    /** A quorum expels an unreachable member this long before its lease expires. */
     private static final int BEFORE_LEASE_ENDS_MILLIS = 2_000;
 
     private final long silentNanosMin;
@@ -44,8 +44,8 @@ final class HostLiveness {
     private boolean hasAnswered;
 
     /**
-     * @param timing has how often members send heartbeats, and how long a node serves after its last word to the others. Nodes ask for the lease on connections of
-     *     their own, so the last word may be up to a heartbeat younger than the last bytes that Hazelcast has read
+     * @param timing provides the heartbeat interval and lease duration. Leases are renewed over separate connections,
+     *     so the last renewal may be up to one heartbeat later than the last bytes that Hazelcast read
      */
     HostLiveness(ClusterSettings.Timing timing, long nowNanos) {
         int heartbeatMillis = (int) TimeUnit.SECONDS.toMillis(timing.heartbeatIntervalSeconds());
@@ -62,30 +62,31 @@ final class HostLiveness {
         return TimeUnit.MILLISECONDS.toNanos(millis);
     }
 
-    /** Whether nothing has come from the member for so long that its machine is asked. */
+    /** Returns whether the member has been silent for long enough to probe its host. */
     boolean isSilent(long nowNanos) {
         return nowNanos - heardNanos > silentNanosMax;
     }
 
-    /** Whether a question waits for its answer. */
+    /** Returns whether a probe is pending. */
     boolean isAsking() {
         return asking;
     }
 
     /**
-     * Whether the member, which has left by now, may still serve its clients. It was silent before it left, so perhaps it was only cut off, and its lease is not over.
+     * Returns whether the departed member may still serve clients: it was silent before it left, so it may only be
+     * isolated, and its lease has not expired.
      */
     boolean mayServe(long nowNanos) {
         return lookedNanos - heardNanos >= silentNanosMin && nowNanos - heardNanos <= leaseNanos;
     }
 
     /**
-     * Looks at the member, several times a second.
+     * Polls the member's state. Call several times a second.
      *
-     * @param newReadMillis when the last bytes of the member came, as Hazelcast says. Only a change counts, since wall clocks jump
-     * @param answer what the machine has answered to the question
-     * @param inMajority whether this member hears more than half of all, itself included. If not, it may be the one that is cut off. Then it waits until the other's
-     *     lease is over, as its own is
+     * @param newReadMillis when Hazelcast last read from the member. Only changes matter, since wall clocks can jump
+     * @param answer the result of the pending probe
+     * @param inMajority whether this member hears from a majority, including itself. If not, it may be the isolated
+     *     one, and waits until the other member's lease has expired, like its own
      */
     Step look(long nowNanos, long newReadMillis, TcpProbe.Answer answer, boolean inMajority) {
         boolean stoodStill = nowNanos - lookedNanos > nanos(PAUSE_MILLIS_MAX);

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The large payloads of one message to a partition owner and of its answer. Hazelcast copies a message several times, so a transfer first reserves its bytes
- * from a budget of the whole node. Owned by the shard's loop.
+ * The large payloads of one request to a partition owner and of its response. Hazelcast copies a message several times,
+ * so a transfer first reserves its bytes from a node-wide budget. Confined to the shard's event loop.
  */
 final class LargeTransfer {
     /** A message carries this many bytes of large payloads, or those of one batch. */
@@ -42,7 +42,7 @@ final class LargeTransfer {
      * Adds a batch if the message and the budget have capacity for it.
      *
      * @param carried the batch's large payloads
-     * @param expectedBytes the size of the batch's answer if that is known to be large, else 0
+     * @param expectedBytes the size of the batch's response if that is known to be large, otherwise 0
      */
     boolean tryAdd(List<byte[]> carried, long expectedBytes) {
         carried.forEach(payloads::add);
@@ -62,7 +62,7 @@ final class LargeTransfer {
         return answerBytes > 0;
     }
 
-    /** Returns how much longer than usual the answer may take. Each batch's payloads are written to the log, shared or not. */
+    /** Returns the extra timeout for the response. Each batch's payloads are written to the log, shared or not. */
     long extraTimeoutMicros() {
         return (payloads.totalBytes() + answerBytes) / BYTES_PER_MICRO;
     }

@@ -6,11 +6,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets the next oldest member lead at once where the leading member dies together with others. Whoever is to lead asks all members first whether they
- * agree. Members that died, but were not missed when they were asked, never answer, and Hazelcast looks for that only every five seconds. For so long
- * nobody would take over what the dead members had owned. So this class takes the question back as soon as a member is missed.
+ * Speeds up the election of the next oldest member when the leader fails together with other members. The candidate
+ * asks all members to accept it. Members that died unnoticed never respond, and Hazelcast rechecks only every five
+ * seconds, during which their partitions have no owner. This class cancels the request to a member as soon as it is
+ * suspected.
  *
- * <p>Called on the cluster's thread.
+ * <p>Runs on the cluster thread.
  */
 final class LeaderFailover {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderFailover.class);
@@ -21,7 +22,7 @@ final class LeaderFailover {
         this.hazelcast = hazelcast;
     }
 
-    /** To be called again and again. Does something only while this member has begun to lead and the others have not all agreed. */
+    /** Call periodically. Has an effect only while this member is claiming leadership. */
     void look() {
         try {
             GridMember.of(hazelcast).giveUpMissed();

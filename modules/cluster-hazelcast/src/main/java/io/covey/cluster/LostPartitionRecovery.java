@@ -22,29 +22,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings back partitions whose replicas were all away at once. Their newest copies are on the disks of members that were down, or in the memory of
- * members that were on another side of a split. Runs on a thread of its own, once the cluster is formed.
+ * Recovers partitions whose replicas were all unavailable at the same time. Their newest data is on the disks of
+ * members that were down, or in the memory of members on another side of a split brain. Runs on its own thread once the
+ * cluster is formed.
  *
- * <p>A member that joins keeps the copies that it brings until the owners have them, or newer ones. Until then {@linkplain #counts its node does not
- * count}: with its vote a side of the cluster could get a majority that goes on with older buckets (ADR 0014).
+ * <p>A joining member keeps its recovered replicas until the owners have the same or newer versions. Until then
+ * {@linkplain #counts its node does not vote}, because it could give a quorum to a side that has stale buckets (ADR
+ * 0014).
  *
- * <p>Where a partition has no bucket at all, the oldest member decides whose copy is used. It waits until so many members are present that the newest
- * copy must be among theirs: all members that were ever here, less the number of backups that have everything that was acknowledged (ADR 0011).
+ * <p>If a partition has no bucket at all, the oldest member chooses the replica to use. It waits until enough members
+ * are present that one of them must have the newest: all known members minus the required backup count (ADR 0011).
  */
 final class LostPartitionRecovery {
     private static final String INVENTORY_PREFIX = "lost/inventory/";
     private static final String NAME_PREFIX = "lost/name/";
     private static final String PLAN = "lost/plan";
     private static final long PERIOD_MILLIS = 2_000;
-    /** The pause when no member has come or gone for {@link #SETTLED_NANOS}: buckets are lost with members only. */
+    /**
+     * The poll interval once membership has been stable for {@link #SETTLED_NANOS}. Buckets are only lost when members
+     * leave.
+     */
     private static final long SETTLED_PERIOD_MILLIS = 20_000;
 
     private static final long SETTLED_NANOS = TimeUnit.MINUTES.toNanos(2);
-    /** The pause while this node waits until it counts. Also after a member has come that may have a missing bucket, for {@link #HURRY_NANOS}. */
+    /**
+     * The poll interval while this node waits to vote, and for {@link #HURRY_NANOS} after a member joins that may have
+     * a missing bucket.
+     */
     static final long SOON_MILLIS = 100;
 
     private static final long HURRY_NANOS = TimeUnit.SECONDS.toNanos(30);
-    /** The log reports newer copies only after their owners have not taken them for this long. */
+    /** A warning is logged only after the owners have failed to adopt newer replicas for this long. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long REPORT_MILLIS = 30_000;
@@ -65,13 +73,13 @@ final class LostPartitionRecovery {
     private final RecoveredReplicas brought;
     private final Runnable counting;
     private final BooleanSupplier sameFormation;
-    /** How often this member has begun to go over to another side of a split. */
+    /** The number of split-brain merges that this member has started. */
     private final AtomicInteger merges = new AtomicInteger();
 
     private volatile boolean merging;
     private volatile long memberCameNanos = System.nanoTime();
     private volatile long memberWentNanos = System.nanoTime();
-    /** The number of merges after which the owners had all that this member had brought. */
+    /** The value of {@link #merges} when the owners last had all of this member's recovered replicas. */
     private volatile int broughtAfter = -1;
 
     private volatile boolean behind;
@@ -84,9 +92,9 @@ final class LostPartitionRecovery {
     private volatile int lost;
 
     /**
-     * @param departed hears of incarnations that a brought bucket knows and that are no members any more
-     * @param counting runs when this node begins to count: the owners have all that this member has brought
-     * @param sameFormation asked before brought copies are compared, since versions of different formations are unrelated
+     * @param departed receives the incarnations that a recovered bucket refers to and that are no longer members
+     * @param counting runs when the owners have all recovered replicas, so that this node may vote
+     * @param sameFormation checked before replicas are compared, since versions of different formations are unrelated
      */
     LostPartitionRecovery(
             HazelcastBuckets buckets,
@@ -112,7 +120,7 @@ final class LostPartitionRecovery {
                 new ReplicaInventories(hazelcast, INVENTORY_PREFIX, member -> String.valueOf(member.getUuid()));
     }
 
-    /** Begins; to be called when the cluster is formed. */
+    /** Starts the recovery thread. Call when the cluster is formed. */
     void start() {
         int merge = merges.get();
         if (!merging && brought.isEmpty()) {
@@ -134,7 +142,7 @@ final class LostPartitionRecovery {
         loop.start();
     }
 
-    /** A member has come. It may have a missing bucket, so this class looks more often for a while. */
+    /** Polls more often for a while, since the new member may have a missing bucket. */
     private void memberCame() {
         memberCameNanos = System.nanoTime();
         loop.soon();
@@ -157,7 +165,7 @@ final class LostPartitionRecovery {
         loop.stop();
     }
 
-    /** This member gives up its side of a split. It keeps its buckets until the owners have them or newer ones. Blocks for the partitions' threads. */
+    /** Retains this member's buckets before it abandons its side of a split brain. Blocks on the partition threads. */
     void merging() {
         merging = true;
         merges.incrementAndGet();
@@ -165,7 +173,7 @@ final class LostPartitionRecovery {
         brought.take();
     }
 
-    /** This member has joined the other side of the split. */
+    /** Records that this member has joined the other side of the split brain. */
     void merged() {
         status = COMPARING;
         merging = false;
@@ -173,31 +181,34 @@ final class LostPartitionRecovery {
     }
 
     /**
-     * Whether this node counts: all owners have the buckets that this member has brought, or newer ones. The end of a merge does not say so, since Hazelcast brings
-     * only the buckets that a member owned, and none after a failure. From any thread.
+     * Returns whether this node may vote: the owners have all its recovered replicas, or newer versions. A finished
+     * merge does not guarantee that, since Hazelcast merges only owned buckets, and none after a failure. Thread-safe.
      */
     boolean counts() {
         return !merging && broughtAfter == merges.get();
     }
 
-    /** Whether this member has newer copies than the owners and backups, and waits until these take them. From any thread. */
+    /** Returns whether this member is waiting for owners and backups to adopt its newer replicas. Thread-safe. */
     boolean brings() {
         return behind && !counts();
     }
 
-    /** Tells, in words, what this node waits for before it counts; the empty string once it counts. From any thread. */
+    /** Describes what this node waits for before it may vote, or returns the empty string. Thread-safe. */
     String status() {
         return counts() ? "" : status;
     }
 
-    /** The node was drained. Others have all its buckets, so recoveries do not wait for its disk any more. Blocks. */
+    /** Records that this node was drained, so that recoveries no longer wait for its disk. Blocks. */
     void leftForGood() {
         if (!storage.node().isEmpty()) {
             marks.delete(NAME_PREFIX + storage.node());
         }
     }
 
-    /** How many partitions have no bucket. Known to the oldest member, and to members with copies. From any thread. */
+    /**
+     * Returns the number of partitions without a bucket. Only the oldest member and members with recovered replicas
+     * know it. Thread-safe.
+     */
     int lost() {
         return lost;
     }
@@ -216,7 +227,7 @@ final class LostPartitionRecovery {
         }
         RecoveredReplicas.Found found = brought.look();
         if (merging || merges.get() != merge) {
-            return; // the answers were of another side of the split
+            return; // the responses came from the abandoned side of the split
         }
         lost = found.missing().size();
         Set<Integer> needed = new TreeSet<>(found.missing());
@@ -260,7 +271,7 @@ final class LostPartitionRecovery {
         }
     }
 
-    /** Reports the incarnations that brought buckets know and that are no members any more. */
+    /** Reports the incarnations that recovered buckets refer to and that are no longer members. */
     private void tellDeparted() {
         Set<Long> met = brought.met();
         Set<Long> present = membership.nodeIds().keySet();
@@ -279,8 +290,8 @@ final class LostPartitionRecovery {
     }
 
     /**
-     * Publishes which copies this member brings, even if there are none. The entry's name is the id that Hazelcast gives a member with each join: what a member told on
-     * one side of a split says nothing about the other side.
+     * Publishes this member's inventory, even if it is empty. The key is the member UUID, which changes with each join,
+     * because an inventory from one side of a split brain is not valid on the other.
      */
     private void tell(UUID self) {
         ReplicaInventory now = ReplicaInventory.of(storage, brought.all(), buckets.partitionCount());
@@ -299,7 +310,7 @@ final class LostPartitionRecovery {
         }
     }
 
-    /** Chooses a copy for each missing bucket. Decides anew each time, since members come, go and bring other copies. */
+    /** Chooses a replica for each missing bucket. The plan is recomputed each time, since membership changes. */
     private void plan(Set<Integer> missing) {
         List<String> waiting = new ArrayList<>();
         String[] sources = new String[buckets.partitionCount()];
@@ -364,7 +375,7 @@ final class LostPartitionRecovery {
         }
     }
 
-    /** How many members were not drained. */
+    /** Returns the number of members that were not drained. */
     private int serving() {
         return (int) hazelcast.getCluster().getMembers().stream()
                 .filter(member -> {
@@ -394,7 +405,7 @@ final class LostPartitionRecovery {
 
     private void restore(Set<Integer> missing, RecoveryPlan plan) {
         if (membership.nodeIds().size() < serving()) {
-            return; // not all members' incarnations are known, so nobody can tell yet which nodes are gone
+            return; // some incarnations are still unknown, so departed nodes cannot be identified yet
         }
         String self = String.valueOf(toldAs);
         for (RecoveredReplica copy : brought.all()) {

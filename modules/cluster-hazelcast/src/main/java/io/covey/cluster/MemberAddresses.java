@@ -22,8 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells Hazelcast the addresses at which other members may be. Hazelcast asks at the start, and when a side of a split looks for the others. Each time this class
- * looks the names up anew, and takes all addresses of a name. So the name of a headless service stands for all its present pods. From any thread.
+ * The Hazelcast discovery strategy. Hazelcast calls it at startup and when searching for the other side of a split
+ * brain. Each call resolves the names again and returns all their addresses, so the name of a headless service expands
+ * to its current pods. Thread-safe.
  */
 final class MemberAddresses extends AbstractDiscoveryStrategy {
     private static final long LOOKUP_PAUSE_MILLIS = 500;
@@ -35,8 +36,8 @@ final class MemberAddresses extends AbstractDiscoveryStrategy {
     private final InetAddress own;
 
     /**
-     * @param members {@code host:port}, or only {@code host}, which then has the same port as this member
-     * @param own this member's address. It reaches no address of the other family (IPv4 or IPv6), so these do not count
+     * @param members {@code host:port}, or {@code host} for the same port as this member
+     * @param own this member's address. Addresses of the other IP family are ignored, since it cannot reach them
      */
     MemberAddresses(ILogger logger, List<String> members, int defaultPort, InetAddress own) {
         super(logger, Map.of());
@@ -75,7 +76,7 @@ final class MemberAddresses extends AbstractDiscoveryStrategy {
         return addresses().stream().<DiscoveryNode>map(SimpleDiscoveryNode::new).toList();
     }
 
-    /** All addresses that DNS knows now. */
+    /** Resolves all member addresses. */
     Set<Address> addresses() {
         Set<Address> found = new LinkedHashSet<>();
         for (HostAndPort entry : entries) {
@@ -93,8 +94,8 @@ final class MemberAddresses extends AbstractDiscoveryStrategy {
     }
 
     /**
-     * Waits until DNS knows an address, for as long as that takes. Then waits up to {@code secondsMax} for more addresses, so that members that start together find
-     * each other at the first try.
+     * Waits indefinitely until DNS resolves one address, then up to {@code secondsMax} for more, so that members that
+     * start together find each other on the first attempt.
      *
      * @throws IllegalStateException when interrupted
      */

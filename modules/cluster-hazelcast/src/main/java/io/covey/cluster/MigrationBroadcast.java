@@ -9,19 +9,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the oldest member tell the others about each replica that has moved, at once. Hazelcast itself tells the destination only; the others hear of
- * ten moves together, or when the last one is done. Until then they refuse requests for these partitions, or send them to where the partition was, so
- * the first partition to move would be unavailable for as long as all of them take.
+ * Makes the oldest member publish the partition table after every migration. Hazelcast itself notifies only the
+ * destination, and the others after ten migrations or the last one. Until then they reject or misroute requests, so the
+ * first partition would be unavailable until all have migrated.
  *
- * <p>The message is the one that Hazelcast sends every 15 s by itself. Called on Hazelcast's event threads.
+ * <p>The message is the one that Hazelcast sends every 15 s anyway. Runs on Hazelcast's event threads.
  *
- * <p>This class also ends a pause that Hazelcast makes when a replica could not be moved, for example because its destination died. The pause takes
- * three to six seconds, in which nobody becomes the owner of what the dead member owned.
+ * <p>This class also cancels the pause of three to six seconds that Hazelcast takes after a failed migration, for
+ * example when the destination died. During that pause, the dead member's partitions would have no owner.
  */
 final class MigrationBroadcast {
     private static final Logger LOG = LoggerFactory.getLogger(MigrationBroadcast.class);
 
-    /** For so long after a member's end no such pause is waited for: moves that concern the member fail one after the other. */
+    /**
+     * Pauses are cancelled for this long after a member leaves, because its pending migrations fail one after another.
+     */
     private static final long UNPAUSED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final HazelcastInstance hazelcast;
@@ -34,7 +36,7 @@ final class MigrationBroadcast {
         GridMember.of(hazelcast).watchMoves(pace);
     }
 
-    /** A replica has moved. */
+    /** Publishes the partition table after a migration. */
     void moved(ReplicaMigrationEvent event) {
         LOG.debug(
                 "a replica has moved; partition={} replica={} millis={}",
@@ -48,14 +50,14 @@ final class MigrationBroadcast {
         }
     }
 
-    /** A member has left or died. */
+    /** Resumes migrations after a member has left or failed. */
     void memberLeft() {
         memberLeftNanos = System.nanoTime();
         pace.memberLeft();
         goOn();
     }
 
-    /** To be called again and again: lets the oldest member go on with what is left to do after a member's end. From any thread. */
+    /** Resumes paused migrations on the oldest member if a member left recently. Call periodically, from any thread. */
     void goOn() {
         if (System.nanoTime() - memberLeftNanos > UNPAUSED_NANOS) {
             return;

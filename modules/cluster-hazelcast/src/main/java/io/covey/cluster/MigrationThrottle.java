@@ -5,24 +5,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Lets clients through between two partitions that move. A partition is not served while it moves, and a client that publishes for many sessions
- * needs all partitions: where large buckets follow each other without a break, that client stands until the last one has moved. So the member that
- * leads the moves rests after each move for as long as it took.
+ * Pauses between partition migrations so that clients make progress. A migrating partition is unavailable, and a
+ * publish to many sessions needs all partitions, so back-to-back migrations of large buckets would stall it until the
+ * last one. The leader therefore pauses after each migration for as long as that took.
  *
- * <p>The member does not rest while any partition lacks a replica, after the end of a member or between the two steps of a move: nobody is served
- * there until the replica has come. For the same reason replicas that a member's end has cost come side by side, and all others one after the other. Called on
- * Hazelcast's threads; the thread that rests is the one that leads the moves and the promotion of backups.
+ * <p>There is no pause while any partition lacks a replica, after a member failure or between the two steps of a
+ * migration, because that partition is unavailable until it is repaired. For the same reason, lost replicas are rebuilt
+ * concurrently, and all other migrations run one at a time. Runs on Hazelcast's threads; the pausing thread is the one
+ * that coordinates migrations and backup promotion.
  */
 final class MigrationThrottle implements ReplicaMoveListener {
-    /** Moves that took less together are not worth a rest. */
+    /** Migrations that took less than this in total cause no pause. */
     private static final long WORK_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final long REST_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
-    /** For so long after a member's end missing replicas may come side by side. */
+    /** Missing replicas may be rebuilt concurrently for this long after a member leaves. */
     private static final long REPAIR_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
-    /** After so long a move counts as over. Hazelcast does not tell of the end of one that fails in an unforeseen way. */
+    /**
+     * A migration is assumed to be over after this long. Hazelcast does not report the end of one that fails
+     * unexpectedly.
+     */
     private static final long MOVE_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
 
     private final BooleanSupplier areAllServed;
@@ -33,9 +37,7 @@ final class MigrationThrottle implements ReplicaMoveListener {
     private int underWay;
     private long memberLeftNanos = System.nanoTime() - REPAIR_NANOS_MAX;
 
-    /**
-     * @param areAllServed whether every partition has all its replicas; from any thread
-     */
+    /** @param areAllServed whether every partition has all its replicas; must be thread-safe */
     MigrationThrottle(BooleanSupplier areAllServed) {
         this.areAllServed = areAllServed;
     }
@@ -52,7 +54,7 @@ final class MigrationThrottle implements ReplicaMoveListener {
         ended(System.nanoTime());
     }
 
-    /** How long to rest before the next replica moves. */
+    /** Returns how long to pause before the next migration. */
     synchronized long restNanos() {
         if (workNanos < WORK_NANOS_MIN || !areAllServed.getAsBoolean()) {
             return 0;
@@ -88,7 +90,7 @@ final class MigrationThrottle implements ReplicaMoveListener {
         await(nanos, areAllServed);
     }
 
-    /** Waits for so long while the condition holds. */
+    /** Waits up to the given time while the condition holds. */
     private void await(long nanos, BooleanSupplier condition) {
         long until = System.nanoTime() + nanos;
         try {
@@ -96,11 +98,11 @@ final class MigrationThrottle implements ReplicaMoveListener {
                 TimeUnit.NANOSECONDS.timedWait(this, left);
             }
         } catch (InterruptedException ending) {
-            Thread.currentThread().interrupt(); // the member ends
+            Thread.currentThread().interrupt(); // the member is shutting down
         }
     }
 
-    /** A member has left or died: what it owned waits for an heir behind the moves. From any thread. */
+    /** Interrupts the pause, since the departed member's partitions need a new owner. Thread-safe. */
     synchronized void memberLeft() {
         memberLeftNanos = System.nanoTime();
         notifyAll();

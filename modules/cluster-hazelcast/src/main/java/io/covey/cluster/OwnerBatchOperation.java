@@ -14,23 +14,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Carries the batches of one sender to all partitions that one thread of a member owns. The thread applies them one after the other, and one answer
- * to all goes back when every backup has answered (ADR 0010). A sender that gets no answer, or one that says unconfirmed, repeats the batch.
+ * Carries one sender's batches to all partitions on one partition thread of a member. The thread applies them in order,
+ * and a single response is sent when every backup has responded (ADR 0010). The sender retries a batch that gets no
+ * response or is unconfirmed.
  *
- * <p>Hazelcast finds the thread by the partition of the first batch.
+ * <p>Hazelcast selects the thread by the partition of the first batch.
  */
 final class OwnerBatchOperation extends MemberOperation {
-    /** So many batches at most: what the backups hold of them fits the bits of a long. */
+    /** The maximum number of batches, since backups confirm them as a bit mask in a long. */
     static final int BATCHES_MAX = Long.SIZE;
 
     private final List<Part> parts;
     private final boolean backReferences;
     private final boolean largeAnswer;
 
-    /** A batch and the partition that it is for. */
+    /** A batch and its target partition. */
     record Part(int partition, EncodedBatch batch) {}
 
-    /** For reading. */
+    /** For deserialization. */
     OwnerBatchOperation(int classId) {
         parts = new ArrayList<>();
         backReferences = false;
@@ -43,13 +44,14 @@ final class OwnerBatchOperation extends MemberOperation {
 
     /**
      * @param backReferences whether a payload that several batches share is sent once
-     * @param largeAnswer whether the sender has reserved memory for an answer that was {@link BatchResponse.Oversized} before
+     * @param largeAnswer whether the sender has reserved memory for a response that was {@link BatchResponse.Oversized}
+     *     before
      */
     OwnerBatchOperation(List<Part> parts, boolean backReferences, boolean largeAnswer) {
         this.backReferences = backReferences;
         this.largeAnswer = largeAnswer;
         this.parts = parts;
-        onThreadOf(parts.get(0).partition); // where each batch is checked by itself
+        onThreadOf(parts.get(0).partition); // begin() checks each batch's partition
     }
 
     @Override

@@ -19,23 +19,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves the partitions of this member to other members while the node goes on serving. One partition moves after the other, and clients are served
- * where the partition is until then. A member that has handed over everything can end without anybody noticing.
+ * Migrates this member's partitions to other members while the node keeps serving. Partitions migrate one at a time.
+ * Once all have, the member can stop without affecting clients.
  *
- * <p>From any thread.
+ * <p>Thread-safe.
  */
 public final class PartitionDrain {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionDrain.class);
 
     private static final String LEAVING_PREFIX = "leaving/";
 
-    /** All nodes that may leave are in one entry, so that two that ask at the same time cannot both miss the other. */
+    /** All nodes that may leave share one map entry, so that two concurrent drains cannot miss each other. */
     private static final String ADMITTED = "leaving";
 
     private static final String SEPARATOR = ",";
     private static final long ADMISSION_NANOS_MAX = 20_000_000_000L;
     private static final long ADMISSION_PAUSE_MILLIS = 200;
-    /** After so long, no node that has announced its end is still there. */
+    /** The time to live of a leave announcement. The node is certainly gone by then. */
     private static final int ANNOUNCED_HOURS = 24;
 
     private static final long REGISTRY_MILLIS_MAX = 2_000;
@@ -67,19 +67,19 @@ public final class PartitionDrain {
     }
 
     /**
-     * Tells the others that this member is about to leave. When all nodes stop at once, none of them then waits until others take its buckets. Blocks for up to
-     * two seconds.
+     * Announces that this member is about to leave, so that nodes that stop together do not wait for each other to take
+     * their buckets. Blocks for up to two seconds.
      */
     public void announce() {
         answer(registry.setAsync(LEAVING_PREFIX + nodeId, true, ANNOUNCED_HOURS, TimeUnit.HOURS));
     }
 
     /**
-     * Announces that this member leaves, but only where enough others stay to take its partitions. Members that have announced their own leaving before do not count
-     * as staying. Blocks for up to half a minute.
+     * Announces that this member is leaving, but only if enough others remain to take its partitions. Members that have
+     * announced their own departure do not count. Blocks for up to half a minute.
      *
-     * @param heirsMin how many others must stay
-     * @return why this member must not leave; the empty string where it may
+     * @param heirsMin how many other members must remain
+     * @return why this member must not leave, or the empty string if it may
      * @throws InterruptedException when interrupted
      */
     public String announce(int heirsMin) throws InterruptedException {
@@ -106,14 +106,17 @@ public final class PartitionDrain {
                     return "";
                 }
             } catch (HazelcastException unknown) {
-                last = unknown; // the next try reads whether the entry has changed
+                last = unknown; // the next attempt reads whether the entry changed
             }
             Thread.sleep(ADMISSION_PAUSE_MILLIS);
         } while (System.nanoTime() - limit < 0);
         return "the other nodes could not be asked whether they stay" + (last == null ? "" : ": " + last.getClass());
     }
 
-    /** How many nodes the cluster counts that will take partitions, but do not yet: they are down, or have just joined. Blocks. */
+    /**
+     * Returns the number of nodes that will take partitions but cannot yet, because they are down or have just joined.
+     * Blocks.
+     */
     public int missing() {
         try {
             Set<String> admitted = nodes(registry.get(ADMITTED));
@@ -132,7 +135,7 @@ public final class PartitionDrain {
                 : new TreeSet<>(Arrays.asList(listed.toString().split(SEPARATOR, -1)));
     }
 
-    /** How many other members can take partitions and are not about to leave. Blocks for up to two seconds for each. */
+    /** Returns the number of other data members that are not leaving. Blocks for up to two seconds per member. */
     public int heirs() {
         return heirs(nodes(answer(registry.getAsync(ADMITTED))));
     }
@@ -146,7 +149,7 @@ public final class PartitionDrain {
                 && !Boolean.TRUE.equals(answer(registry.getAsync(LEAVING_PREFIX + id(other))));
     }
 
-    /** @param lite whether those without partitions: they have just joined, or are leaving */
+    /** @param lite true for lite members, which have just joined or are leaving; false for data members */
     private Stream<Member> others(boolean lite) {
         return hazelcast.getCluster().getMembers().stream()
                 .filter(member -> !member.localMember() && member.isLiteMember() == lite);
@@ -168,8 +171,8 @@ public final class PartitionDrain {
     }
 
     /**
-     * Begins to move the partitions, unless they are moving already. Hazelcast refuses that for a moment after another member has ended, so the hand-over tries again
-     * for some seconds.
+     * Starts the migration unless it is running. Hazelcast rejects it briefly after another member has left, so it is
+     * retried for some seconds.
      */
     public synchronized void begin() {
         promotion.stopped();
@@ -204,7 +207,7 @@ public final class PartitionDrain {
         LOG.warn("the partitions could not be handed over: {}", refusal);
     }
 
-    /** Blocks until all partitions have moved. Returns why Hazelcast refuses, or the empty string. */
+    /** Blocks until all partitions have migrated. Returns why Hazelcast rejected the request, or the empty string. */
     private String tryToMove() {
         // An earlier attempt may have succeeded although it threw.
         if (!hazelcast.getCluster().getLocalMember().isLiteMember()) {
@@ -219,30 +222,30 @@ public final class PartitionDrain {
         return "";
     }
 
-    /** How often Hazelcast has refused. */
+    /** Returns how often Hazelcast has rejected the request. */
     int refusals() {
         return refusals.get();
     }
 
-    /** How many partitions have a copy here. */
+    /** Returns the number of partitions with a replica on this member. */
     public int partitionsHere() {
         return replicas.heldHere();
     }
 
-    /** Why the hand-over failed; the empty string where it did not, or has not ended. */
+    /** Returns why the drain failed, or the empty string if it succeeded or is still running. */
     public String failure() {
         return failure;
     }
 
-    /** Whether this member has no partition and takes none. */
+    /** Returns whether this member holds no partitions and accepts none. */
     public boolean isWithoutData() {
         Member here = hazelcast.getCluster().getLocalMember();
         return here.isLiteMember() && replicas.heldHere() == 0;
     }
 
     /**
-     * Tells, in words, how many partitions lack copies at the other members. The empty string where none does, or where there are too few members for all copies.
-     * Blocks for up to two seconds.
+     * Describes how many partitions are under-replicated on the other members. Returns the empty string if none is, or
+     * if there are too few members for all replicas. Blocks for up to two seconds.
      */
     public String behind() {
         long others = hazelcast.getCluster().getMembers().stream()

@@ -24,19 +24,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells a member's partition threads about the node around them: its incarnation, its right to change buckets, the members, the disk. Each member has one, in its
- * user context. The cluster's thread writes these values and partitions' threads read them.
+ * The node state that partition threads need: incarnation, term, members and storage. Each member has one instance, in
+ * its Hazelcast user context. The cluster thread writes these values and partition threads read them.
  */
 final class PartitionHost {
     static final String CONTEXT_KEY = "covey.partition-host";
 
-    /** The right of a member whose node holds no lease: none. */
+    /** The term function of a node without a lease, which may not change buckets. */
     static final LongUnaryOperator NO_BUCKET_TERM = departure -> ApplyContext.NO_TERM;
 
-    /** How often the log reports a missing bucket. */
+    /** How often a missing bucket is logged. */
     private static final long MISSING_REPORT_MILLIS = 30_000;
 
-    /** A batch of this size is written at once. Otherwise the log's buffer would hold a large message once for each partition that gets the message. */
+    /**
+     * A batch of this size is flushed immediately. Otherwise the log buffer would hold one copy of a large message per
+     * partition.
+     */
     private static final int LARGE_BATCH_BYTES = 16 << 10;
 
     /** Twelve buckets may move concurrently, in about five copies each. So each may contain this fraction of the heap in large payloads. */
@@ -92,18 +95,18 @@ final class PartitionHost {
         places = known;
     }
 
-    /** Where the buckets are; null until this member knows it. */
+    /** Returns the partition locator, or null while the member is starting. */
     @Nullable
     PartitionLocator places() {
         return places;
     }
 
-    /** This member has joined the cluster, and knows its time. */
+    /** Records that this member has joined the cluster, so that the cluster time is known. */
     void joined(HazelcastInstance hazelcast) {
         member = GridMember.of(hazelcast);
     }
 
-    /** This member; a field after {@link #joined}, since each batch needs it several times. */
+    /** Returns this member. It is cached after {@link #joined}, since each batch needs it several times. */
     private GridMember here(HazelcastInstance hazelcast) {
         GridMember known = member;
         return known == null ? GridMember.of(hazelcast) : known;
@@ -114,22 +117,22 @@ final class PartitionHost {
         return known == null ? ProcessClock.time().millis() : known.clusterMillis() + aheadMillis;
     }
 
-    /** The cluster's time. */
+    /** Returns the cluster clock. */
     SteadyClock clock() {
         return clock;
     }
 
-    /** Sets how far the cluster's time is ahead of Hazelcast's. To be called while the node does not serve. */
+    /** Sets the offset of the cluster time from Hazelcast's time. Call only while the node is not serving. */
     void setTimeAhead(long millis) {
         aheadMillis = millis;
     }
 
-    /** How far the cluster's time is ahead of Hazelcast's. */
+    /** Returns the offset of the cluster time from Hazelcast's time. */
     long timeAhead() {
         return aheadMillis;
     }
 
-    /** The configured number of backups. */
+    /** Returns the configured backup count. */
     int backupCount() {
         return backupCount;
     }
@@ -146,7 +149,7 @@ final class PartitionHost {
         return incarnation;
     }
 
-    /** Another incarnation begins; it has no lease yet. */
+    /** Starts a new incarnation, which has no lease yet. */
     void begin(long next) {
         bucketTerm = NO_BUCKET_TERM;
         incarnation = next;
@@ -158,8 +161,9 @@ final class PartitionHost {
     }
 
     /**
-     * The term under which this member may change the buckets that it owns; {@link ApplyContext#NO_TERM} while it may not [serves while it belongs]. When a member ends,
-     * Hazelcast makes this one the owner of its partitions before {@link #setMembers} is called. So this method also compares with Hazelcast's present list.
+     * Returns the term under which this member may change the buckets that it owns, or {@link ApplyContext#NO_TERM}
+     * [serves while it belongs]. When a member fails, Hazelcast transfers its partitions before {@link #setMembers} is
+     * called, so this method also checks Hazelcast's current member list.
      */
     private long term(HazelcastInstance hazelcast) {
         Members known = members;
@@ -176,12 +180,12 @@ final class PartitionHost {
     }
 
     /**
-     * The members at the last look.
+     * The members at the last poll.
      *
-     * @param incarnations of their nodes, ascending
-     * @param departure the number of the view with the newest departure; 0 before the first
-     * @param listVersion the version of Hazelcast's list, read before the list
-     * @param ids the members in Hazelcast's list
+     * @param incarnations the incarnations of their nodes, in ascending order
+     * @param departure the number of the latest view in which a member departed, or 0
+     * @param listVersion the version of Hazelcast's member list, read before the list
+     * @param ids the UUIDs in Hazelcast's member list
      */
     @SuppressWarnings("ArrayRecordComponent") // it is read for each batch, and never changed
     record Members(long[] incarnations, long departure, int listVersion, List<UUID> ids) {
@@ -194,7 +198,7 @@ final class PartitionHost {
         }
     }
 
-    /** The circumstances under which this member, as the owner, applies a batch at this moment. */
+    /** Returns the context in which this member, as the owner, applies a batch now. */
     private ApplyContext standing(HazelcastInstance hazelcast, int partition, Batch batch) {
         Members present = members;
         return new ApplyContext(
@@ -216,7 +220,7 @@ final class PartitionHost {
         return load;
     }
 
-    /** Takes partitions that have no replica here any more off the {@link BucketLoad}. */
+    /** Removes partitions from the {@link BucketLoad} that no longer have a replica here. */
     void forgetGone(HazelcastInstance hazelcast) {
         for (int partition = 0; partition < missingReportedAt.length(); partition++) {
             if (!isReplica(hazelcast, partition)) {
@@ -225,7 +229,7 @@ final class PartitionHost {
         }
     }
 
-    /** Applies a batch as the partition's owner, on the partition's thread. Halts the node where that fails half-way. */
+    /** Applies a batch as the owner, on the partition thread. Halts the node if that fails partway. */
     BatchOutcome apply(HazelcastInstance hazelcast, int partition, Bucket bucket, EncodedBatch carried) {
         Batch batch = carried.batch();
         if (!storage.isWritable(partition, bucket)) {
@@ -239,23 +243,26 @@ final class PartitionHost {
             }
             return outcome;
         } catch (RuntimeException | Error defect) {
-            // The bucket may have changed without a new version, so nobody would notice that the replicas differ.
+            // The bucket may have changed without a new version, so the replicas would diverge undetected.
             halt(partition, defect);
             throw defect;
         }
     }
 
-    /** Whether as many backups as required are assigned to present members. Hazelcast skips unassigned backups and reports success. */
+    /**
+     * Returns whether the required number of backups is assigned to current members. Hazelcast skips unassigned backups
+     * and reports success.
+     */
     boolean replicasPresent(HazelcastInstance hazelcast, int partition) {
         return replicasPresent(hazelcast, partition, backupsRequired);
     }
 
-    /** Whether as many backups as configured are assigned to present members. */
+    /** Returns whether the configured number of backups is assigned to current members. */
     boolean allReplicasPresent(HazelcastInstance hazelcast, int partition) {
         return replicasPresent(hazelcast, partition, backupCount);
     }
 
-    /** The same for every partition. */
+    /** Returns whether {@link #allReplicasPresent} holds for every partition. */
     boolean areAllReplicasPresent(HazelcastInstance hazelcast) {
         for (int partition = 0; partition < missingReportedAt.length(); partition++) {
             if (!allReplicasPresent(hazelcast, partition)) {
@@ -275,7 +282,10 @@ final class PartitionHost {
         return true;
     }
 
-    /** Adds a batch that a replica here has applied to the journal. Returns whether the batch may be confirmed after {@link #flush}. On the partition's thread. */
+    /**
+     * Appends an applied batch to the journal. Returns whether the batch may be confirmed after {@link #flush}. Runs on
+     * the partition thread.
+     */
     boolean note(int partition, Bucket bucket, ReplicationStep step, EncodedBatch batch) {
         BucketJournal journal = storage.journal();
         if (!journal.isEnabled()) {
@@ -290,20 +300,26 @@ final class PartitionHost {
                 && (logged.length() < LARGE_BATCH_BYTES || journal.flush());
     }
 
-    /** Writes all noted batches with one system call. Returns whether they may be confirmed [written before it is answered]. */
+    /**
+     * Writes all appended batches with one system call. Returns whether they may be confirmed
+     * [written before it is answered].
+     */
     boolean flush() {
         return storage.journal().flush();
     }
 
-    /** Whether this member is owner or backup of a partition. Hazelcast assigns further replicas, beyond the backup count; these hold no bucket. */
+    /**
+     * Returns whether this member is the owner or a backup of a partition. Hazelcast also assigns replica indexes
+     * beyond the backup count, which hold no bucket.
+     */
     boolean isReplica(HazelcastInstance hazelcast, int partition) {
         int replica = here(hazelcast).replicaHere(partition);
         return replica >= 0 && replica <= backupCount;
     }
 
     /**
-     * Whether the owner may confirm a batch that it has applied under this assignment: the node still holds its lease, and the replicas are still at the same
-     * members, all of them present [acknowledged means kept, serves while it belongs].
+     * Returns whether the owner may confirm a batch that it applied under this assignment: the node still holds its
+     * lease, and the replicas are present and have not migrated [acknowledged means kept, serves while it belongs].
      */
     boolean stillStands(HazelcastInstance hazelcast, int partition, int assignmentVersion) {
         return mayOwn(hazelcast)
@@ -311,12 +327,12 @@ final class PartitionHost {
                 && assignmentVersion(hazelcast, partition) == assignmentVersion;
     }
 
-    /** The version of a partition's assignment to members. It grows with each change. */
+    /** Returns the version of a partition's replica assignment, which grows with each change. */
     int assignmentVersion(HazelcastInstance hazelcast, int partition) {
         return here(hazelcast).assignmentVersion(partition);
     }
 
-    /** A batch has come for a partition that this member owns without having its bucket. */
+    /** Handles a batch for an owned partition that has no bucket. */
     void missing(int partition, @Nullable BucketHolder holder) {
         if (holder != null && holder.isDiscarded()) {
             discarded(partition);
@@ -341,8 +357,8 @@ final class PartitionHost {
     }
 
     /**
-     * This member has become the owner of a partition whose bucket it had discarded as a backup. A member with a disk halts: the disk has all that it had confirmed,
-     * and the member comes back with that.
+     * Handles becoming the owner of a partition whose bucket this member discarded as a backup. A member with a disk
+     * halts, and recovers everything that it confirmed when it restarts.
      */
     void discarded(int partition) {
         if (storage.journal().isEnabled()) {
@@ -353,7 +369,7 @@ final class PartitionHost {
         }
     }
 
-    /** Whether this member has discarded its bucket and would come back with it from its disk, see {@link #discarded}. */
+    /** Returns whether this member discarded its bucket and would recover it from disk; see {@link #discarded}. */
     boolean comesBack(@Nullable BucketHolder holder) {
         return holder != null && holder.isDiscarded() && storage.journal().isEnabled();
     }

@@ -10,8 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows at which member, and on which of its threads, each bucket and each backup is. All that goes to the same {@link Place} can go in one message. From any
- * thread, except where a method says otherwise.
+ * Finds the member and partition thread of each replica. Everything for the same {@link Place} can share one message.
+ * Thread-safe unless a method notes otherwise.
  */
 final class PartitionLocator {
     private final GridMember member;
@@ -26,12 +26,14 @@ final class PartitionLocator {
         this.buckets = buckets;
     }
 
-    /** This member. */
+    /** Returns the local member. */
     GridMember member() {
         return member;
     }
 
-    /** Where a replica is; the owner has index 0. Null where the replica is not assigned to a present member. */
+    /**
+     * Returns the location of a replica, where index 0 is the owner, or null if it is not assigned to a current member.
+     */
     @Nullable
     Place replica(int partition, int index) {
         Member there = member.replica(partition, index);
@@ -42,22 +44,22 @@ final class PartitionLocator {
         return new Place(there.getAddress(), partition % count);
     }
 
-    /** A member has left: forgets how many threads members have. */
+    /** Clears the cached thread counts after a member has left. */
     void memberLeft() {
         threads.clear();
     }
 
-    /** Whether this member owns the partition, and the partition is not about to move. */
+    /** Returns whether this member owns the partition and it is not migrating. */
     boolean isServedHere(int partition) {
         return member.isOwner(partition) && !member.isMoving(partition);
     }
 
-    /** Whether this member is assigned a backup of the partition. */
+    /** Returns whether this member is assigned a backup of the partition. */
     boolean isBackupHere(int partition) {
         return member.replicaHere(partition) > 0;
     }
 
-    /** The partition's entry at this member, or null. On the partition's thread only. */
+    /** Returns the partition's local entry, or null. Must run on the partition thread. */
     @Nullable
     BucketHolder holder(int partition) {
         return (BucketHolder) buckets.value(partition);

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The other members, as far as large payloads are concerned. Thread-safe. */
+/** Fetches large payloads from other members. Thread-safe. */
 final class PayloadPeers implements BucketTransfer.Members {
     /** A partition's thread waits this long for one chunk. */
     private static final long CHUNK_SECONDS_MAX = 10;

@@ -6,14 +6,17 @@ import io.covey.grid.MemberQuery;
 import java.io.IOException;
 import java.util.Objects;
 
-/** Requests one chunk of a payload that a member has named in a bucket ({@link BucketTransfer}). The answer is empty if the member no longer has it. */
+/**
+ * Requests one chunk of a payload that a member has referenced in a bucket ({@link BucketTransfer}). The response is
+ * empty if the member no longer has it.
+ */
 final class PayloadQuery extends MemberQuery {
     static final int CHUNK_BYTES = 1 << 20;
 
     private String digest;
     private int offset;
 
-    /** For reading. */
+    /** For deserialization. */
     PayloadQuery() {
         this("", 0);
     }

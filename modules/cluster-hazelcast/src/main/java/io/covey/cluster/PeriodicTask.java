@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a task again and again on a thread of its own, until somebody stops it or the member ends. */
+/** Runs a task periodically on its own thread, until it is stopped or the member shuts down. */
 final class PeriodicTask {
     private static final Logger LOG = LoggerFactory.getLogger(PeriodicTask.class);
 
@@ -21,12 +21,12 @@ final class PeriodicTask {
     private final Semaphore due = new Semaphore(0);
     private volatile boolean stopped;
 
-    /** @param name of the thread */
+    /** @param name the thread name */
     PeriodicTask(String name, long periodMillis, Task task) {
         this(name, () -> periodMillis, task);
     }
 
-    /** @param periodMillis the pause, asked anew after each run */
+    /** @param periodMillis the delay between runs, read again after each run */
     PeriodicTask(String name, LongSupplier periodMillis, Task task) {
         this.name = name;
         this.periodMillis = periodMillis;
@@ -40,12 +40,12 @@ final class PeriodicTask {
         thread.start();
     }
 
-    /** Ends the thread after the current run. */
+    /** Stops the thread after the current run. */
     void stop() {
         stopped = true;
     }
 
-    /** Runs the task again as soon as the current run has ended. From any thread. */
+    /** Runs the task again as soon as the current run has finished. Thread-safe. */
     void soon() {
         due.release();
     }

@@ -10,13 +10,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether the process of a member that left has ended. A member that was only cut off serves its clients until its lease is over, and the others wait for
- * that. An ended process serves nobody: its operating system closes its connections, and refuses new ones at its port.
+ * Detects whether the process of a departed member has exited. An isolated member serves clients until its lease
+ * expires, so the others must wait for that. They need not wait if the process has exited, which shows as a refused
+ * connection to its port.
  *
- * <p>Called on the cluster's thread.
+ * <p>Runs on the cluster thread.
  */
 final class ProcessExitProbe {
-    /** A refusal comes at once. Java cannot tell a later one from the silence of a machine that is out of reach. */
+    /** A refusal arrives immediately. Java cannot distinguish a later one from a timeout on an unreachable host. */
     private static final long ANSWER_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(ProcessExitProbe.class);
@@ -26,12 +27,12 @@ final class ProcessExitProbe {
 
     private record Asked(TcpProbe question, long atNanos) {}
 
-    /** @param ended takes each incarnation whose process has ended */
+    /** @param ended receives each incarnation whose process has exited */
     ProcessExitProbe(LongConsumer ended) {
         this.ended = ended;
     }
 
-    /** A member left; this was the incarnation of its node. */
+    /** Starts a probe for a departed member. */
     void left(Member member, long incarnation) {
         try {
             Asked before =
@@ -45,7 +46,7 @@ final class ProcessExitProbe {
         look();
     }
 
-    /** To be called several times a second. */
+    /** Checks the pending probes. Call several times a second. */
     void look() {
         asked.entrySet().removeIf(entry -> {
             Asked one = entry.getValue();

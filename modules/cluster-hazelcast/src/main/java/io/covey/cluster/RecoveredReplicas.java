@@ -18,14 +18,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The copies of buckets that this member has brought into the cluster: from its disk, and from a side of a split that it has given up. The member
- * keeps a copy until the owner and the backups of the partition have that copy or a newer one. Where theirs is older, the member gives them its own;
- * the newer copy always wins whole, as in each merge.
+ * The replicas that this member brings into the cluster, from its disk or from an abandoned side of a split brain. A
+ * replica is kept until the partition's owner and backups have the same or a newer version. If theirs is older, it is
+ * replaced completely, as in any merge.
  *
- * <p>Owned by the thread of {@link LostPartitionRecovery}.
+ * <p>Confined to the thread of {@link LostPartitionRecovery}.
  */
 final class RecoveredReplicas {
-    /** An owner that is expelled, since it stands still, answers no more; then another one does. */
+    /** Long enough for a stalled owner to be expelled and for its successor to respond. */
     private static final long ANSWER_SECONDS_MAX = 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(RecoveredReplicas.class);
@@ -34,14 +34,14 @@ final class RecoveredReplicas {
     private final ClusterStorage storage;
     private final SplitBrainReplicas split = new SplitBrainReplicas();
 
-    /** Of buckets that were brought: the node incarnations that they know. */
+    /** The incarnations that the restored buckets refer to. */
     private final Set<Long> met = new TreeSet<>();
 
     /**
-     * What the owners have.
+     * The result of a comparison with the owners.
      *
      * @param missing partitions that have no bucket
-     * @param behind partitions whose owner or backups do not have what this member has brought
+     * @param behind partitions whose owner or backups are older than this member's replica
      */
     record Found(Set<Integer> missing, Set<Integer> behind) {}
 
@@ -51,18 +51,19 @@ final class RecoveredReplicas {
     }
 
     /**
-     * Keeps what this member holds, because it gives up its side of a split. Blocks for the partitions' threads, so it must not run on one of them.
+     * Retains this member's buckets before it abandons its side of a split brain. Blocks on the partition threads, so
+     * it must not run on one.
      */
     void take() {
         split.take(buckets);
     }
 
-    /** Whether this member has brought nothing that the cluster still needs. From any thread. */
+    /** Returns whether this member has no recovered replica that the cluster still needs. Thread-safe. */
     boolean isEmpty() {
         return storage.copies().isEmpty() && split.held().isEmpty();
     }
 
-    /** The newest brought copy of each partition; an empty list where this member has brought none. */
+    /** Returns the newest recovered replica of each partition, or an empty list if there are none. */
     List<RecoveredReplica> all() {
         Map<Integer, Bucket> ofSplit = split.held();
         List<RecoveredReplica> ofDisk = storage.copies();
@@ -81,21 +82,21 @@ final class RecoveredReplicas {
         return all;
     }
 
-    /** The incarnations of nodes that are named in the buckets which this member has given to their owners. */
+    /** Returns the incarnations referred to by the buckets that this member has sent to their owners. */
     Set<Long> met() {
         return met;
     }
 
-    /** Drops the copies of all partitions but these: the cluster has the others. */
+    /** Releases the replicas of all other partitions, which the cluster already has. */
     void releaseExcept(Set<Integer> needed) {
         storage.releaseExcept(needed);
         split.releaseExcept(needed);
     }
 
     /**
-     * Looks what the owners have, and brings them what is newer here. Blocks while owners do not answer, within a bound.
+     * Compares versions with the owners and sends them the replicas that are newer here. Blocks, with a timeout.
      *
-     * @throws IllegalStateException where one does not answer, for now
+     * @throws IllegalStateException if an owner does not respond; the caller retries
      * @throws InterruptedException when interrupted
      */
     Found look() throws InterruptedException {
@@ -130,7 +131,7 @@ final class RecoveredReplicas {
             return asked.get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (ExecutionException notConfirmed) {
             if (notConfirmed.getCause() instanceof IndeterminateOperationStateException) {
-                return CompareReplicasProcessor.BEHIND; // a backup is: what is brought goes to the backups, too
+                return CompareReplicasProcessor.BEHIND; // a backup is behind; the restore also updates backups
             }
             throw new IllegalStateException("partition " + partition + " cannot be asked for now", notConfirmed);
         } catch (TimeoutException late) {
@@ -139,9 +140,10 @@ final class RecoveredReplicas {
     }
 
     /**
-     * Gives owner and backups a copy, unless they have a newer one; whether they have it now. The nodes that it knows are {@link #met} then.
+     * Sends a replica to the owner and backups, and returns whether they now have that version or a newer one.
+     * {@link #met} then includes the incarnations that it refers to.
      *
-     * @param told what the log says of it
+     * @param told the message to log
      */
     boolean bring(RecoveredReplica copy, String told) {
         Bucket bucket = BucketProcessor.given(copy.bucket());

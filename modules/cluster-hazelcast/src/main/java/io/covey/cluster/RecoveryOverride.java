@@ -5,11 +5,12 @@ import com.hazelcast.config.MemberAttributeConfig;
 import java.util.Collection;
 
 /**
- * What the operator lets a recovery go on without. The oldest member leads a recovery, but a rolling update gives it the operator's configuration last, and
- * waits before that until a younger member is ready. So the word of every member counts. Each tells its own as attributes, which are gone with the member.
+ * The operator's permission to recover with incomplete data. The oldest member leads a recovery, but a rolling update
+ * reconfigures it last, and only after a younger member is ready. The setting of any member therefore applies. Members
+ * publish it as attributes, which disappear with the member.
  *
- * @param members how many members' disks are enough; 0 for all
- * @param salvage whether damaged copies may be used, and partitions without a copy may begin empty
+ * @param members how many members' disks suffice; 0 for all
+ * @param salvage whether damaged replicas may be used, and partitions without a replica may start empty
  */
 record RecoveryOverride(int members, boolean salvage) {
     private static final String MEMBERS = "covey.recovery-members";
@@ -19,7 +20,7 @@ record RecoveryOverride(int members, boolean salvage) {
         attributes.setAttribute(MEMBERS, Integer.toString(members)).setAttribute(SALVAGE, Boolean.toString(salvage));
     }
 
-    /** What any of these members allows. */
+    /** Returns the most permissive combination of these members' overrides. */
     static RecoveryOverride of(Collection<Member> members) {
         int fewest = members.stream()
                 .map(member -> member.getAttribute(MEMBERS))

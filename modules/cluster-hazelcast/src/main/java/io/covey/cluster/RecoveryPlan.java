@@ -12,16 +12,16 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Says which member gives each partition its bucket again, after all members were down: the one whose copy has the highest version.
+ * Assigns each partition the member that restores it after a full cluster restart: the one with the highest version.
  *
- * @param formation the formation of the cluster that the disks belong to
- * @param sources for each partition the id of the node with the copy; the empty string where the partition begins empty
- * @param earlier the incarnations of nodes that the copies know; all of them are gone
+ * @param formation the cluster formation that the disks belong to
+ * @param sources per partition, the id of the source node, or the empty string if the partition starts empty
+ * @param earlier the incarnations that the replicas refer to, all of which are gone
  */
 record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) {
     private static final int CAPACITY = 4096;
 
-    /** There is no plan yet. The message tells the operator why, and what to do. */
+    /** No plan can be made yet. The message gives the operator the reason and the remedy. */
     static final class NotYet extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -47,12 +47,12 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
     }
 
     /**
-     * Which copies are enough for a plan.
+     * The conditions that a plan must meet.
      *
-     * @param expectedMembers how many members had data, without those that were drained
-     * @param recoveryMembers how many of these members are enough; 0 for all
-     * @param backupsRequired how many disks beside the owner's have every acknowledged message
-     * @param salvage whether the plan may use damaged copies where no sound one is left
+     * @param expectedMembers how many members had data, excluding drained ones
+     * @param recoveryMembers how many of these members suffice; 0 for all
+     * @param backupsRequired how many disks besides the owner's have every acknowledged message
+     * @param salvage whether a damaged replica may be used if no intact one is left
      */
     record Rules(int expectedMembers, int recoveryMembers, int backupsRequired, boolean salvage) {
         int membersNeeded() {
@@ -61,7 +61,7 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
     }
 
     /**
-     * Makes the plan from the inventories of the present members, the oldest first.
+     * Creates a plan from the inventories of the current members, oldest first.
      *
      * @throws NotYet with the reason to wait
      */
@@ -107,17 +107,17 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
                         : " and LOSES DATA: the sessions and acknowledged messages that only the missing members have");
     }
 
-    /** Leaves out nodes that were drained. One that is back must not count in place of a member that is missing. */
+    /** Excludes drained nodes. One that has returned must not count in place of a missing member. */
     static Map<String, ReplicaInventory> counted(Map<String, ReplicaInventory> inventories) {
         Map<String, ReplicaInventory> counted = new LinkedHashMap<>(inventories);
         counted.values().removeIf(ReplicaInventory::left);
         return counted;
     }
 
-    /** How many of these members had data of the cluster. A new member, or one with a new disk, had none. */
+    /** Returns how many of these members hold data of the cluster. A new member, or one with a new disk, holds none. */
     private static int holders(Map<String, ReplicaInventory> counted) {
-        // Where all members ended before any of them knew that the cluster was formed, nobody has written anything.
-        // Then a disk may lack the formation although it belongs to the cluster.
+        // If all members stopped before formation completed, no data was written, and a disk may lack the formation id
+        // although it belongs to the cluster.
         boolean used = counted.values().stream().anyMatch(disk -> disk.agreed() != 0);
         return (int) counted.values().stream()
                 .filter(disk -> !used || !disk.formation().isEmpty())
@@ -154,9 +154,10 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
     }
 
     /**
-     * The member with a partition's newest copy; the empty string where no member has one and the partition may begin empty.
+     * Returns the member with a partition's newest replica, or the empty string if there is none and the partition may
+     * start empty.
      *
-     * @throws NotYet where the rules forbid the only copies that are there
+     * @throws NotYet if the rules forbid using the available replicas
      */
     static String source(Map<String, ReplicaInventory> inventories, int partition, Rules rules) throws NotYet {
         String best = best(inventories, partition, Copy.SOUND);

@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.IntPredicate;
 
 /**
- * Checks whether all partitions have all their copies, by asking the members that hold them. Then any one member may go. An answer counts for as long as the
- * partition's replicas stay where they are. From any thread.
+ * Checks that all partitions are fully replicated, so that any one member may leave. A result is cached until the
+ * partition's replica assignment changes. Thread-safe.
  */
 final class ReplicaCheck {
     private static final long PATIENCE_MILLIS = 2_000;
@@ -23,10 +23,10 @@ final class ReplicaCheck {
     private final HazelcastBuckets buckets;
     private final PartitionHost host;
 
-    /** For each partition: the version of the assignment under which all replicas had confirmed. */
+    /** Per partition: the assignment version under which all replicas last confirmed. */
     private final AtomicIntegerArray followedUnder;
 
-    /** For each partition: 1 where it has no bucket. */
+    /** Per partition: 1 if it has no bucket. */
     private final AtomicIntegerArray missing;
 
     ReplicaCheck(HazelcastBuckets buckets, PartitionHost host) {
@@ -40,7 +40,9 @@ final class ReplicaCheck {
         }
     }
 
-    /** Tells, in words, how many partitions lack copies; the empty string where none does. Blocks for up to two seconds. */
+    /**
+     * Describes how many partitions are under-replicated, or returns the empty string. Blocks for up to two seconds.
+     */
     String behind() {
         try {
             int behind = look(partition -> true);
@@ -57,7 +59,7 @@ final class ReplicaCheck {
     }
 
     /**
-     * Asks the replicas of the partitions that this member owns, where these have moved since the last answer. Blocks for up to two seconds.
+     * Checks the owned partitions whose assignment has changed since the last check. Blocks for up to two seconds.
      *
      * @throws InterruptedException when interrupted
      */
@@ -65,7 +67,7 @@ final class ReplicaCheck {
         look(buckets::isOwnedHere);
     }
 
-    /** How many of the partitions that this member owns may lack a copy. Does not block. */
+    /** Returns the number of owned partitions that may be under-replicated. Does not block. */
     int behindHere() {
         int behind = 0;
         for (int partition = 0; partition < followedUnder.length(); partition++) {
@@ -76,7 +78,7 @@ final class ReplicaCheck {
         return behind;
     }
 
-    /** How many partitions have a replica here. */
+    /** Returns the number of partitions with a replica on this member. */
     int heldHere() {
         int held = 0;
         for (int partition = 0; partition < followedUnder.length(); partition++) {
@@ -85,10 +87,10 @@ final class ReplicaCheck {
         return held;
     }
 
-    /** A question to a partition's replicas, and the assignment's version at that time. */
+    /** A pending check of a partition, and the assignment version when it started. */
     private record Asked(int partition, int assignment, CompletionStage<Integer> answer) {}
 
-    /** How many of these partitions lack a copy. */
+    /** Checks the selected partitions and returns how many are under-replicated. */
     private synchronized int look(IntPredicate which) throws InterruptedException {
         List<Asked> all = new ArrayList<>();
         for (int partition = 0; partition < followedUnder.length(); partition++) {

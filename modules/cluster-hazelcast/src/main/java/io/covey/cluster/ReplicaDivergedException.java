@@ -2,7 +2,9 @@ package io.covey.cluster;
 
 import com.hazelcast.spi.exception.SilentException;
 
-/** A backup throws this where it must not confirm. The sender does not see the exception, only that the confirmation is missing. */
+/**
+ * Thrown by a backup to withhold its confirmation. The sender sees only the missing confirmation, not the exception.
+ */
 final class ReplicaDivergedException extends RuntimeException implements SilentException {
     private static final long serialVersionUID = 1;
 

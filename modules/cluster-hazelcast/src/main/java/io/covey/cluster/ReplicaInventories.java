@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link ReplicaInventory} of each member, in the cluster's map. From any thread; methods block. */
+/** The {@link ReplicaInventory} of each member, stored in the cluster map. Thread-safe; methods block. */
 final class ReplicaInventories {
     private final HazelcastInstance hazelcast;
     private final IMap<String, Object> marks;
@@ -16,8 +16,8 @@ final class ReplicaInventories {
     private final Function<Member, String> name;
 
     /**
-     * @param prefix of the entries' keys
-     * @param name follows the prefix in a member's key
+     * @param prefix the prefix of the map keys
+     * @param name returns the rest of a member's key
      */
     ReplicaInventories(HazelcastInstance hazelcast, String prefix, Function<Member, String> name) {
         this.hazelcast = hazelcast;
@@ -36,14 +36,14 @@ final class ReplicaInventories {
         marks.delete(prefix + ofName);
     }
 
-    /** A member's inventory, or null before the member has told it. */
+    /** Returns a member's inventory, or null if it has not published one yet. */
     @Nullable
     ReplicaInventory of(Member member) {
         return marks.get(prefix + name.apply(member)) instanceof byte[] bytes ? ReplicaInventory.read(bytes) : null;
     }
 
     /**
-     * The inventories of all members by name, the oldest member first.
+     * Returns the inventories of all members by name, oldest first.
      *
      * @throws RecoveryPlan.NotYet while one is missing
      */

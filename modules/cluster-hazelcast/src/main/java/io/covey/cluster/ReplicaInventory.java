@@ -11,24 +11,24 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * The list of bucket copies that a member brings: from its disk, or from a side of a split that it has given up.
+ * Lists the replicas that a member brings, from its disk or from an abandoned side of a split brain.
  *
- * @param formation the formation of the cluster that the disk belongs to, or the empty string
- * @param nodes the incarnations of nodes that the copies know; all of them are gone
- * @param copies one for each partition
- * @param agreed the agreed size of the cluster that the disk knows, see {@link AgreedSize}; 0 for none
- * @param left whether the node was drained. Then others have all these copies or newer ones, so the inventory does not count
- * @param timeMillis the latest time in the copies; 0 where there is no copy
+ * @param formation the cluster formation that the disk belongs to, or the empty string
+ * @param nodes the incarnations that the replicas refer to, all of which are gone
+ * @param copies one per partition
+ * @param agreed the {@link AgreedSize} recorded on the disk, or 0
+ * @param left whether the node was drained. Other members then have the same or newer data, so the inventory is ignored
+ * @param timeMillis the latest timestamp in the replicas, or 0 if there are none
  */
 record ReplicaInventory(
         String formation, List<Long> nodes, List<Copy> copies, long agreed, boolean left, long timeMillis) {
     private static final int CAPACITY = 1024;
 
     /**
-     * A partition's copy.
+     * The state of one partition's replica.
      *
      * @param state one of the constants
-     * @param version the bucket's version; of no meaning for an absent copy
+     * @param version the bucket's version; meaningless if it is absent
      */
     record Copy(int state, BucketVersion version) {
         static final int ABSENT = 0;
@@ -36,7 +36,7 @@ record ReplicaInventory(
         static final int DAMAGED = 2;
     }
 
-    /** @param found the member's copies: one for each partition, or an empty list */
+    /** @param found the member's replicas, one per partition, or an empty list */
     static ReplicaInventory of(ClusterStorage storage, List<RecoveredReplica> found, int partitions) {
         List<Copy> copies = new ArrayList<>();
         TreeSet<Long> nodes = new TreeSet<>();

@@ -13,11 +13,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the batches of one {@link OwnerBatchOperation} from the owner to the backups, and answers the sender. The partitions' thread fills it; after {@link
- * #begin} each thread that takes an answer counts it, and the thread that counts the last one answers the sender.
+ * Replicates the batches of one {@link OwnerBatchOperation} to the backups and responds to the sender. The partition
+ * thread adds the batches. After {@link #begin}, the thread that receives the last backup response completes the
+ * request.
  *
- * <p>A batch is answered as applied only when the owner's log and every backup have it, the backups are still where they were, and the owner's node holds the lease.
- * [acknowledged means kept, serves while it belongs]
+ * <p>A batch is reported as applied only if the owner's log and every backup have it, the replica assignment is
+ * unchanged, and the owner's node holds its lease. [acknowledged means kept, serves while it belongs]
  */
 final class Replication {
     private static final Logger LOG = LoggerFactory.getLogger(Replication.class);
@@ -30,7 +31,7 @@ final class Replication {
     private final Applied[] applied;
     private final Map<PartitionLocator.Place, Group> groups = new LinkedHashMap<>();
 
-    /** One for this thread while it sends, and one for each group of backups. */
+    /** A countdown: one for the sending thread, plus one per group of backups. */
     private final AtomicInteger awaited = new AtomicInteger(1);
 
     private final boolean largeAnswer;
@@ -40,10 +41,10 @@ final class Replication {
     /** Whether the owner's log has the applied batches. Set before {@link #awaited} is counted down, read after. */
     private boolean written;
 
-    /** What was applied, and under which assignment of its replicas. */
+    /** An applied batch's partition, and the replica assignment at that time. */
     private record Applied(int partition, int assignmentVersion) {}
 
-    /** What goes to one place, and which of the answers depend on it. */
+    /** The batches for one partition thread of a backup member, and the indexes of their responses. */
     private static final class Group {
         private final List<BackupBatchOperation.Part> parts = new ArrayList<>();
         private final List<Integer> indexes = new ArrayList<>();
@@ -53,8 +54,8 @@ final class Replication {
     }
 
     /**
-     * @param count how many batches the request carries
-     * @param largeAnswer whether the sender has reserved memory for a large answer
+     * @param count the number of batches in the request
+     * @param largeAnswer whether the sender has reserved memory for a large response
      */
     Replication(MemberOperation request, PartitionHost host, PartitionLocator places, int count, boolean largeAnswer) {
         this.largeAnswer = largeAnswer;
@@ -66,19 +67,19 @@ final class Replication {
         applied = new Applied[count];
     }
 
-    /** A batch was not applied: this is its answer. */
+    /** Records the response to a batch that was not applied. */
     void answered(int index, BatchResponse answer) {
         answers[index] = answer;
     }
 
-    /** A batch was applied here and goes to the backups. */
+    /** Records an applied batch and queues it for the backups. */
     void applied(int index, OwnerBatchOperation.Part part, BatchOutcome.Applied outcome, int assignmentVersion) {
         answers[index] = BatchResponse.of(outcome);
         anyApplied = true;
         anyLarge |= part.batch().isLarge();
         applied[index] = new Applied(part.partition(), assignmentVersion);
         for (int replica = 1; replica <= host.backupCount(); replica++) {
-            // A replica that is not there is the owner's to judge: it refused already where too few are.
+            // Skip unassigned backups. The owner has already rejected the batch if too few are assigned.
             PartitionLocator.Place place = places.replica(part.partition(), replica);
             if (place != null) {
                 Group group = groups.computeIfAbsent(place, added -> new Group());
@@ -88,7 +89,10 @@ final class Replication {
         }
     }
 
-    /** Writes the applied batches to the log, and sends them to the backups. Answers at once where there are no backups, or the write fails. */
+    /**
+     * Flushes the applied batches to the log and sends them to the backups. Responds immediately if there are no
+     * backups or the write fails.
+     */
     void begin() {
         written = anyApplied && host.flush();
         if (!written) {

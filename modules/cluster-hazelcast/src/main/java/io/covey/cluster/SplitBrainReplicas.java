@@ -12,29 +12,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the buckets that this member held, as owner or as backup, on a side of a split that the member has given up. The member keeps a bucket until
- * the owner and the backups on the other side have that bucket or a newer one.
+ * Retains the buckets that this member held, as owner or backup, on the side of a split brain that it abandons. A
+ * bucket is kept until the owner and backups on the other side have the same or a newer version.
  *
- * <p>Where the other side has no bucket of a partition, nobody can tell from one copy whether it is the newest. {@link LostPartitionRecovery} decides then
- * which copy is used (ADR 0014).
+ * <p>If the other side has no bucket for a partition, one replica alone cannot be known to be the newest.
+ * {@link LostPartitionRecovery} then chooses one (ADR 0014).
  */
 final class SplitBrainReplicas {
     private static final long TAKE_SECONDS_MAX = 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(SplitBrainReplicas.class);
 
-    /** Not changed in place. */
+    /** Replaced, never modified. */
     private volatile Map<Integer, Bucket> held = Map.of();
 
-    /** The kept buckets by partition. The map must not be modified. From any thread. */
+    /** Returns the retained buckets by partition, as an immutable map. Thread-safe. */
     Map<Integer, Bucket> held() {
         return held;
     }
 
     /**
-     * Keeps what this member holds; to be called before Hazelcast clears the member's partitions. No bucket changes meanwhile: this member's node has
-     * lost its right to change what it owns, and owners send no batches to backups once their side of the split has given up. Blocks for the
-     * partitions' threads, within a bound, so it must not run on one of them.
+     * Retains this member's buckets. Call before Hazelcast clears its partitions. No bucket changes meanwhile: this
+     * node may no longer change those that it owns, and owners on an abandoned side send no batches to backups. Blocks
+     * on the partition threads, with a timeout, so it must not run on one.
      */
     void take(HazelcastBuckets buckets) {
         HazelcastInstance member = buckets.member();
@@ -64,7 +64,7 @@ final class SplitBrainReplicas {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
-        // One that was kept at an earlier merge may not have been brought to its owner yet.
+        // A bucket from an earlier merge may not have reached its owner yet.
         Map<Integer, Bucket> all = new HashMap<>(held);
         taken.forEach((partition, bucket) -> all.merge(partition, bucket, SplitBrainReplicas::newer));
         held = Map.copyOf(all);
@@ -74,7 +74,7 @@ final class SplitBrainReplicas {
         return other.version().compareTo(one.version()) >= 0 ? other : one;
     }
 
-    /** Drops the kept buckets of all partitions but these: the cluster has the others. */
+    /** Releases the buckets of all other partitions, which the cluster already has. */
     void releaseExcept(Set<Integer> needed) {
         Map<Integer, Bucket> known = held;
         if (!needed.containsAll(known.keySet())) {

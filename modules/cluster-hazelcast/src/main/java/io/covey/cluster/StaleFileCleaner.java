@@ -7,10 +7,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes this member's files of partitions that it is no replica of any more. Until all replicas have the partition on their disks these files may
- * be the only copy that a loss of power would leave, so they stay until then.
+ * Deletes the files of partitions that no longer have a replica on this member. The files are kept until all current
+ * replicas have the partition on disk, since they may be the only copy that would survive a power failure.
  *
- * <p>Runs on a thread of its own, once the cluster is formed.
+ * <p>Runs on its own thread once the cluster is formed.
  */
 final class StaleFileCleaner {
     private static final long PERIOD_MILLIS = 5_000;
@@ -23,7 +23,7 @@ final class StaleFileCleaner {
     private final BooleanSupplier brought;
     private final PeriodicTask loop = new PeriodicTask("covey-leftovers", PERIOD_MILLIS, this::runOnce);
 
-    /** @param brought whether the owners have what is newer here: until then this disk keeps it */
+    /** @param brought whether the owners have adopted this member's newer replicas. No files are deleted before that */
     StaleFileCleaner(HazelcastBuckets buckets, PartitionHost host, BooleanSupplier brought) {
         this.brought = brought;
         this.hazelcast = buckets.member();
@@ -39,7 +39,7 @@ final class StaleFileCleaner {
         loop.stop();
     }
 
-    /** Looks at every partition once. */
+    /** Checks every partition once. */
     void runOnce() {
         for (int partition = 0; partition < buckets.partitionCount() && !loop.isStopped(); partition++) {
             if (brought.getAsBoolean() && host.storage().mayHold(partition) && !host.isReplica(hazelcast, partition)) {

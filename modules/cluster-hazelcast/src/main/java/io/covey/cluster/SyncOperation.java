@@ -3,11 +3,11 @@ package io.covey.cluster;
 import io.covey.grid.MemberOperation;
 
 /**
- * Asks a member to answer once its disk has synced all that its replicas have written by now. No thread of the member waits for that: the thread that syncs sends
- * the answer.
+ * Requests that a member sync everything that its replicas have written so far. No operation thread blocks: the sync
+ * thread sends the response.
  */
 final class SyncOperation extends MemberOperation {
-    /** For sending and reading. */
+    /** Also used for deserialization. */
     SyncOperation() {}
 
     @Override

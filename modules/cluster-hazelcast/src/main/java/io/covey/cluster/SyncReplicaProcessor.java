@@ -14,17 +14,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks that a bucket has all its copies. The owner answers how many backups the partition has; each backup compares its version with the owner's. A
- * backup that is behind does not confirm, so the whole question fails, and copies the whole bucket from the owner. [replicas are equal]
+ * Checks that a bucket is fully replicated. The owner checks that all backups are assigned, and each backup compares
+ * its version with the owner's. A lagging backup does not confirm, which fails the operation, and copies the whole
+ * bucket from the owner. [replicas are equal]
  */
 final class SyncReplicaProcessor extends BucketProcessor<Integer> {
-    /** The owner has no bucket: it is lost, or on a disk that is not here. */
+    /** The owner has no bucket: it is lost, or on the disk of a member that is down. */
     static final int MISSING = 0;
 
     /** Too few backups are assigned. */
     static final int UNASSIGNED = 1;
 
-    /** All backups are assigned; where the answer arrives, they have confirmed, too. */
+    /** All backups are assigned. If the caller receives this result, they have also confirmed. */
     static final int FOLLOWED = 2;
 
     private static final Logger LOG = LoggerFactory.getLogger(SyncReplicaProcessor.class);
@@ -32,7 +33,7 @@ final class SyncReplicaProcessor extends BucketProcessor<Integer> {
     private int partition;
     private @Nullable BucketVersion owners;
 
-    /** For reading. */
+    /** For deserialization. */
     SyncReplicaProcessor() {
         super(ClusterSerialization.FOLLOW_PROCESSOR);
     }

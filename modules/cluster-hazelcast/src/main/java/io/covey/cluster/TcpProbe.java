@@ -9,20 +9,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks a machine whether it is there, by a connection to a port of it. Its operating system accepts or refuses that, also while all processes stand still. No
- * call of this class waits.
+ * Checks whether a host is reachable by opening a TCP connection. Its kernel accepts or refuses the connection even
+ * while all processes are paused. No method blocks.
  */
 final class TcpProbe implements AutoCloseable {
     enum Answer {
-        /** No answer has come yet. */
+        /** There is no result yet. */
         NONE,
-        /** The machine is there, and something listens at the port. */
+        /** The host is reachable and the port is open. */
         THERE,
-        /** The machine is there, and nothing listens at the port. */
+        /** The host is reachable and the port is closed. */
         REFUSED,
-        /** The network says that nobody is there. */
+        /** There is no route to the host. */
         NOBODY,
-        /** The question could not be asked, perhaps for want of a file descriptor. */
+        /** The probe could not start, for example because no file descriptor was available. */
         NOT_ASKED
     }
 
@@ -48,7 +48,7 @@ final class TcpProbe implements AutoCloseable {
         boolean succeeds() throws IOException;
     }
 
-    /** What is known by now. */
+    /** Returns the result so far. */
     Answer answer() {
         if (answer == Answer.NONE) {
             learn(connection::finishConnect);

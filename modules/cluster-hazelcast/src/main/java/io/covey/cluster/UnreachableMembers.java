@@ -14,11 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the cluster go on without a member whose machine has vanished: it was switched off, or no packet of it arrives any more. Nobody closes the connections to such
- * a machine. Hazelcast waits for its heartbeats, and has to wait long, because those of a process that stands still for a moment are missing, too. A new connection
- * tells the two apart ({@link TcpProbe}).
+ * Expels a member whose host is powered off or unreachable. Connections to such a host stay open, and Hazelcast's
+ * heartbeat timeout has to be long enough to tolerate a paused process. A {@link TcpProbe} distinguishes the two cases
+ * sooner.
  *
- * <p>Called on the cluster's thread.
+ * <p>Runs on the cluster thread.
  */
 final class UnreachableMembers {
     private static final Logger LOG = LoggerFactory.getLogger(UnreachableMembers.class);
@@ -60,7 +60,7 @@ final class UnreachableMembers {
         this.timing = timing;
     }
 
-    /** To be called several times a second, and more often where a machine {@link #isAsked}. */
+    /** Call several times a second, and more often while {@link #isAsked} is true. */
     void look() {
         long now = System.nanoTime();
         GridMember grid = GridMember.of(hazelcast);
@@ -86,12 +86,15 @@ final class UnreachableMembers {
                         && !each.getValue().watch.mayServe(now));
     }
 
-    /** Whether a machine has been asked and has not answered yet. */
+    /** Returns whether a probe is pending. */
     boolean isAsked() {
         return members.values().stream().anyMatch(watched -> watched.watch.isAsking());
     }
 
-    /** Whether a member that has left may still serve its clients, since it left without a word and its lease is not over yet. */
+    /**
+     * Returns whether a departed member may still serve clients, because it became unreachable and its lease has not
+     * expired.
+     */
     boolean mayServe(UUID member) {
         Watched watched = members.get(member);
         return watched != null && watched.watch.mayServe(System.nanoTime());
