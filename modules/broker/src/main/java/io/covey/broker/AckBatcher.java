@@ -7,11 +7,14 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Collects what one client has acknowledged until the lane tells the bucket. The lane waits for more while it is busy or lingers, and then sends all as
- * one command. Bounded by the messages that are handed to the connection, at most 65,534. Owned by the shard's loop.
+ * Merges one client's acknowledgements into a single bucket command while the lane is busy or lingering. Bounded by the
+ * messages handed to the connection, at most 65,534. Confined to the shard's event loop.
  */
 final class AckBatcher {
-    /** When the bucket has more for the client, so many acknowledgements leave at once: they make room for it. */
+    /**
+     * If the bucket has more messages for the client, this many acknowledgements are sent without lingering, to free
+     * the window.
+     */
     private static final int HASTEN_AT = 32;
 
     private static final long[] NONE = {};
@@ -27,9 +30,12 @@ final class AckBatcher {
     private boolean listed;
     private boolean moreWaits;
 
-    /** Takes the result of one command. */
+    /** Receives the result of one command. */
     interface Confirmed {
-        /** The bucket has recorded these PUBRECs, in the order in which they came; the result has the messages that it hands out next. */
+        /**
+         * Reports that the bucket has recorded these PUBRECs, in arrival order. The result holds the next messages for
+         * the client.
+         */
         void acknowledged(long[] received, Result result);
     }
 
@@ -40,7 +46,7 @@ final class AckBatcher {
         this.confirmed = confirmed;
     }
 
-    /** The client is done with a sequence. */
+    /** Records that the client has completed the message with this sequence number. */
     void released(long sequence) {
         if (releasedCount == released.length) {
             released = Arrays.copyOf(released, Math.max(8, releasedCount * 2));
@@ -52,7 +58,7 @@ final class AckBatcher {
         }
     }
 
-    /** PUBREC came; its client waits for PUBREL. */
+    /** Records a PUBREC. It is urgent, since the client is waiting for PUBREL. */
     void received(long sequence) {
         if (receivedCount == received.length) {
             received = Arrays.copyOf(received, Math.max(8, receivedCount * 2));
@@ -62,7 +68,7 @@ final class AckBatcher {
         lane.hasten();
     }
 
-    /** Tells whether the bucket holds messages for the session that wait for room. */
+    /** Sets whether the bucket holds messages that are waiting for window capacity. */
     void moreWaits(boolean now) {
         moreWaits = now;
     }
@@ -83,7 +89,7 @@ final class AckBatcher {
         handlers.add(result -> confirmed.acknowledged(arrived, result));
     }
 
-    /** Queues the collected acknowledgements now, because the next command of the caller must not overtake them. */
+    /** Queues the collected acknowledgements now, so that the caller's next command cannot overtake them. */
     void flush() {
         if (listed) {
             listed = false;

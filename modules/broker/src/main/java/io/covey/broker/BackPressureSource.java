@@ -1,7 +1,7 @@
 package io.covey.broker;
 
-/** Something that has too much to do, so that publishers towards it pause. */
+/** A lane or channel that is overloaded, so that clients publishing to it are paused. */
 interface BackPressureSource {
-    /** Resumes the connection once there is room again; once per call. */
+    /** Resumes the connection once, when there is capacity again. */
     void resumeLater(ShardConnection connection);
 }

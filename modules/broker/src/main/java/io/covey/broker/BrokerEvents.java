@@ -8,22 +8,22 @@ import io.covey.protocol.ReasonCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a shard reports for metrics and logs, on its own loop; must not block. No method has a body here: whoever counts has to say what becomes of
- * a new event.
+ * Receives a shard's events for metrics and logs, on its event loop. Must not block. There are no default methods, so
+ * that every implementation has to handle a new event.
  */
 public interface BrokerEvents {
-    /** A connection's event. */
+    /** Reports a connection event. */
     void connection(String listener, String clientId, ConnectionEvent event, ReasonCode reason);
 
-    /** A client has got its CONNACK. */
+    /** Reports that a client was sent a successful CONNACK. */
     void connected(ClientName client);
 
     /**
-     * A client or one of its subscriptions was refused, or its connection ended, in a way that its operator may have to do something about.
+     * Reports a refused client, a rejected subscription or a closed connection, which may need an operator's attention.
      *
-     * @param event {@link ConnectionEvent#CONNECT_REFUSED}, {@link ConnectionEvent#VIOLATION}, {@link ConnectionEvent#DISCONNECTED} or
-     *     {@link ConnectionEvent#SUBSCRIPTION_REFUSED}
-     * @param detail what was wrong, in a few words; or the empty string; for a subscription its Topic Filter
+     * @param event {@link ConnectionEvent#CONNECT_REFUSED}, {@link ConnectionEvent#VIOLATION},
+     *     {@link ConnectionEvent#DISCONNECTED} or {@link ConnectionEvent#SUBSCRIPTION_REFUSED}
+     * @param detail a short reason or the empty string; for a subscription, its Topic Filter
      */
     void turnedAway(ClientName client, ConnectionEvent event, ReasonCode reason, String detail);
 
@@ -33,46 +33,49 @@ public interface BrokerEvents {
     /** A PUBLISH was sent. */
     void publishSent(QoS qos, int payloadBytes);
 
-    /** A message was sent to a client that was connected when it was published, this long after; by the clocks of two nodes. */
+    /**
+     * Reports the latency of a message to a client that was connected when it was published. The two timestamps may
+     * come from different nodes.
+     */
     void publishDelivered(long latencyMillis);
 
-    /** A publish was acknowledged this long after its arrival. */
+    /** Reports the time from the arrival of a PUBLISH to its acknowledgement. */
     void publishAcknowledged(long latencyMicros);
 
     /**
-     * A publish was refused.
+     * Reports a rejected PUBLISH.
      *
-     * @param shortage which limit it was, or null for another reason
+     * @param shortage the exceeded limit, or null for another reason
      */
     void publishRefused(ReasonCode reason, @Nullable QuotaReason shortage);
 
     /** Messages were dropped. */
     void dropped(DropReason reason, int count);
 
-    /** Reports for the log that acknowledged messages were dropped. Metrics count them by other events. */
+    /** Reports for the log that acknowledged messages were dropped. Metrics count them through other events. */
     void lost(Drop drop);
 
     /** A batch was confirmed. */
     void batchConfirmed(int commands, long latencyMicros);
 
-    /** A batch was refused or its fate is unknown, and it will be repeated. */
+    /** Reports that a batch was rejected or its outcome is unknown, and that it will be retried. */
     void batchRepeated(String cause);
 
-    /** What a connection's queue had handed out has not arrived: it is asked for. Told again where it is asked for again. */
+    /** Reports a fetch for messages that a bucket handed out but that did not arrive. Called for each fetch. */
     void hintsLost();
 
     /** Messages were fetched because hints had not arrived. */
     void hintsReconciled(int count);
 
-    /** A connection waited this long until an earlier one of its client id was gone. */
+    /** Reports how long a connection waited for the takeover of its client id. */
     void takenOver(long latencyMicros);
 
-    /** How many subscriptions the sessions of a shard have now that end with their connection. */
+    /** Reports the number of subscriptions of this shard's transient sessions. */
     void subscriptions(int now, int shared);
 
-    /** A session was found stuck: its queue is asked for again. */
+    /** Reports that a session was found stuck, and that its queue is fetched again. */
     void sessionKicked();
 
-    /** How many of the sessions connected to a shard are stuck now. */
+    /** Reports the number of stuck sessions on this shard. */
     void stuckSessions(int now);
 }

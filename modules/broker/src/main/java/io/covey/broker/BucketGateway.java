@@ -4,41 +4,45 @@ import io.covey.bucket.Batch;
 import io.covey.bucket.BatchRejection;
 import io.covey.bucket.BatchResult;
 
-/** Ships batches to the owners of buckets. */
+/** Sends batches to the owners of buckets. */
 public interface BucketGateway {
-    /** How many partitions there are; the same on every node for the cluster's life. */
+    /** Returns the partition count, which is the same on every node and never changes. */
     int partitionCount();
 
     /**
-     * Ships a batch. Only the loop of the sending shard may call this method. The answer comes on that loop, exactly once, never from inside the call. The gateway
-     * sees to it that a batch which is submitted again and again is confirmed in the end, also where a backup had missed others.
+     * Sends a batch. Must be called on the sending shard's event loop. The response arrives on that loop, exactly once,
+     * and never from within this call. A batch that is retried is eventually confirmed, even if a backup has missed
+     * earlier ones.
      */
     void submit(int partition, Batch batch, Answer answer);
 
-    /** How many bytes this partition's bucket should lose, so that new messages have room; 0 where there is enough, or nobody here can tell. */
+    /**
+     * Returns how many bytes to evict from this partition's bucket to make space for new messages; 0 if none, or if
+     * unknown.
+     */
     default long excessBytes(int partition) {
         return 0;
     }
 
-    /** Whether sessions of this partition's bucket hold more than the limits of today allow. */
+    /** Returns whether sessions in this partition's bucket exceed the current limits. */
     default boolean isBeyondLimits(int partition) {
         return false;
     }
 
-    /** From when on a tick has something to do in this partition's bucket, by the cluster's time; 0 for at once, or where nobody here can tell. */
+    /** Returns the cluster time at which this partition's bucket next needs a tick; 0 for now, or if unknown. */
     default long tickDueMillis(int partition) {
         return 0;
     }
 
-    /** Takes the answer to a batch. */
+    /** Receives the response to a batch. */
     interface Answer {
-        /** The owner applied it and every configured backup confirmed, and the durability setting is satisfied. */
+        /** The owner and every configured backup have the batch, as durably as configured. */
         void confirmed(BatchResult result);
 
-        /** The owner refused it; nothing changed. */
+        /** The owner rejected the batch and changed nothing. */
         void refused(BatchRejection refusal);
 
-        /** Nobody knows: applied or not, confirmed or not. To be repeated as it is. */
+        /** The batch may or may not have been applied. Retry it unchanged. */
         void unknown(String cause);
     }
 }

@@ -10,36 +10,36 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Carries publishes from this shard to the transient sessions of another shard, in numbered batches. The channel keeps and resends a batch until the
- * receiver has acknowledged it or its node is gone. Owned by the shard's loop.
+ * Sends publishes from this shard to the transient sessions of another shard, in numbered batches. A batch is resent
+ * until the receiver acknowledges it or its node leaves. Confined to the shard's event loop.
  *
- * <p>Messages that are not acknowledged fill the channel; its bounds count messages and bytes. From a quarter on, publishers at QoS 0 pause, unless the
- * receiver answers nothing. From a half on, messages of QoS 0 are dropped. When the channel is full, publishers at QoS 1 and 2 pause. All go on when
- * it has drained to a quarter.
+ * <p>Unacknowledged messages fill the channel, which is bounded by count and bytes. At a quarter full, QoS 0 publishers
+ * pause, unless the receiver is unresponsive. At half full, QoS 0 messages are dropped. When it is full, QoS 1 and 2
+ * publishers pause. All resume when it has drained to a quarter.
  */
 final class Channel implements BackPressureSource {
-    /** Messages that are not acknowledged. */
+    /** The maximum number of unacknowledged messages. */
     static final int MESSAGES_MAX = 8_192;
 
-    /** Bytes that are not acknowledged. */
+    /** The maximum number of unacknowledged bytes. */
     static final long BYTES_MAX = 8L << 20;
 
-    /** Messages in one batch. */
+    /** The maximum number of messages in a batch. */
     static final int BATCH_MESSAGES_MAX = 256;
 
-    /** Bytes in one batch, unless a single message is larger. */
+    /** The maximum bytes in a batch, unless a single message is larger. */
     static final int BATCH_BYTES_MAX = 256 << 10;
 
-    /** After this time a batch that is not acknowledged is sent again. */
+    /** An unacknowledged batch is resent after this time. */
     static final int RESEND_MILLIS = 200;
 
     /** A large batch gets one more millisecond for this many bytes, so that it is not resent while it is still in transit. */
     private static final int RESEND_BYTES_PER_MILLI = 16 << 10;
 
-    /** Publishers of QoS 0 do not pause for a receiver that has answered nothing for so long. */
+    /** QoS 0 publishers do not pause for a receiver that has been unresponsive for this long. */
     static final int PATIENCE_MILLIS = 1_000;
 
-    /** Batches resent at a time, the oldest first. */
+    /** How many batches are resent at a time, oldest first. */
     static final int RESEND_BATCHES_MAX = 16;
 
     private final ShardAddress target;
@@ -55,12 +55,12 @@ final class Channel implements BackPressureSource {
     private final List<ShardConnection> paused = new ArrayList<>();
     private final Deque<Waiting> waiting = new ArrayDeque<>();
     private boolean closed;
-    /** When the receiver answered last; when it owed no answer, when it was sent something next. */
+    /** When the receiver last responded or, if nothing was outstanding, when the next batch was sent. */
     private long answeredMillis;
 
     private boolean silent;
 
-    /** Someone who waits until batches up to a number have arrived. */
+    /** A callback that waits for the batches up to a sequence number. */
     private record Waiting(long sequence, Runnable arrived) {}
 
     private static final class Sent {
@@ -86,14 +86,14 @@ final class Channel implements BackPressureSource {
     }
 
     /**
-     * Takes a publish, which leaves with the next {@link #flush}, or earlier when a batch is full.
+     * Adds a publish, which is sent by the next {@link #flush} or when a batch is full.
      *
-     * @return false when a message of QoS 0 was dropped for lack of room
+     * @return false if a QoS 0 message was dropped because the channel is too full
      */
     boolean offer(ShardMessage.Publishes.Item item, long nowMillis) {
         Message message = item.message();
         if (closed) {
-            return true; // the receivers are gone with their node
+            return true; // the receivers left with their node
         }
         if (message.qos() == QoS.AT_MOST_ONCE && (messages >= MESSAGES_MAX / 2 || bytes >= BYTES_MAX / 2)) {
             return false;
@@ -112,12 +112,12 @@ final class Channel implements BackPressureSource {
         return true;
     }
 
-    /** Whether publishes of QoS 1 and 2 have to wait. */
+    /** Returns whether QoS 1 and 2 publishes have to wait. */
     boolean isFull() {
         return messages >= MESSAGES_MAX || bytes >= BYTES_MAX;
     }
 
-    /** Whether publishers of QoS 0 have to pause. */
+    /** Returns whether QoS 0 publishers have to pause. */
     boolean isBusy() {
         return !silent && isAboveAQuarter();
     }
@@ -141,7 +141,7 @@ final class Channel implements BackPressureSource {
         link.send(target, publishes);
     }
 
-    /** The receiver has all batches up to this number. Later ones that were lost are sent again with each such answer. */
+    /** Handles a cumulative acknowledgement. Each one also resends later batches that are overdue. */
     void acknowledged(long upTo, long nowMillis) {
         boolean moved = false;
         while (!unacknowledged.isEmpty() && unacknowledged.getFirst().publishes.sequence() <= upTo) {
@@ -163,7 +163,7 @@ final class Channel implements BackPressureSource {
         }
     }
 
-    /** Calls {@code arrived} when the receiver has all publishes that were offered so far, or is gone. Does not send them sooner. */
+    /** Calls {@code arrived} when the receiver has all publishes offered so far, or has left. Does not flush. */
     void whenReceived(Runnable arrived) {
         if (open.isEmpty() && unacknowledged.isEmpty()) {
             arrived.run();
@@ -172,7 +172,7 @@ final class Channel implements BackPressureSource {
         }
     }
 
-    /** Sends all publishes that were offered so far, and calls {@code arrived} when the receiver has them, or is gone. */
+    /** Flushes, and calls {@code arrived} when the receiver has all publishes offered so far, or has left. */
     void whenReceived(long nowMillis, Runnable arrived) {
         flush(nowMillis);
         if (unacknowledged.isEmpty()) {
@@ -182,11 +182,11 @@ final class Channel implements BackPressureSource {
         }
     }
 
-    /** Sends again the batches that have waited too long for an answer. */
+    /** Resends the batches whose acknowledgement is overdue. */
     void resend(long nowMillis) {
         if (!silent && !unacknowledged.isEmpty() && nowMillis - answeredMillis >= PATIENCE_MILLIS) {
             silent = true;
-            resumePaused(); // publishers above QoS 0 pause again if they have to
+            resumePaused(); // QoS 1 and 2 publishers pause again if necessary
         }
         int budget = RESEND_BATCHES_MAX;
         for (Sent sent : unacknowledged) {
@@ -199,12 +199,12 @@ final class Channel implements BackPressureSource {
         }
     }
 
-    /** Whether everything is acknowledged. */
+    /** Returns whether everything is acknowledged. */
     boolean isIdle() {
         return messages == 0;
     }
 
-    /** Drops everything and lets all who wait go on, because the receiver is gone. */
+    /** Drops all messages and releases all waiters, because the receiver has left. */
     void close() {
         closed = true;
         open = new ArrayList<>();

@@ -5,16 +5,17 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * The receiving end of a {@link Channel}: hands on each batch once, in the order of the numbers. Owned by the shard's loop.
+ * The receiving end of a {@link Channel}. Delivers each batch once, in sequence order. Confined to the shard's event
+ * loop.
  */
 final class ChannelInbox {
-    /** How many batches wait for an earlier one; the sender repeats those that find no room. */
+    /** How many out-of-order batches are buffered. The sender resends those beyond this. */
     static final int EARLY_MAX = 64;
 
     private final TreeMap<Long, List<ShardMessage.Publishes.Item>> early = new TreeMap<>();
     private long received;
 
-    /** Takes a batch, and hands on all batches that are next in order. */
+    /** Accepts a batch, and delivers all batches that are now in sequence. */
     void accept(ShardMessage.Publishes publishes, Consumer<ShardMessage.Publishes.Item> sink) {
         long sequence = publishes.sequence();
         if (sequence > received + 1) {
@@ -24,7 +25,7 @@ final class ChannelInbox {
             return;
         }
         if (sequence <= received) {
-            return; // came before
+            return; // a duplicate
         }
         List<ShardMessage.Publishes.Item> next = publishes.items();
         while (next != null) {
@@ -34,7 +35,7 @@ final class ChannelInbox {
         }
     }
 
-    /** The number up to which everything has come. */
+    /** Returns the sequence number up to which all batches have arrived. */
     long received() {
         return received;
     }

@@ -14,9 +14,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ways of publishes to the transient sessions of other shards, and back. Owned by the shard's loop.
+ * A shard's channels to and from the other shards, which carry publishes for transient sessions. Confined to the
+ * shard's event loop.
  *
- * <p>A node that left does not come back under its incarnation, so a channel that was closed is never opened again and numbers are not used twice.
+ * <p>A departed node never returns under the same incarnation, so a closed channel is never reopened and sequence
+ * numbers are not reused.
  */
 final class Channels {
     private static final int TURN_MICROS = 50_000;
@@ -37,7 +39,7 @@ final class Channels {
     private boolean closed;
     private @Nullable Tracer tracer;
 
-    /** @param deliver takes each publish that came from another shard, once and in order */
+    /** @param deliver receives each publish from another shard, once and in order */
     Channels(
             ShardAddress self,
             EventLoop loop,
@@ -53,22 +55,22 @@ final class Channels {
         this.deliver = deliver;
     }
 
-    /** Tells this one of dropped messages; null: nobody. */
+    /** Sets the tracer for dropped messages, or null for none. */
     void traceBy(@Nullable Tracer now) {
         tracer = now;
     }
 
     /**
-     * Sends a publish; dropped where there is no room, which only QoS 0 comes to.
+     * Sends a publish. Only QoS 0 is dropped when the channel is too full.
      *
-     * @return the channel where a publisher of QoS 0 is to pause; or null
+     * @return the channel if a QoS 0 publisher has to pause, otherwise null
      */
     @Nullable
     BackPressureSource offer(ShardAddress target, ShardMessage.Publishes.Item item) {
         Channel channel = outgoing.get(target);
         if (channel == null) {
-            // The newest view, not the last one this shard was told: a route may be seen before the message about its
-            // node.
+            // Use the latest view, not the last one delivered to this shard: a route may be visible before the
+            // membership change.
             if (closed || !isMember(target)) {
                 return null;
             }
@@ -132,14 +134,16 @@ final class Channels {
         }
     }
 
-    /** The channel where it has no room, else null. */
+    /** Returns the channel to a shard if it is full, otherwise null. */
     @Nullable
     BackPressureSource full(ShardAddress target) {
         Channel channel = outgoing.get(target);
         return channel != null && channel.isFull() ? channel : null;
     }
 
-    /** Runs once all shards have received everything offered until now, or are gone; perhaps at once. */
+    /**
+     * Runs the callback, possibly immediately, once all shards have received everything offered so far or have left.
+     */
     void whenReceived(Runnable arrived) {
         int[] awaited = {1};
         Runnable one = () -> {
@@ -158,7 +162,7 @@ final class Channels {
         one.run();
     }
 
-    /** Runs once a shard has received everything offered to it until now, or is gone; perhaps at once. */
+    /** Runs the callback, possibly immediately, once a shard has received everything offered so far or has left. */
     void whenReceived(ShardAddress target, Runnable arrived) {
         Channel channel = outgoing.get(target);
         if (channel == null) {
@@ -168,7 +172,7 @@ final class Channels {
         }
     }
 
-    /** Publishes came from another shard. */
+    /** Handles publishes from another shard. */
     void arrived(ShardMessage.Publishes publishes) {
         ShardAddress from = publishes.from();
         ChannelInbox inbox = incoming.get(from);
@@ -184,7 +188,7 @@ final class Channels {
         flushAtEndOfTurn();
     }
 
-    /** Another shard has received publishes. */
+    /** Handles another shard's acknowledgement. */
     void received(ShardMessage.PublishesReceived received) {
         Channel channel = outgoing.get(received.from());
         if (channel != null) {
@@ -192,7 +196,7 @@ final class Channels {
         }
     }
 
-    /** Nodes may have left: what is on its way to them has no receiver any more. */
+    /** Closes the channels to and from nodes that have left. */
     void members() {
         List<Long> nodes = state.members().nodes();
         incoming.keySet().removeIf(shard -> !nodes.contains(shard.node()));
@@ -204,7 +208,7 @@ final class Channels {
         }
     }
 
-    /** Whether everything sent was received. */
+    /** Returns whether everything sent has been acknowledged. */
     boolean isIdle() {
         for (Channel channel : outgoing.values()) {
             if (!channel.isIdle()) {
@@ -214,7 +218,7 @@ final class Channels {
         return true;
     }
 
-    /** Drops everything: the incarnation is over. */
+    /** Drops everything, because the incarnation is over. */
     void close() {
         closed = true;
         outgoing.clear();

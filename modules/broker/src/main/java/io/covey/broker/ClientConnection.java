@@ -8,23 +8,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The wire's side of a client's connection: packets out. All calls on the loop of the connection's shard. Packets of one loop turn are flushed
- * together, at its end.
+ * The outgoing side of a client's network connection. All calls are made on the shard's event loop. The packets of one
+ * loop iteration are flushed together at its end.
  */
 public interface ClientConnection extends PacketOutput {
-    /** Whether less is buffered towards the client than the high mark. */
+    /** Returns whether the send buffer is below its high-water mark. */
     boolean isWritable();
 
-    /** The peer's address for logs. */
+    /** Returns the peer's address, for logs. */
     String remoteAddress();
 
-    /** The name of the listener that accepted it, for metrics. */
+    /** Returns the name of the listener that accepted the connection, for metrics. */
     String listener();
 
     /** Reports that this client's publishes in flight hold more bytes of large payloads, or fewer if negative. Also called after the connection has closed. */
     default void addPublishBytes(int bytes) {}
 
-    /** The client certificate, which the listener has verified, or null. */
+    /** Returns the verified client certificate, or null. */
     default @Nullable X509Certificate certificate() {
         return null;
     }
@@ -34,12 +34,15 @@ public interface ClientConnection extends PacketOutput {
         return null;
     }
 
-    /** The client's name in a certificate that a proxy in front has verified, where the operator wants that; else null. */
+    /**
+     * Returns the name in a client certificate that a proxy has verified, if the listener is configured to use it;
+     * otherwise null.
+     */
     default @Nullable String certifiedName() {
         return null;
     }
 
-    /** Limits of its session's queue, where those of all sessions are not to hold. */
+    /** Returns limits for this session's queue that override the global ones. */
     default QueueLimits queueLimits() {
         return QueueLimits.OF_BUCKET;
     }
@@ -47,20 +50,20 @@ public interface ClientConnection extends PacketOutput {
     /** Reports, before CONNACK, the session's incoming QoS 2 messages that wait for PUBREL. */
     default void resumed(List<Result.Receipt> received) {}
 
-    /** Whether it is the node's own, which nobody is to see and which need not say who it is: see {@link SelfTest}. */
+    /** Returns whether this is the node's {@link SelfTest} client, which is hidden and not authenticated. */
     default boolean isOwn() {
         return false;
     }
 
     /**
-     * Whether the client belongs to the cluster, as a bridge does. What operators limit for each client, or subscribe each client to, is not for
-     * it.
+     * Returns whether the client is part of the cluster, such as a bridge. Per-client limits and automatic
+     * subscriptions do not apply to it.
      */
     default boolean isOfCluster() {
         return isOwn();
     }
 
-    /** Whether operators who follow messages see those of this client. */
+    /** Returns whether this client appears in traces. */
     default boolean isTraced() {
         return !isOwn();
     }

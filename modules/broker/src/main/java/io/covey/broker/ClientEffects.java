@@ -20,8 +20,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leads what a connection's state machine wants done for its session to the part that does it: the subscriptions, the queue, the opening. Also
- * counts the messages that the connection drops. Owned by the shard's loop.
+ * Dispatches the effects of a connection's state machine to its subscriptions, queue and session opener. Also counts
+ * the messages that the connection drops. Confined to the shard's event loop.
  */
 final class ClientEffects implements ConnectionEffects, ClientName {
     private final ShardConnection client;
@@ -40,7 +40,7 @@ final class ClientEffects implements ConnectionEffects, ClientName {
         this.subscriptions = subscriptions;
     }
 
-    // From CONNECT to the session, and the end.
+    // Opening and closing.
 
     @Override
     public void authenticate(Connect connect, String effectiveId) {
@@ -70,7 +70,7 @@ final class ClientEffects implements ConnectionEffects, ClientName {
         client.wakeAt(millis);
     }
 
-    // To the session's bucket.
+    // Commands for the session's bucket.
 
     @Override
     public void subscribe(int packetId, List<Subscription> wanted) {
@@ -112,7 +112,7 @@ final class ClientEffects implements ConnectionEffects, ClientName {
         shard.unread.letGo(message);
     }
 
-    // To metrics and the log.
+    // Metrics and logging.
 
     @Override
     public void report(ConnectionEvent event, ReasonCode reason) {
@@ -198,7 +198,7 @@ final class ClientEffects implements ConnectionEffects, ClientName {
         return output.listener();
     }
 
-    /** What this connection has dropped, by reason. */
+    /** Returns the number of messages that this connection has dropped, by reason. */
     Map<ConnectionEvent, Long> drops() {
         return drops == null ? Map.of() : drops;
     }

@@ -5,21 +5,22 @@ import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.ProtocolViolation;
 import org.jspecify.annotations.Nullable;
 
-/** What the wire tells the broker about one client's connection. All calls on the loop of the connection's shard. */
+/** Receives the network events of one client connection. All calls are made on the shard's event loop. */
 public interface ClientInput {
     /** A whole packet arrived. */
     void packet(ControlPacket packet);
 
     /**
-     * What arrived is no valid packet; nothing more will be decoded.
+     * Reports an invalid packet. Nothing more is decoded.
      *
-     * @param version what the first CONNECT speaks, or null while that is unknown; a CONNACK that follows is then encoded as for MQTT 3.1.1
+     * @param version the protocol version of the first CONNECT, or null if it is unknown; a CONNACK is then encoded as
+     *     for MQTT 3.1.1
      */
     void violated(ProtocolViolation violation, @Nullable ProtocolVersion version);
 
     /** {@link ClientConnection#isWritable} changed. */
     void writable(boolean writable);
 
-    /** The network connection is gone, by whichever side. Called exactly once, last. */
+    /** Reports that either side has closed the network connection. Called exactly once, last. */
     void lost();
 }

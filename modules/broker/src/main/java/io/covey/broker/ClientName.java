@@ -3,21 +3,24 @@ package io.covey.broker;
 import io.covey.protocol.ProtocolVersion;
 import org.jspecify.annotations.Nullable;
 
-/** Who a client is, as far as it has said so, for the log and the management interface. Valid during the call that it comes with. */
+/**
+ * Identifies a client for the log and the management API, as far as it is known. Valid only during the call that
+ * receives it.
+ */
 public interface ClientName {
-    /** What it calls itself; empty where its CONNECT has not been read. */
+    /** Returns the client id, or the empty string before CONNECT. */
     String clientId();
 
-    /** Its User Name; empty where it gave none. */
+    /** Returns the User Name, or the empty string if there is none. */
     String userName();
 
-    /** Its address and port. */
+    /** Returns the client's address and port. */
     String remoteAddress();
 
-    /** The version of MQTT that it speaks; null where its CONNECT has not been accepted for reading. */
+    /** Returns the MQTT version, or null before a valid CONNECT. */
     @Nullable
     ProtocolVersion version();
 
-    /** The name of the listener that accepted it. */
+    /** Returns the name of the listener that accepted the connection. */
     String listener();
 }

@@ -14,12 +14,18 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Lists clients for an operator, and takes an operator's commands to the bucket of a client. Owned by the loop of the node's first shard. */
+/**
+ * Lists clients, and sends an operator's commands to a client's bucket. Confined to the event loop of the node's first
+ * shard.
+ */
 final class ClientSearch {
-    /** After this time a bucket counts as silent. Its lane goes on, so that the command may still be applied. */
+    /** The timeout for a bucket's response. The lane keeps retrying, so the command may still be applied. */
     static final int MILLIS_MAX = 2_000;
 
-    /** Sessions that a bucket gives at a time, at least. With a page of 100, one bucket in thousands has to be asked twice. */
+    /**
+     * The minimum number of sessions read from a bucket at a time. For a page of 100, one bucket in thousands needs a
+     * second read.
+     */
     private static final int SLICE_MIN = 4;
 
     private static final String NOT_SERVING = "this node does not serve at the moment";
@@ -63,7 +69,7 @@ final class ClientSearch {
         return new MergedListing.Slice<>(lines, found.selected() > lines.size(), last);
     }
 
-    /** One answer, which comes once. */
+    /** Calls its callback at most once. */
     private static final class Order {
         private final Consumer<@Nullable Result> answer;
         private boolean answered;
@@ -80,7 +86,7 @@ final class ClientSearch {
         }
     }
 
-    /** Has the bucket of this client id apply a command. The answer is null if the bucket is silent or cannot be asked. */
+    /** Sends a command to the bucket of a client id. The result is null if the bucket times out or is unavailable. */
     void command(String clientId, Command command, Consumer<@Nullable Result> answer) {
         Order order = new Order(answer);
         int partition = shard.lanes.partitionOfClient(clientId);

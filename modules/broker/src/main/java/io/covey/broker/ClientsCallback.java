@@ -4,16 +4,18 @@ import io.covey.bucket.Result;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Takes the answer to {@link Node#findClients}: exactly one call, on a loop of the node, within seconds. */
+/**
+ * Receives the result of {@link Node#findClients}: exactly one call, on one of the node's event loops, within seconds.
+ */
 public interface ClientsCallback {
     /**
-     * A page of sessions, sorted by client id.
+     * Receives a page of sessions, sorted by client id.
      *
-     * @param next the client id after which the next page begins, or null if this is the last page
-     * @param partitionsMissing how many partitions did not answer in time, whose sessions are not among these
+     * @param next the cursor for the next page, or null on the last page
+     * @param partitionsMissing how many partitions timed out; their sessions are missing
      */
     void found(List<Result.SessionLine> page, @Nullable String next, int partitionsMissing);
 
-    /** Nobody can tell at the moment. */
+    /** Reports that the query cannot be served now. */
     void unavailable(String reason);
 }

@@ -9,23 +9,24 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Asks the authenticator about one connection and brings its answers back to the loop of the shard, which owns this. */
+/**
+ * Calls the authenticator for one connection and passes its results back to the shard's event loop. Confined to the
+ * shard's event loop.
+ */
 final class ConnectionAuthentication {
     private final Authenticator authenticator;
     private final WireOutput output;
     private final Consumer<AuthenticationStep> answer;
     private @Nullable EnhancedAuthentication enhanced;
 
-    /**
-     * @param answered takes the answers on the shard's loop
-     */
+    /** @param answered receives the results on the shard's event loop */
     ConnectionAuthentication(Shard shard, WireOutput output, Consumer<AuthenticationStep> answered) {
         this.authenticator = shard.authenticator;
         this.output = output;
         this.answer = step -> shard.loop.submit(() -> answered.accept(step));
     }
 
-    /** CONNECT came. */
+    /** Authenticates a CONNECT. */
     void begin(Connect connect) {
         if (output.isOwn()) {
             answer.accept(AuthenticationStep.of(ReasonCode.SUCCESS));
@@ -44,12 +45,12 @@ final class ConnectionAuthentication {
         }
     }
 
-    /** Whether the client may send AUTH. */
+    /** Returns whether the client may send AUTH. */
     boolean mayGoOn() {
         return enhanced != null;
     }
 
-    /** AUTH came, in its turn. */
+    /** Handles an AUTH packet that is valid at this point of the exchange. */
     void proceed(Auth packet) {
         EnhancedAuthentication dialogue = Objects.requireNonNull(enhanced, "AUTH follows an accepted method");
         byte[] data = packet.properties().binary(Property.AUTHENTICATION_DATA);

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The connections of a shard by client id. Owned by the shard's loop; iteration is in the order of connecting. */
+/** A shard's connections by client id, iterated in connection order. Confined to the shard's event loop. */
 final class ConnectionRegistry {
     private final Lanes lanes;
-    /** By partition: for each client id the one connection whose epoch is the newest known. */
+    /** Per partition: the connection with the highest known epoch for each client id. */
     private final List<Map<String, ShardConnection>> current = new ArrayList<>();
-    /** Connections whose session is not open yet, and ended ones that have something left to do. */
+    /** Connections that are still opening, and closed ones whose teardown is not complete. */
     private final Map<String, List<ShardConnection>> unsettled = new HashMap<>();
 
     private int ending;
@@ -25,13 +25,13 @@ final class ConnectionRegistry {
         }
     }
 
-    /** The newest connection of a client id whose session is open, or null. */
+    /** Returns the latest connection of a client id whose session is open, or null. */
     @Nullable
     ShardConnection current(String clientId) {
         return current.get(lanes.partitionOfClient(clientId)).get(clientId);
     }
 
-    /** The connections of a partition's client ids. */
+    /** Returns the connections whose client ids belong to a partition. */
     Collection<ShardConnection> ofPartition(int partition) {
         return current.get(partition).values();
     }
@@ -40,17 +40,17 @@ final class ConnectionRegistry {
         return current.stream().allMatch(Map::isEmpty);
     }
 
-    /** Makes a connection the newest of its client id. */
+    /** Makes a connection the current one for its client id. */
     void register(ShardConnection connection) {
         current.get(connection.partition()).put(connection.clientId(), connection);
     }
 
-    /** Removes a connection, unless a newer one of the client id has taken its place. */
+    /** Removes a connection, unless a newer one has replaced it. */
     void unregister(ShardConnection connection) {
         current.get(connection.partition()).remove(connection.clientId(), connection);
     }
 
-    /** Lists a connection that asks for its session, or has ended and has something left to do. */
+    /** Adds a connection that is opening or being torn down. */
     void unsettled(ShardConnection connection) {
         unsettled
                 .computeIfAbsent(connection.clientId(), id -> new ArrayList<>(1))
@@ -58,7 +58,7 @@ final class ConnectionRegistry {
         ending += connection.isEnding() ? 1 : 0;
     }
 
-    /** Takes a connection off that list. */
+    /** Reverts {@link #unsettled(ShardConnection)}. */
     void settled(ShardConnection connection) {
         List<ShardConnection> ofClient = unsettled.get(connection.clientId());
         if (ofClient != null && ofClient.remove(connection)) {
@@ -69,12 +69,12 @@ final class ConnectionRegistry {
         }
     }
 
-    /** The connections of a client id that are opening or ending. */
+    /** Returns the connections of a client id that are opening or being torn down. */
     List<ShardConnection> unsettled(String clientId) {
         return unsettled.getOrDefault(clientId, List.of());
     }
 
-    /** Whether an ended connection of this client id, of an epoch below this one, has publishes that are not complete. */
+    /** Returns whether a closed connection of this client id, with a lower epoch, still has publishes in flight. */
     boolean isDraining(String clientId, long belowEpoch) {
         for (ShardConnection connection : unsettled(clientId)) {
             if (connection.isDraining() && connection.epoch() < belowEpoch) {
@@ -84,7 +84,7 @@ final class ConnectionRegistry {
         return false;
     }
 
-    /** How many connections have ended and have something left to do. */
+    /** Returns the number of connections that are being torn down. */
     int ending() {
         return ending;
     }

@@ -9,17 +9,20 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Carries out the SUBSCRIBEs and UNSUBSCRIBEs of one connection, which bounds how many are under way. Owned by the shard's loop. */
+/**
+ * Executes the SUBSCRIBEs and UNSUBSCRIBEs of one connection. The connection limits how many are in flight. Confined to
+ * the shard's event loop.
+ */
 final class ConnectionSubscriptions {
     private final ShardConnection connection;
     private final Shard shard;
     private final PublishPipeline pipeline;
     private final List<SubscribeFlow> flows = new ArrayList<>(0);
 
-    /** Null while no SUBSCRIBE is under way. */
+    /** Null while no SUBSCRIBE is in flight. */
     private @Nullable StaleRetainedFilter newer;
 
-    /** Null while no SUBSCRIBE is under way, and none was a while ago. */
+    /** Null unless a SUBSCRIBE is in flight or finished recently. */
     private @Nullable RetainedDeduplicator copies;
 
     ConnectionSubscriptions(ShardConnection connection, Shard shard, PublishPipeline pipeline) {
@@ -28,7 +31,7 @@ final class ConnectionSubscriptions {
         this.pipeline = pipeline;
     }
 
-    /** Adds the subscriptions that the session has from earlier connections. */
+    /** Restores the subscriptions of a resumed session. */
     void present(List<Subscription> subscriptions) {
         if (!subscriptions.isEmpty()) {
             for (Subscription subscription : subscriptions) {
@@ -50,7 +53,7 @@ final class ConnectionSubscriptions {
         flow.start();
     }
 
-    /** A SUBSCRIBE is complete, its retained messages included. */
+    /** Removes a SUBSCRIBE that is complete, including its retained messages. */
     void done(SubscribeFlow flow) {
         flows.remove(flow);
         newer = flows.isEmpty() ? null : newer;
@@ -109,16 +112,16 @@ final class ConnectionSubscriptions {
         }
     }
 
-    /** The connection is about to get a message that was published, not one that was read for a SUBSCRIBE. */
+    /** Records that the connection is about to receive a live message, as opposed to one read for a SUBSCRIBE. */
     void delivered(Message message) {
-        // A retained message that this connection will hardly send must not keep an older value from being sent.
+        // A retained message that is probably a duplicate, and will not be sent, must not suppress an older value.
         if (!flows.isEmpty() && message.retain() && !copies().isDone(message)) {
             copies().arrived(message);
             sent(message);
         }
     }
 
-    /** The connection sends a retained message: older values of its topic are not sent after it. */
+    /** Records that a retained message is sent, so that older values of its topic are not sent after it. */
     void sent(Message message) {
         newer = newer == null ? new StaleRetainedFilter() : newer;
         newer.add(message, flows);
@@ -130,16 +133,18 @@ final class ConnectionSubscriptions {
         return present;
     }
 
-    /** Counts the retained messages that came as publishes. Compared by those who want to know what came since. */
+    /**
+     * Returns the number of retained messages that have arrived live. Callers compare it later to detect new arrivals.
+     */
     long arrivals() {
         return copies == null ? 0 : copies.arrivals();
     }
 
     /**
-     * Whether to send a retained message that was read: the subscription must still exist, and the client must not have got this message or a newer one
-     * of the topic meanwhile.
+     * Returns whether to send a retained message that was read: the subscription must still exist, and the client must
+     * not have received this or a newer value meanwhile.
      *
-     * @param since the {@link #arrivals} when the SUBSCRIBE began
+     * @param since the value of {@link #arrivals} when the SUBSCRIBE began
      */
     boolean wantsRetained(Message message, Subscription subscription, long since) {
         return (newer == null || !newer.isOutdated(message))
@@ -147,33 +152,33 @@ final class ConnectionSubscriptions {
                 && copies().wants(message, subscription, since);
     }
 
-    /** Notes retained messages that a new subscription does not want, because of its Retain Handling. */
+    /** Records retained messages that a new subscription skips because of its Retain Handling. */
     void passOver(List<Message> messages, Subscription subscription) {
         if (connection.isOpen()) {
             messages.forEach(message -> copies().passOver(message, subscription));
         }
     }
 
-    /** Whether the client has got this retained message already, so that it must not be sent again. */
+    /** Returns whether the client has already received this retained message. */
     boolean isSurplus(Message message) {
         return copies != null && copies.isSurplus(message);
     }
 
-    /** The client may take more: sends further retained messages. */
+    /** Sends more retained messages, since the client has capacity again. */
     void takesMore() {
         if (!flows.isEmpty()) {
             List.copyOf(flows).forEach(SubscribeFlow::deliverDirectly);
         }
     }
 
-    /** Tells how many messages wait in the session's queue, so that retained ones go there when it has room. */
+    /** Reports the length of the session's queue, so that retained messages are added when it has capacity. */
     void queued(int waiting) {
         if (!flows.isEmpty()) {
             List.copyOf(flows).forEach(flow -> flow.queued(waiting));
         }
     }
 
-    /** The connection is over. */
+    /** Releases all state after the connection has closed. */
     void close() {
         flows.clear();
         newer = null;

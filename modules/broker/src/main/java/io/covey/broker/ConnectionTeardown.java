@@ -6,19 +6,19 @@ import io.covey.connection.SharedReceipt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends a connection towards the rest of the cluster. First all its publishes are completed; then its bucket hears of the end, and so does the
- * connection that takes the session over. So no publish of the next connection overtakes one of this connection [order is kept]. Owned by the shard's
- * loop.
+ * Tears down a closed connection. Its publishes are completed first; then its bucket and the connection that takes over
+ * the session are notified. No publish of the next connection can therefore overtake one of this connection
+ * [order is kept]. Confined to the shard's event loop.
  */
 final class ConnectionTeardown {
-    /** Added to the wait for channels, for an answer that the receiver sends just before its lease ends. */
+    /** Added to the channel timeout, for an acknowledgement that the receiver sends just before its lease expires. */
     private static final int CHANNELS_MARGIN_MILLIS = 500;
 
     private final ShardConnection connection;
     private final Shard shard;
     private final PublishPipeline pipeline;
     private Command.@Nullable CloseSession closing;
-    /** A report of the end is on its way. */
+    /** Whether the CloseSession command is in flight. */
     private boolean reporting;
 
     private boolean completed;
@@ -36,7 +36,7 @@ final class ConnectionTeardown {
         this.pipeline = pipeline;
     }
 
-    /** Takes the connection out of the routes, subscriptions and groups, and begins to wait for its publishes. */
+    /** Removes the connection from routes, subscriptions and groups, and starts waiting for its publishes. */
     void begin() {
         shard.registry.unregister(connection);
         shard.registry.unsettled(connection);
@@ -47,14 +47,14 @@ final class ConnectionTeardown {
         shard.loop.atEndOfTurn(this::leaveGroups);
     }
 
-    /** Gives lent messages back before the groups hear of the end. */
+    /** Returns lent messages before the groups learn that the connection has closed. */
     private void leaveGroups() {
         connection.takeUncompletedShared().forEach(SharedReceipt::returned);
         shard.loans.flush();
         connection.memberships().end();
     }
 
-    /** Reports the connection's end to its bucket. */
+    /** Reports the closed connection to its bucket. */
     void close(EndOfConnection end, boolean hasWill) {
         closing = new Command.CloseSession(
                 connection.clientId(),
@@ -63,9 +63,8 @@ final class ConnectionTeardown {
                 end.publishWill(),
                 end.lastSentSequence());
         if (end.expirySeconds() >= 0 || hasWill && !end.publishWill()) {
-            // The client's DISCONNECT has ended the session or discarded the will. The bucket hears that at once, so
-            // that
-            // the next connection does not find them.
+            // The client's DISCONNECT changed the session expiry or discarded the will. Report that immediately, so
+            // that the next connection sees it.
             close();
         }
     }
@@ -75,7 +74,7 @@ final class ConnectionTeardown {
         if (command != null) {
             closing = null;
             reporting = true;
-            connection.queue().flushAcknowledgements(); // they count before the end does
+            connection.queue().flushAcknowledgements(); // they must reach the bucket before the close
             connection.lane().submit(command, true, result -> {
                 reporting = false;
                 finish();
@@ -91,15 +90,15 @@ final class ConnectionTeardown {
         }
     }
 
-    /** Whether all publishes of the client are complete. */
+    /** Returns whether all of the client's publishes are complete. */
     boolean isComplete() {
         return pipeline.isIdle() && isReceived();
     }
 
     /**
-     * Whether other shards have received all publishes for their transient sessions, so that those of the next connection come after them. A node that
-     * does not answer holds up the client as long as a lease lasts: after that the node has closed its connections and takes nothing any more
-     * [serves while it belongs].
+     * Returns whether other shards have received all publishes for their transient sessions, so that the next
+     * connection's publishes come after them. An unresponsive node delays this for at most one lease duration, after
+     * which it has closed its connections [serves while it belongs].
      */
     private boolean isReceived() {
         if (!pipeline.isChannelled()) {
@@ -119,7 +118,7 @@ final class ConnectionTeardown {
         connection.drain();
     }
 
-    /** All publishes are complete: reports the end, and lets later connections of the client id go on. */
+    /** Reports the close once all publishes are complete, and lets later connections of the client id proceed. */
     void complete() {
         pipeline.close();
         close();

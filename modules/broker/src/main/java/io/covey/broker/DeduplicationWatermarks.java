@@ -4,15 +4,15 @@ import io.covey.bucket.Command;
 import io.covey.bucket.Origin;
 
 /**
- * Tells buckets when they may forget the publish numbers of a QoS 2 publisher. Each publish says so to the buckets that it goes to; this class remembers the
- * others and tells them now and then. After a takeover nobody remembers them, and the buckets forget the numbers after an hour. Owned by the shard's
- * loop.
+ * Notifies buckets when they may forget the deduplication numbers of a QoS 2 publisher. Each publish carries that
+ * watermark to its own target buckets; this class periodically sends it to the others. A takeover loses this state, and
+ * the buckets then expire the numbers after an hour. Confined to the shard's event loop.
  */
 final class DeduplicationWatermarks {
     private final Lanes lanes;
     private final String source;
     private final long incarnation;
-    /** By partition, the highest number that its bucket may still remember; 0 for none. */
+    /** Per partition: the highest number that its bucket may still store, or 0. */
     private final long[] highest;
 
     private long floor;
@@ -38,7 +38,7 @@ final class DeduplicationWatermarks {
         floor = Math.max(floor, newFloor);
     }
 
-    /** Tells the buckets that may forget all their numbers. */
+    /** Sends the watermark to the buckets whose numbers are all below it. */
     void flush() {
         for (int partition = 0; partition < highest.length; partition++) {
             if (highest[partition] > 0 && highest[partition] < floor) {

@@ -5,7 +5,7 @@ import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import org.jspecify.annotations.Nullable;
 
-/** Watches what one connection is sent: how late messages leave, and whether the session is stuck. Owned by the shard's loop. */
+/** Tracks one connection's delivery latency, and whether its session is stuck. Confined to the shard's event loop. */
 final class DeliveryProgress {
     private final Shard shard;
     private long openedAtMillis;
@@ -16,18 +16,18 @@ final class DeliveryProgress {
         this.shard = shard;
     }
 
-    /** CONNACK leaves. */
+    /** Records that CONNACK is being sent. */
     void opened(long nowMillis) {
         openedAtMillis = nowMillis;
         sentAtMillis = nowMillis;
     }
 
-    /** A PUBLISH was sent. */
+    /** Records that a PUBLISH was sent. */
     void sent(Delivery delivery, boolean dup) {
         Message message = delivery.message();
         long nowMillis = shard.lastMillis();
         long publishedAtMillis = message.publishedAtMillis();
-        // A message from the time before the connection, or a retained one, is old without being late.
+        // The age of a retained message, or of one from before the connection, is not delivery latency.
         if (!dup && !delivery.retain() && publishedAtMillis >= openedAtMillis && !SystemTopics.isOne(message.topic())) {
             shard.events.publishDelivered(Math.max(0, nowMillis - publishedAtMillis));
         }
@@ -37,7 +37,7 @@ final class DeliveryProgress {
         }
     }
 
-    /** The bucket holds messages for the session that have not arrived here. */
+    /** Records that the bucket has handed out messages that have not arrived. */
     void behind(boolean hasRoom, long nowMillis) {
         if (stuck == null) {
             stuck = new StuckSessionDetector(shard.settings.upkeep().stuckMillis(), shard.events, shard::countStuck);
@@ -45,21 +45,21 @@ final class DeliveryProgress {
         stuck.behind(hasRoom, nowMillis);
     }
 
-    /** A fetch has brought messages, the oldest of which was published at this time. */
+    /** Records a fetch whose oldest message was published at the given time. */
     void fetched(boolean hasRoom, long firstPublishedAtMillis, long nowMillis) {
         if (stuck != null) {
             stuck.fetched(hasRoom, Math.max(sentAtMillis, firstPublishedAtMillis), nowMillis);
         }
     }
 
-    /** The session is not stuck: a message of its queue was sent, or the connection is over. */
+    /** Clears the stuck state, because a queued message was sent or the connection has closed. */
     void moved() {
         if (stuck != null) {
             stuck.moved();
         }
     }
 
-    /** Cluster time at which the last message of QoS 1 or 2 was sent, or CONNACK. */
+    /** Returns the cluster time of the last QoS 1 or 2 message that was sent, or of CONNACK. */
     long sentAtMillis() {
         return sentAtMillis;
     }

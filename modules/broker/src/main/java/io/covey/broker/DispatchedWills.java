@@ -16,9 +16,10 @@ import java.util.Set;
 /**
  * The wills that this shard has dispatched and that another shard may still publish again [order is kept].
  *
- * <p>A shard drops a second attempt by the will's origin, but only if it got the first one. A shard whose first subscriber
- * came later would deliver the will after newer messages of the client. Therefore such a shard gets a marker with the
- * origin before the client's next message on the will's topic. Bounded by the outboxes. Owned by the shard's loop.
+ * <p>A shard drops a second attempt by the will's origin, but only if it got the first one. A shard whose first
+ * subscriber came later would deliver the will after newer messages of the client. Therefore such a shard gets a marker
+ * with the origin before the client's next message on the will's topic. Bounded by the outboxes. Confined to the
+ * shard's event loop.
  */
 final class DispatchedWills {
     /** If the outbox took longer to remove a will, another shard has probably been given it. */
@@ -46,7 +47,7 @@ final class DispatchedWills {
         return byClient.isEmpty();
     }
 
-    /** Notes a will that is being sent to these other shards. */
+    /** Records a will that is being sent to these other shards. */
     void add(Publication will, List<ShardAddress> shards) {
         byClient.computeIfAbsent(will.publisher, id -> new ArrayList<>(1))
                 .add(new Dispatched(

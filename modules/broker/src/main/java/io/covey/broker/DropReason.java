@@ -2,40 +2,45 @@ package io.covey.broker;
 
 import io.covey.bucket.QuotaReason;
 
-/** Why a message did not reach someone who was to have it, where nobody can be told. A closed set: the label of a metric. */
+/** Why a message was dropped without the publisher being notified. A fixed set, used as a metric label. */
 public enum DropReason {
-    /** A session's queue was full: the message, or an older one in its favour. Counted where the queue is. */
+    /**
+     * A session's queue was full, so the new or the oldest message was dropped. Counted on the node that owns the
+     * queue.
+     */
     QUEUE_FULL,
-    /** It waited for a session that was away for longer than others, and new messages needed the room; or limits were lowered. */
+    /**
+     * The message was evicted from an offline session, to make space for new messages or because limits were lowered.
+     */
     ABSENT_SESSION,
-    /** It expired before it was sent. */
+    /** The message expired before it was sent. */
     EXPIRED,
-    /** QoS 0 towards a client that does not read. */
+    /** A QoS 0 message for a slow consumer. */
     SLOW_READER,
-    /** It is larger than the client's Maximum Packet Size. */
+    /** The message exceeds the client's Maximum Packet Size. */
     TOO_LARGE,
-    /** The receiving client may not have it. */
+    /** The ACL denies the message to the receiving client. */
     NOT_AUTHORIZED,
-    /** QoS 0 towards another shard or node that does not keep up. */
+    /** A QoS 0 message for another shard or node that is not keeping up. */
     CHANNEL_FULL,
-    /** No member of a shared subscription's group had room for it. */
+    /** No member of a Shared Subscription had capacity for the message. */
     SHARED_NO_ROOM,
-    /** A will, or a retained message at QoS 0, that its bucket had no room for. */
+    /** A will, or a retained QoS 0 message, whose bucket was full. */
     BUCKET_FULL,
-    /** A will, or a retained message at QoS 0, that the node of its bucket had no room for. */
+    /** A will, or a retained QoS 0 message, whose bucket's node had reached its memory limit. */
     NODE_FULL,
-    /** A retained will, or a retained message at QoS 0, beyond the limits of retained messages. */
+    /** A retained will, or a retained QoS 0 message, that exceeded the retained message limits. */
     RETAINED_FULL,
     /** A node's disk is full. */
     STORAGE_FULL,
-    /** A will beyond those that wait to be published. */
+    /** A will that exceeded the limit of pending wills. */
     OUTBOX_FULL,
-    /** QoS 0 of a client that publishes more in a second than it may. */
+    /** A QoS 0 message that exceeded its publisher's rate limit. */
     PUBLISH_RATE,
-    /** It had left the cluster by a bridge, and came back by other brokers' bridges. */
+    /** The message left the cluster through a bridge and returned through other brokers' bridges. */
     BRIDGE_LOOP;
 
-    /** The reason where a bucket refused a message and there is nobody to tell. */
+    /** Returns the drop reason for a message that a bucket rejected when the publisher cannot be notified. */
     static DropReason of(QuotaReason shortage) {
         return switch (shortage) {
             case QUEUE, SESSIONS -> QUEUE_FULL;

@@ -5,25 +5,28 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server's side of one Authentication Method for one connection: a dialogue of AUTH packets [MQTT 5.0, 4.12]. Lives as long as the
- * connection, since a client may authenticate again; it is dropped without a word when the connection ends.
+ * The server side of one Authentication Method for one connection: an exchange of AUTH packets [MQTT 5.0, 4.12]. It
+ * lives as long as the connection, since a client may re-authenticate, and is discarded without notice when that
+ * closes.
  *
- * <p>Calls come on the loop of the connection's shard and return at once, the next one never before the answer to the last one. What takes
- * time runs elsewhere.
+ * <p>Calls are made on the shard's event loop and must not block. A call is never made before the previous one has
+ * delivered its result.
  */
 public interface EnhancedAuthentication {
     /**
-     * An authentication begins: by CONNECT, or by AUTH 0x19 on a connection that goes on as it was until the answer.
+     * Starts an authentication, for CONNECT or AUTH 0x19. During re-authentication the previous permissions apply until
+     * the result arrives.
      *
-     * @param data the client's Authentication Data, or null; not to be modified
-     * @param answer takes Continue, Success or the reason to refuse with, exactly once, on any thread; a refused client is disconnected
+     * @param data the client's Authentication Data, or null; must not be modified
+     * @param answer receives Continue, Success or the reason to refuse, exactly once, on any thread. A refused client
+     *     is disconnected
      */
     void begin(byte @Nullable [] data, Consumer<AuthenticationStep> answer);
 
     /**
-     * The client has answered a Continue.
+     * Handles the client's response to a Continue.
      *
-     * @param data and {@code answer} as in {@link #begin}
+     * @param data the client's Authentication Data, or null; {@code answer} is used as in {@link #begin}
      */
     void proceed(byte @Nullable [] data, Consumer<AuthenticationStep> answer);
 }

@@ -21,11 +21,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends each publish to all who want its topic: to buckets by their lanes, to other shards by channels, and to this shard's own connections. Owned by
- * the shard's loop.
+ * Sends each publish to all matching destinations: to buckets through lanes, to other shards through channels, and to
+ * this shard's own connections. Confined to the shard's event loop.
  */
 final class FanOut {
-    /** Topics whose destinations are remembered, at QoS 0 and above it each. */
+    /** The size of each of the two destination caches, for QoS 0 and for QoS 1 and 2. */
     private static final int REMEMBERED_TOPICS_MAX = 4_096;
 
     private static final int ALIKE_MAX = 10;
@@ -43,16 +43,17 @@ final class FanOut {
     private final TopicCache<Destinations> qos0 = new TopicCache<>(REMEMBERED_TOPICS_MAX);
     private final TopicCache<Destinations> qosAbove0 = new TopicCache<>(REMEMBERED_TOPICS_MAX);
     private RouteTable table = RouteTable.EMPTY;
-    /** When the newest publish from another shard was published, by the time of its node. */
+    /** The latest publish timestamp received from another shard, by that node's clock. */
     private long newestArrivedMillis;
 
     private boolean delivering;
     private final List<ShardConnection> goneWhileDelivering = new ArrayList<>();
 
     /**
-     * Where the publishes of a topic go.
+     * The destinations of a topic.
      *
-     * @param numbered the appends of publishes that may come again. Their buckets serve all Shared Subscriptions, since buckets drop repeats [exactly once]
+     * @param numbered the appends for publishes that may be resent. These reach all Shared Subscriptions through their
+     *     buckets, which deduplicate [exactly once]
      */
     private record Destinations(
             SharedAppends appends,
@@ -110,9 +111,9 @@ final class FanOut {
     /** Delivers one message to the connections whose subscriptions match. */
     private static final class LocalSink implements LocalSubscriptions.Sink<ShardConnection> {
         private @Nullable Message message;
-        /** The newest delivery of the message; most subscribers receive the same. */
+        /** The last delivery of the message, reused because most subscribers receive an identical one. */
         private @Nullable Delivery last;
-        /** Whether the message comes from the broker itself: clients that do not read do not get such messages. */
+        /** Whether the message is the broker's own. Slow consumers do not receive those. */
         private boolean own;
 
         private long nowMillis;
@@ -153,15 +154,16 @@ final class FanOut {
                 new SharedFanOut(lanes, channels, subscriptions, (topic, above0) -> destinations(topic, above0).shared);
     }
 
-    /** Tells this one of dropped messages; null: nobody. */
+    /** Sets the tracer for dropped messages, or null for none. */
     void traceBy(@Nullable Tracer tracer) {
         shared.traceBy(tracer);
     }
 
     /**
-     * Sends a publication to all who want it. Where no bucket does, its owner hears at once that it is finished.
+     * Sends a publication to all its destinations. If no bucket is among them, its owner is notified immediately that
+     * it has finished.
      *
-     * @return the lane or channel that has too much to do, so that the publisher has to pause; or null
+     * @return the overloaded lane or channel for which the publisher has to pause, or null
      */
     @Nullable
     BackPressureSource start(Publication publication, long nowMillis) {
@@ -219,17 +221,17 @@ final class FanOut {
         wills.finished(clientId, origin);
     }
 
-    /** The partitions whose buckets get a publish of this topic that may come again. */
+    /** Returns the partitions that receive a numbered publish on this topic. */
     int[] partitions(String topic) {
         return destinations(topic, true).numbered.partitions();
     }
 
-    /** Whether this shard remembers a publish of the topic. It forgets all when the routes of the cluster change. */
+    /** Returns whether the topic is in this shard's destination cache, which is cleared whenever routes change. */
     boolean hasPublished(String topic) {
         return qos0.get(topic) != null || qosAbove0.get(topic) != null;
     }
 
-    /** Topics of publishes that this shard remembers, and that differ from this one only in letter case and outer slashes. */
+    /** Returns cached topics that differ from this one only in letter case and outer slashes. */
     Set<String> publishedAlike(String topic) {
         Set<String> alike = new LinkedHashSet<>();
         String wanted = bare(topic);
@@ -250,7 +252,7 @@ final class FanOut {
         return topic.substring(from, Math.max(from, to));
     }
 
-    /** Takes a message that a group's bucket lends to a connection there, be it in this shard or another one. */
+    /** Forwards a message that a group's bucket lends to a connection, on this or another shard. */
     void lend(int partition, OutboxEntry entry, OutboxEffect.Offer offer) {
         ShardMessage.Publishes.Loan loan = new ShardMessage.Publishes.Loan(
                 partition, entry.number(), entry.lowest(), offer.clientId(), offer.epoch());
@@ -264,7 +266,10 @@ final class FanOut {
         }
     }
 
-    /** The channel that has no room for this message; null when it may be sent. Messages of QoS 0 always may: a full channel drops them. */
+    /**
+     * Returns the full channel that blocks this message, or null. QoS 0 is never blocked, since a full channel drops
+     * it.
+     */
     @Nullable
     BackPressureSource blocked(Message message) {
         if (message.qos() == QoS.AT_MOST_ONCE) {
@@ -286,12 +291,14 @@ final class FanOut {
         return null;
     }
 
-    /** A time that is not before anything that has arrived here, although the clock of a node that stood still may be behind those of the others. */
+    /**
+     * Returns a time no earlier than any message that has arrived here, even if this node's clock lags after a pause.
+     */
     long notBeforeArrivedMillis(long nowMillis) {
         return Math.max(nowMillis, newestArrivedMillis);
     }
 
-    /** Another shard tells its time, which may be ahead of this one's. */
+    /** Records another shard's time, which may be ahead of this one's. */
     void heardOf(long millis) {
         newestArrivedMillis = Math.max(newestArrivedMillis, millis);
     }
@@ -310,9 +317,9 @@ final class FanOut {
     }
 
     /**
-     * Delivers a publish to this shard's connections: to transient sessions, and at QoS 0 to persistent ones too.
+     * Delivers a publish to this shard's transient sessions, and at QoS 0 also to persistent ones.
      *
-     * @param origin the number by which a repeat is recognised [exactly once], or null
+     * @param origin the deduplication number [exactly once], or null
      */
     void deliver(Message message, String publisher, @Nullable Origin origin, long nowMillis) {
         if (origin != null && recent.isRepeat(origin)) {
@@ -331,14 +338,16 @@ final class FanOut {
         }
     }
 
-    /** Delivers a message of the broker itself to this shard's connections. */
+    /** Delivers one of the broker's own messages to this shard's connections. */
     void deliverOwn(Message message, long nowMillis) {
         local.own = true;
         deliver(message, "", null, nowMillis);
         local.own = false;
     }
 
-    /** Forgets a connection's subscriptions. While a message is being delivered, the connection has to stay until all have got it. */
+    /**
+     * Removes a connection's subscriptions. During a delivery, the removal is deferred until the delivery is complete.
+     */
     void remove(ShardConnection connection) {
         if (delivering) {
             goneWhileDelivering.add(connection);

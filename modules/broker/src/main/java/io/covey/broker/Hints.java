@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Sends messages to the shards of their receivers, after buckets have queued them and handed them out. Each shard gets one node message per turn of the
- * loop, in the order in which buckets confirmed. A hint may be lost: the receiving connection notices that by the sequence numbers and fetches the
- * message from the bucket [store first]. Owned by the shard's loop.
+ * Forwards queued messages to the shards of their receivers once buckets have confirmed them. Each shard gets one node
+ * message per loop iteration, in confirmation order. A hint may be lost: the receiving connection detects the gap in
+ * the sequence numbers and fetches the message from the bucket [store first]. Confined to the shard's event loop.
  */
 final class Hints {
-    /** Payload bytes in one message to a shard, unless a single hint is larger. */
+    /** The maximum payload bytes in one node message, unless a single hint is larger. */
     private static final long BYTES_MAX = 256 << 10;
 
     private final EventLoop loop;
@@ -24,7 +24,7 @@ final class Hints {
     private final Map<ShardAddress, Outgoing> outgoing = new LinkedHashMap<>();
     private boolean flushing;
 
-    /** Hints for one shard that wait for the end of the turn. */
+    /** The hints for one shard that are waiting for the end of the loop iteration. */
     private static final class Outgoing {
         private final List<ShardMessage.Hints.Hint> hints = new ArrayList<>();
         private List<Result.Recipient> lastRecipients = new ArrayList<>();
@@ -36,7 +36,7 @@ final class Hints {
         this.link = link;
     }
 
-    /** Tells the recipient's shard to send the message, at the end of the turn at the latest. */
+    /** Queues a hint for the recipient's shard. It is sent by the end of the loop iteration. */
     void send(Message message, Result.Recipient recipient) {
         Outgoing out = outgoing.get(recipient.shard());
         if (out == null) {
@@ -66,7 +66,7 @@ final class Hints {
                 flush(shard, out);
             }
         });
-        outgoing.clear(); // shards come and go, so none keeps an entry without need
+        outgoing.clear(); // avoids keeping entries for shards that have left
     }
 
     private void flush(ShardAddress shard, Outgoing out) {

@@ -14,27 +14,28 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way from one shard to one bucket. Commands wait in a queue, and one batch of them is in flight at a time. Owned by the shard's loop.
+ * An ordered command queue from one shard to one bucket, with one batch in flight at a time. Confined to the shard's
+ * event loop.
  *
- * <p>The bucket applies commands in the order in which the shard submitted them: a lane repeats a batch without a change until the bucket has
- * confirmed it, and sends nothing else meanwhile. Acknowledgements wait in a list of their own, merged by session, and go first in the next batch.
+ * <p>The bucket applies commands in submission order: a lane retries a batch unchanged until it is confirmed, and sends
+ * nothing else meanwhile. Acknowledgements wait in a separate list, merged per session, and go first in the next batch.
  *
  * <table><caption>States</caption>
- * <tr><td>idle</td><td>no command waits, or the lane lets commands wait for others</td></tr>
- * <tr><td>in flight</td><td>a batch is on its way; new commands wait</td></tr>
- * <tr><td>backing off</td><td>the batch in flight failed and will be sent again</td></tr>
- * <tr><td>closed</td><td>the incarnation is over: the lane sends nothing and ignores answers</td></tr></table>
+ * <tr><td>idle</td><td>no command is queued, or the lane is lingering for more</td></tr>
+ * <tr><td>in flight</td><td>a batch has been sent; new commands wait</td></tr>
+ * <tr><td>backing off</td><td>the batch failed and will be retried</td></tr>
+ * <tr><td>closed</td><td>the incarnation is over: the lane sends nothing and ignores responses</td></tr></table>
  */
 final class Lane implements BucketGateway.Answer, BackPressureSource {
     /**
-     * A lane repeats a batch after this part of the time for which it has tried already. So a bucket that is back is found soon, and one that is away for long is
-     * seldom asked.
+     * The backoff is the time spent on a batch so far, divided by this. A short outage is noticed quickly, and a long
+     * one causes few retries.
      */
     private static final int BACK_OFF_PART = 10;
 
     /**
-     * The first pause between attempts. Each further one is at most twice as long, also where the attempts themselves took long: a backup cannot take the batches of
-     * other shards before this one.
+     * The first backoff. It at most doubles per attempt, even if attempts take long, because a backup cannot apply
+     * other shards' batches before this one.
      */
     private static final int BACK_OFF_FIRST_MICROS = 10_000;
 
@@ -51,7 +52,7 @@ final class Lane implements BucketGateway.Answer, BackPressureSource {
     private final ArrayList<ShardConnection> paused = new ArrayList<>();
     private long waitingBytes;
 
-    /** When urgent commands, and all others, have to leave at the latest. */
+    /** The send deadlines of urgent and of all other commands. */
     private long urgentDueMicros = NEVER;
 
     private long lazyDueMicros = NEVER;
@@ -72,7 +73,10 @@ final class Lane implements BucketGateway.Answer, BackPressureSource {
         this.partition = partition;
     }
 
-    /** A handler whose {@code live} also runs when all nodes know the routes that its batch has changed. */
+    /**
+     * A result handler with a second callback, {@code live}, which runs when all nodes know the routes that the batch
+     * changed.
+     */
     record Routed(Consumer<? super Result> confirmed, Runnable live) implements Consumer<Result> {
         @Override
         public void accept(Result result) {
@@ -80,7 +84,10 @@ final class Lane implements BucketGateway.Answer, BackPressureSource {
         }
     }
 
-    /** Queues a command. The handler gets the result when the bucket has confirmed the batch, and never when the node has lost its lease by then. */
+    /**
+     * Queues a command. The handler receives the result when the bucket has confirmed the batch, unless the node has
+     * lost its lease by then.
+     */
     void submit(Command command, boolean urgent, Consumer<? super Result> handler) {
         if (closed) {
             return;
@@ -93,7 +100,9 @@ final class Lane implements BucketGateway.Answer, BackPressureSource {
         arrived(urgent);
     }
 
-    /** Puts a session's acknowledgements into the next batch. Must not be called again before that batch has taken them. */
+    /**
+     * Adds a session's acknowledgements to the next batch. Must not be called again until that batch has taken them.
+     */
     void submit(AckBatcher merged) {
         if (!closed) {
             acknowledgements.add(merged);
@@ -106,7 +115,7 @@ final class Lane implements BucketGateway.Answer, BackPressureSource {
         acknowledgements.remove(merged);
     }
 
-    /** Has the acknowledgements that wait leave as soon as urgent commands do. */
+    /** Makes the queued acknowledgements urgent. */
     void hasten() {
         arrived(true);
     }
@@ -121,20 +130,20 @@ final class Lane implements BucketGateway.Answer, BackPressureSource {
             lazyDueMicros =
                     lanes.loop.monotonicMicros() + lanes.settings.batching().lazyLingerMicros();
         } else if (commands.size() < lanes.settings.batching().commandsMax()) {
-            return; // the command that came first has set the time
+            return; // the first queued command has set the deadline
         }
         if (inFlight == null && !answering) {
             pump(atEndOfTurn);
         }
     }
 
-    /** The beat of all lanes has come. */
+    /** Handles the tick that all lanes share. */
     void tick() {
         tickAwaited = false;
         pump(false);
     }
 
-    /** Sends a batch if commands are due, or sets a timer for the time when they will be. */
+    /** Sends a batch if commands are due, or sets a timer for when they will be. */
     private void pump(boolean atEndOfTurn) {
         if (inFlight != null || answering || closed) {
             return;
@@ -193,7 +202,7 @@ final class Lane implements BucketGateway.Answer, BackPressureSource {
         disarm();
         int max = lanes.settings.batching().commandsMax();
         List<Command> taken = new ArrayList<>(Math.min(max, commands.size() + acknowledgements.size()));
-        // Where both kinds wait, each gets half of the batch, so that neither starves the other.
+        // If both kinds are queued, each gets half of the batch, so that neither starves the other.
         int acknowledgementsMax = max - Math.min(commands.size(), max / 2);
         while (taken.size() < acknowledgementsMax && !acknowledgements.isEmpty()) {
             acknowledgements.remove().take(taken, awaiting);
@@ -212,7 +221,7 @@ final class Lane implements BucketGateway.Answer, BackPressureSource {
         waitingBytes -= bytes;
 
         sentAtMicros = lanes.loop.monotonicMicros();
-        // Commands that did not fit have waited long enough: they leave with the next batch.
+        // Commands that did not fit are already due, and go in the next batch.
         urgentDueMicros = commands.isEmpty() ? NEVER : sentAtMicros;
         lazyDueMicros = acknowledgements.isEmpty() ? NEVER : sentAtMicros;
         attempts = 0;
@@ -249,7 +258,10 @@ final class Lane implements BucketGateway.Answer, BackPressureSource {
         lanes.resumePaused();
     }
 
-    /** Hands each result to its handler, and returns the handlers that also wait for the routes; null when there are none. */
+    /**
+     * Passes each result to its handler. Returns the callbacks that wait for route propagation, or null if there are
+     * none.
+     */
     private @Nullable List<Runnable> answer(List<Result> results) {
         List<Runnable> live = null;
         for (int i = 0; i < results.size() && !closed; i++) {
@@ -308,7 +320,10 @@ final class Lane implements BucketGateway.Answer, BackPressureSource {
         return Math.min(Math.min(doubled, BACK_OFF_MAX_MICROS), Math.max(BACK_OFF_FIRST_MICROS, tried / BACK_OFF_PART));
     }
 
-    /** Why publishers of messages for this lane have to pause: this lane or all lanes of the shard have too much to send. Null when they need not. */
+    /**
+     * Returns the source of back-pressure if this lane, or all of the shard's lanes together, are overloaded; otherwise
+     * null.
+     */
     @Nullable
     BackPressureSource congestion() {
         if (commands.size() >= lanes.settings.waiting().laneCommandsMax() / 2
@@ -318,7 +333,7 @@ final class Lane implements BucketGateway.Answer, BackPressureSource {
         return lanes.isAboveMark() ? lanes : null;
     }
 
-    /** Whether so many commands wait that new clients are refused. */
+    /** Returns whether so many commands are queued that new clients are refused. */
     boolean isFull() {
         return commands.size() >= lanes.settings.waiting().laneCommandsMax();
     }
@@ -339,12 +354,12 @@ final class Lane implements BucketGateway.Answer, BackPressureSource {
         resumed.forEach(ShardConnection::resume);
     }
 
-    /** Whether nothing waits and nothing is in flight. */
+    /** Returns whether nothing is queued or in flight. */
     boolean isIdle() {
         return inFlight == null && commands.isEmpty() && acknowledgements.isEmpty();
     }
 
-    /** Drops all commands without an answer. */
+    /** Drops all commands without calling their handlers. */
     void close() {
         closed = true;
         disarm();

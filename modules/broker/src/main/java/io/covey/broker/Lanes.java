@@ -17,7 +17,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * All lanes of a shard, the beat at which they send in a crowd, and the bound of what may wait in all of them together. Owned by the shard's loop.
+ * All lanes of a shard, with their shared send tick and their combined memory limit. Confined to the shard's event
+ * loop.
  */
 final class Lanes implements BackPressureSource {
     final NodeSettings settings;
@@ -33,19 +34,19 @@ final class Lanes implements BackPressureSource {
     private final List<ShardConnection> paused = new ArrayList<>();
     private long waitingBytes;
 
-    /** The large payloads in {@link #waitingBytes}. One that waits in several lanes takes memory once. */
+    /** The large payloads in {@link #waitingBytes}. A payload that is queued in several lanes counts once. */
     private final PayloadCounts waitingPayloads = new PayloadCounts();
 
     private final ArrayList<Lane> atTick = new ArrayList<>();
     private boolean tickComes;
     private boolean leaseSeen;
 
-    /** Takes the outbox entries that confirmed batches of this shard have created. */
+    /** Receives the outbox entries that this shard's confirmed batches have created. */
     interface OutboxHandler {
-        /** Hears of an entry before the results of its batch are acted on. */
+        /** Called for an entry before the results of its batch are handled. */
         void created(int partition, OutboxEntry entry);
 
-        /** Publishes an entry, once the results of its batch are acted on. */
+        /** Publishes an entry after the results of its batch have been handled. */
         void publish(int partition, OutboxEntry entry);
     }
 
@@ -82,7 +83,10 @@ final class Lanes implements BackPressureSource {
         return lanes[partition];
     }
 
-    /** Gives a bucket an {@link MaintenanceCommand}. Buckets do not keep the answers, so where one was lost on the way, the command is given again. */
+    /**
+     * Sends a {@link MaintenanceCommand}. Buckets do not store these results, so the command is resubmitted if a
+     * response was lost.
+     */
     void ask(int partition, MaintenanceCommand command, Consumer<Result> answer) {
         lane(partition).submit(command, true, result -> {
             if (result instanceof Result.OfUpkeep) {
@@ -105,14 +109,14 @@ final class Lanes implements BackPressureSource {
         return Partitions.ofShared(filter, lanes.length);
     }
 
-    /** Whether the node holds its lease at this moment. */
+    /** Returns whether the node holds its lease now. */
     boolean holdsLease() {
         return state.holdsLease(loop.monotonicMillis());
     }
 
     /**
-     * Whether the shard may act on what it gets: the node holds its lease, or has not had one yet. Ends the incarnation when the node has lost its lease
-     * [serves while it belongs].
+     * Returns whether the shard may handle input: the node holds its lease, or has not had one yet. Ends the
+     * incarnation if the lease was lost [serves while it belongs].
      */
     boolean mayAct() {
         if (holdsLease()) {
@@ -120,7 +124,7 @@ final class Lanes implements BackPressureSource {
             return true;
         }
         if (!leaseSeen) {
-            return true; // the control prepares to serve; there are no clients yet
+            return true; // the node is starting and has no clients yet
         }
         incarnationOver.accept("the lease is lost");
         return false;
@@ -146,12 +150,12 @@ final class Lanes implements BackPressureSource {
         }
     }
 
-    /** Whether so much waits in all lanes together that publishers are to pause. */
+    /** Returns whether so much is queued in all lanes together that publishers have to pause. */
     boolean isAboveMark() {
         return waitingBytes >= settings.waiting().shardBytesMax();
     }
 
-    /** Whether no new client can be served: each could bring one more publish before it pauses. */
+    /** Returns whether new clients must be refused, since each could add one more publish before it is paused. */
     boolean isFull() {
         return waitingBytes >= 2 * settings.waiting().shardBytesMax();
     }
@@ -161,7 +165,7 @@ final class Lanes implements BackPressureSource {
         paused.add(connection);
     }
 
-    /** Lets publishers go on once half of what may wait is free. */
+    /** Resumes publishers once the queued bytes have fallen to half the limit. */
     void resumePaused() {
         if (!paused.isEmpty() && waitingBytes <= settings.waiting().shardBytesMax() / 2) {
             List<ShardConnection> resumed = List.copyOf(paused);
@@ -171,15 +175,15 @@ final class Lanes implements BackPressureSource {
     }
 
     /**
-     * When an urgent command that arrives now has to leave. In a crowd all lanes wait for the same beat, so that batches for partitions of one node
-     * travel in one message. Without a crowd the command leaves at the end of the turn.
+     * Returns the send deadline of an urgent command. Under load, all lanes wait for the same tick, so that batches for
+     * one node share a message. Otherwise the command is sent at the end of the loop iteration.
      */
     long urgentDueMicros(long nowMicros) {
         int linger = settings.batching().lingerMicros();
         return linger == 0 || !loop.isCrowded() ? nowMicros : (nowMicros / linger + 1) * linger;
     }
 
-    /** Looks at the lane again at the next beat: one timer for all lanes. */
+    /** Polls the lane at the next tick. All lanes share one timer. */
     void awaitTick(Lane lane, long delayMicros) {
         atTick.add(lane);
         if (!tickComes) {

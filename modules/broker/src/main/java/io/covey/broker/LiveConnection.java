@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A client's connection at one moment, as the shard that holds it tells the management interface. Immutable.
+ * An immutable snapshot of a client's connection, for the management API.
  *
- * @param subscriptions of a transient session; those of a persistent one are in its bucket
- * @param drops messages that this connection has dropped, by reason
- * @param sentAtMillis cluster time of the last message of QoS 1 or 2 that was sent, or of CONNACK
+ * @param subscriptions those of a transient session; a persistent session's are in its bucket
+ * @param drops the number of messages that this connection has dropped, by reason
+ * @param sentAtMillis the cluster time of the last QoS 1 or 2 message that was sent, or of CONNACK
  */
 public record LiveConnection(
         ConnectionView view,
@@ -29,11 +29,11 @@ public record LiveConnection(
         Stuck stuck) {
 
     /**
-     * Whether messages wait that could be sent and are not.
+     * Whether queued messages could be sent but are not.
      *
-     * @param now whether the session is stuck at the moment
-     * @param times how often the session was found stuck and its queue asked for again
-     * @param lastAtMillis cluster time when the session was last found stuck, or -1
+     * @param now whether the session is stuck now
+     * @param times how often it was found stuck and its queue was fetched again
+     * @param lastAtMillis the cluster time at which it was last found stuck, or -1
      */
     public record Stuck(boolean now, int times, long lastAtMillis) {
         static final Stuck NEVER = new Stuck(false, 0, -1);
@@ -41,7 +41,7 @@ public record LiveConnection(
 
     public LiveConnection {
         subscriptions = List.copyOf(subscriptions);
-        // Sorted, so that the same connection is always told in the same words.
+        // Sorted, so that the encoding is deterministic.
         EnumMap<ConnectionEvent, Long> sorted = new EnumMap<>(ConnectionEvent.class);
         sorted.putAll(drops);
         drops = Collections.unmodifiableMap(sorted);
@@ -83,7 +83,10 @@ public record LiveConnection(
         return new LiveConnection(view, listener, remoteAddress, subscriptions, drops, sentAtMillis, stuck);
     }
 
-    /** Nodes of the first release do not know this reason for a drop. They can read an event that is no drop, and so never stands here otherwise. */
+    /**
+     * On the wire, DROPPED_NOT_AUTHORIZED is encoded as PUBLISH_REFUSED, which is not a drop and never occurs here
+     * otherwise.
+     */
     private static ConnectionEvent toldAs(ConnectionEvent drop) {
         return drop == ConnectionEvent.DROPPED_NOT_AUTHORIZED ? ConnectionEvent.PUBLISH_REFUSED : drop;
     }

@@ -11,8 +11,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts one page of what many buckets have together, sorted by name. Each bucket hands out its own in slices. This class merges them, and reads on only from
- * buckets whose slice is used up. So its memory depends on the page, not on how much there is. Owned by the loop of the node's first shard.
+ * Builds one sorted page from many buckets by a k-way merge. Each bucket is read in slices, and only when its previous
+ * slice is used up, so memory use depends only on the page size. Confined to the event loop of the node's first shard.
  */
 final class MergedListing<T> {
     private final Shard shard;
@@ -28,27 +28,27 @@ final class MergedListing<T> {
     private int unread;
     private boolean answered;
 
-    /** Reads a slice of what a bucket has. */
+    /** Reads a slice from a bucket. */
     interface Reader<T> {
-        /** @param after only what comes after this name */
+        /** @param after the exclusive start of the slice */
         void read(int partition, String after, Consumer<Slice<T>> found);
     }
 
     /**
-     * A part of what a bucket has, sorted; perhaps empty.
+     * A sorted, possibly empty part of a bucket's items.
      *
-     * @param more whether something follows
-     * @param after where the next slice begins
+     * @param more whether further items follow
+     * @param after the cursor for the next slice
      */
     record Slice<T>(List<T> items, boolean more, String after) {}
 
-    /** Gets the page. */
+    /** Receives the page. */
     interface Answer<T> {
-        /** As {@link ClientsCallback#found}. */
+        /** See {@link ClientsCallback#found}. */
         void found(List<T> page, @Nullable String next, int partitionsMissing);
     }
 
-    /** One bucket, and what of its slice is not merged yet. */
+    /** One bucket and the unmerged rest of its slice. */
     private static final class Source<T> {
         private final int partition;
         private final ArrayDeque<T> items = new ArrayDeque<>();
@@ -61,13 +61,13 @@ final class MergedListing<T> {
             this.after = after;
         }
 
-        /** Whether the bucket has to be read before anybody knows its next name. */
+        /** Returns whether the bucket must be read before its next name is known. */
         boolean isUsedUp() {
             return more && items.isEmpty();
         }
     }
 
-    /** @param max how many a page has, at least 1 */
+    /** @param max the page size, at least 1 */
     MergedListing(
             Shard shard,
             Comparator<String> order,
@@ -88,7 +88,7 @@ final class MergedListing<T> {
         return nameOf.apply(source.items.element());
     }
 
-    /** Lists what these partitions have after a name. */
+    /** Starts listing the items of these partitions that sort after a name. */
     void begin(Collection<Integer> partitions, String after) {
         last = after;
         partitions.forEach(partition -> sources.add(new Source<>(partition, after)));
@@ -120,7 +120,7 @@ final class MergedListing<T> {
         merge();
     }
 
-    /** Merges until the page is full, or until a bucket has to be read first: its next name could come before the others. */
+    /** Merges until the page is full, or until a bucket must be read because its next name could sort first. */
     private void merge() {
         while (unread == 0 && page.size() < max && !ready.isEmpty()) {
             Source<T> source = move();
@@ -134,7 +134,7 @@ final class MergedListing<T> {
         }
     }
 
-    /** Moves the first of all names to the page. */
+    /** Moves the smallest item to the page. */
     private Source<T> move() {
         Source<T> source = ready.remove();
         last = first(source);
@@ -145,7 +145,7 @@ final class MergedListing<T> {
         return source;
     }
 
-    /** Tells what there is when the time is over. The next page begins at the place that all buckets have reached that have answered. */
+    /** Returns a partial page on timeout. The cursor is the position that all responding buckets have reached. */
     private void tellLate() {
         if (answered) {
             return;

@@ -7,7 +7,7 @@ import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps nothing of what is reported. */
+/** Ignores all events. */
 public class NoOpEvents implements NodeEvents, BrokerEvents {
     @Override
     public BrokerEvents ofShard(int shard) {

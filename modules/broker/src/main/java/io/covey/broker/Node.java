@@ -33,8 +33,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One incarnation of a broker node: a control and one shard per event loop, put together from the ports. It has no thread of its own; after
- * {@link NodeLifecycle#restart} or {@link #stop} it is not used again, and the process makes another with a new incarnation.
+ * One incarnation of a broker node: a control and one shard per event loop. It has no thread of its own. After
+ * {@link NodeLifecycle#restart} or {@link #stop} it is discarded, and the process creates a new one.
  */
 public final class Node {
     private final long incarnation;
@@ -43,7 +43,7 @@ public final class Node {
     private final NodeState state;
     private final Control control;
 
-    /** Passes calls on to the control, which is made after the shards that call it. */
+    /** Forwards calls to the control, which is created after the shards that call it. */
     private final class Announcements implements RouteAnnouncer {
         @Override
         public void partitionRoutes(int shard, int partition, RouteDelta delta, @Nullable Runnable live) {
@@ -57,9 +57,9 @@ public final class Node {
     }
 
     /**
-     * @param incarnation a number drawn at random (63 bits), never reused
+     * @param incarnation a random 63-bit number that is never reused
      * @param loops one per shard; the control runs on the first
-     * @param gatewayOfShard the gateway that answers on the loop of the shard with this index
+     * @param gatewayOfShard returns the gateway for a shard index, which responds on that shard's event loop
      */
     public Node(
             NodeSettings settings,
@@ -119,13 +119,16 @@ public final class Node {
                 lifecycle));
     }
 
-    /** Begins to ask for the lease and the routes; {@link NodeLifecycle#serving} tells when clients may come. From any thread, once. */
+    /**
+     * Starts acquiring the lease and the routes. {@link NodeLifecycle#serving} is called when clients may connect. Call
+     * once, from any thread.
+     */
     public void start(MembershipView view) {
         loops.get(0).submit(() -> control.start(view));
         eachShard(Shard::start);
     }
 
-    /** The members changed. From any thread; views come in the order of their numbers. */
+    /** Applies a membership change. Views must arrive in ascending order. Thread-safe. */
     public void members(MembershipView view) {
         loops.get(0).submit(() -> {
             control.members(view);
@@ -133,41 +136,49 @@ public final class Node {
         });
     }
 
-    /** Of how many nodes the cluster is made, as they have agreed: majorities are counted of so many. From any thread. */
+    /** Sets the agreed cluster size, from which quorums are computed. Thread-safe. */
     public void agreedSize(int nodes) {
         loops.get(0).submit(() -> control.agreedSize(nodes));
     }
 
-    /** The process of another node has ended, so it serves nobody, whatever its lease. From any thread, after the {@link #members} without it. */
+    /**
+     * Reports that another node's process has exited, so its lease no longer matters. Call after the {@link #members}
+     * view that lacks it. Thread-safe.
+     */
     public void processEnded(long incarnation) {
         loops.get(0).submit(() -> control.processEnded(incarnation));
     }
 
-    /** The partitions whose buckets this node owns now: it ticks them. From any thread. */
+    /** Sets the partitions that this node owns and therefore ticks. Thread-safe. */
     public void ownedPartitions(int[] partitions) {
         int[] owned = partitions.clone();
         loops.get(0).submit(() -> control.ownedPartitions(owned));
     }
 
-    /** Limits connections that begin from now on. From any thread. */
+    /** Sets the limits for new connections. Thread-safe. */
     public void limitSessions(SessionSettings changed) {
         eachShard(shard -> shard.limitSessions(changed));
     }
 
-    /** Whether a disk that new messages would go to has no room: such publishes are refused while it has none. From any thread. */
+    /**
+     * Sets whether a disk that would store new messages is full. Such publishes are rejected while it is. Thread-safe.
+     */
     public void storageFull(boolean now) {
         state.setStorageFull(now);
     }
 
     /**
-     * Tells by their properties which messages have left the cluster by a bridge. When a client brings one back, it is acknowledged and dropped; a ring of
-     * bridges would pass it round for ever. From any thread.
+     * Sets the test that recognizes messages that have left the cluster through a bridge. If one returns, it is
+     * acknowledged and dropped, since a ring of bridges would forward it forever. Thread-safe.
      */
     public void dropReturned(Predicate<Properties> returned) {
         state.setReturned(returned);
     }
 
-    /** A message arrived for a shard or, with index {@link NodeLink#CONTROL}, for the control. From any thread; of another incarnation: dropped. */
+    /**
+     * Delivers a message to a shard or, for index {@link NodeLink#CONTROL}, to the control. Drops messages for another
+     * incarnation. Thread-safe.
+     */
     public void deliver(ShardAddress target, NodeMessage message) {
         if (target.node() != incarnation || target.shard() >= shards.size()) {
             return;
@@ -180,22 +191,22 @@ public final class Node {
         }
     }
 
-    /** A client connected. On the loop of that shard, as are all calls of what is returned. */
+    /** Accepts a client connection. This method and those of the result must be called on that shard's event loop. */
     public ClientInput connect(int shard, ClientConnection wire) {
         return shards.get(shard).connect(wire);
     }
 
-    /** The cluster's retained messages, for use on the loop of this shard. */
+    /** Returns the cluster's retained messages, for use on this shard's event loop. */
     public RetainedMessages retained(int shard) {
         return new StoredRetained(shards.get(shard));
     }
 
     /**
-     * Closes every connection, with 0x8B or 0x9C, and refuses those that come; routes, lease and buckets are served on until {@link #stop}. From any
-     * thread, once.
+     * Closes every connection with 0x8B or 0x9C and refuses new ones. Routes, lease and buckets are served until
+     * {@link #stop}. Call once, from any thread.
      *
-     * @param spreadMillis over how long the connections are spread where they are many
-     * @param done runs once, on a loop of this node, when all ends are reported or a bound is reached
+     * @param spreadMillis the period over which many connections are closed
+     * @param done runs once, on one of the node's event loops, when the buckets know of all closes or on timeout
      */
     public void disconnect(int spreadMillis, Runnable done) {
         int[] busy = {shards.size()};
@@ -204,14 +215,15 @@ public final class Node {
                 done.run();
             }
         };
-        // Counted on the control's loop only, since each shard ends on its own.
+        // Shards finish independently, so count them on the control's event loop.
         eachShard(shard -> shard.disconnect(spreadMillis, () -> loops.get(0).submit(disconnected)));
     }
 
     /**
-     * Closes every connection with 0x8B, reports their ends to the buckets, and waits for what is pending, up to a bound. From any thread.
+     * Closes every connection with 0x8B, reports that to the buckets, and waits for pending work with a timeout.
+     * Thread-safe.
      *
-     * @param done runs once, on a loop of this node
+     * @param done runs once, on one of the node's event loops
      */
     public void stop(Runnable done) {
         int[] busy = {shards.size()};
@@ -223,14 +235,14 @@ public final class Node {
             }
         };
         controlLoop.submit(control::stopping);
-        // Counted on the control's loop only, since each shard ends on its own.
+        // Shards finish independently, so count them on the control's event loop.
         eachShard(shard -> shard.stop(() -> controlLoop.submit(stopped)));
     }
 
     /**
-     * Asks of this node what clients ask. From any thread.
+     * Starts a self-test that acts like a client. Thread-safe.
      *
-     * @param number of tests before this one: each is for another event loop and other partitions
+     * @param number the count of earlier tests, which rotates the event loop and partitions
      */
     public SelfTest test(long number) {
         int partitions = shards.get(0).partitionCount();
@@ -243,45 +255,49 @@ public final class Node {
         return test;
     }
 
-    /** Asks for the session of a client id, wherever in the cluster it is. From any thread. */
+    /** Looks up the session of a client id anywhere in the cluster. Thread-safe. */
     public void describe(String clientId, SessionCallback answer) {
         Shard shard = shards.get(Math.floorMod(clientId.hashCode(), shards.size()));
         shard.loop.submit(() -> shard.describe(clientId, answer));
     }
 
-    /** Lists sessions of the whole cluster, at most {@code max}: the first ones in this order. From any thread. */
+    /** Lists the first {@code max} sessions of the cluster in this order. Thread-safe. */
     public void listSessions(
             SessionSelection selection, MaintenanceCommand.Order order, int max, SessionsCallback answer) {
         Shard shard = shards.get(0);
         shard.loop.submit(() -> shard.search.list(selection, order, max, answer));
     }
 
-    /** Ends sessions of the whole cluster that have no connection. From any thread. */
+    /** Deletes the selected offline sessions in the whole cluster. Thread-safe. */
     public void endSessions(SessionSelection selection, SessionsCallback answer) {
         Shard shard = shards.get(0);
         shard.loop.submit(() -> shard.search.end(selection, answer));
     }
 
-    /** Closes the connection of a client id, if it is at this node, because an operator wants that. From any thread. */
+    /** Disconnects a client at an operator's request, if it is connected to this node. Thread-safe. */
     public void disconnectClient(String clientId) {
         eachShard(shard -> shard.disconnectClient(clientId));
     }
 
-    /** Closes this node's connections whose credential or certificate has been revoked, with 0x87. From any thread. */
+    /** Closes this node's connections whose credential or certificate has been revoked, with 0x87. Thread-safe. */
     public void disconnectRevoked() {
         eachShard(Shard::disconnectRevoked);
     }
 
-    /** Lists sessions of the whole cluster whose client ids come after this one, at most {@code max}, sorted by client id. From any thread. */
+    /**
+     * Lists at most {@code max} sessions of the cluster, sorted by client id and starting after the given one.
+     * Thread-safe.
+     */
     public void findClients(SessionFilter filter, String after, int max, ClientsCallback answer) {
         Shard shard = shards.get(0);
         shard.loop.submit(() -> shard.clients.list(filter, after, max, answer));
     }
 
     /**
-     * Has the bucket of a client id apply a command for an operator. From any thread.
+     * Sends an operator's command to the bucket of a client id. Thread-safe.
      *
-     * @param answer runs once on a loop of this node, within seconds; gets null if the bucket is silent or cannot be asked
+     * @param answer runs once on one of the node's event loops, within seconds; receives null if the bucket times out
+     *     or is unavailable
      */
     public void command(String clientId, Command command, Consumer<@Nullable Result> answer) {
         Shard shard = shards.get(0);
@@ -289,9 +305,10 @@ public final class Node {
     }
 
     /**
-     * Changes a subscription of a client that is connected to this shard, for an operator. From any thread.
+     * Changes a subscription of a client on this shard at an operator's request. Thread-safe.
      *
-     * @param done runs on a loop of this node; gets null if the client is not there. Never runs if the client leaves meanwhile
+     * @param done runs on one of the node's event loops; receives null if the client is not connected there. Never runs
+     *     if the client disconnects meanwhile
      */
     public void changeSubscription(
             int shard, String clientId, SubscriptionChange change, Consumer<@Nullable ReasonCode> done) {
@@ -299,112 +316,109 @@ public final class Node {
         owner.loop.submit(() -> owner.changes.subscription(clientId, change, done));
     }
 
-    /** Changes a subscription of a session without a connection, as {@link OperatorChanges#awaySubscription} tells. From any thread. */
+    /** Changes a subscription of an offline session; see {@link OperatorChanges#awaySubscription}. Thread-safe. */
     public void changeAwaySubscription(
             String clientId, long epoch, SubscriptionChange change, Consumer<@Nullable ReasonCode> done) {
         Shard shard = shards.get(0);
         shard.loop.submit(() -> shard.changes.awaySubscription(clientId, epoch, change, done));
     }
 
-    /** Moves the messages that wait for one client to another one's session, as {@link QueueMove} tells. From any thread. */
+    /** Moves one session's queued messages to another session; see {@link QueueMove}. Thread-safe. */
     public void moveQueue(String from, String to, Consumer<QueueMove.Outcome> done) {
         Shard shard = shards.get(0);
         shard.loop.submit(() -> shard.changes.moveQueue(from, to, done));
     }
 
     /**
-     * The newest of what the broker tells below {@code $SYS}, all topics of it: this node's clients hear of those that have changed, and new
-     * subscriptions receive all that match. From any thread.
+     * Updates all {@code $SYS} topics. This node's subscribers receive those that changed, and new subscriptions
+     * receive all that match. Thread-safe.
      *
-     * @param all of QoS 0; not to be modified
+     * @param all QoS 0 messages; must not be modified
      */
     public void tellSystemTopics(List<Message> all) {
         eachShard(shard -> shard.tellSystemTopics(all));
     }
 
     /**
-     * Tells the other nodes what this one counts, and gets what each member has told last. From any thread; nothing happens while the node
-     * does not serve.
+     * Sends this node's statistics to the other nodes, and returns the latest of each member. Does nothing while the
+     * node is not serving. Thread-safe.
      *
-     * @param own not to be modified
-     * @param all runs on a loop of this node; its own figures come first
+     * @param own must not be modified
+     * @param all runs on one of the node's event loops; this node's statistics come first
      */
     public void exchangeFigures(long[] own, Consumer<List<long[]>> all) {
         Shard shard = shards.get(StatisticsExchange.SHARD);
         shard.loop.submit(() -> shard.exchangeFigures(own, all));
     }
 
-    /** Finds the durable sessions of the whole cluster that get publishes of a topic, at most {@code max} of each partition. From any thread. */
+    /** Finds the cluster's durable sessions that match a topic, at most {@code max} per partition. Thread-safe. */
     public void findReceivers(String topic, int max, ReceiversCallback answer) {
         Shard shard = shards.get(0);
         shard.loop.submit(() -> shard.topics.receivers(topic, max, answer));
     }
 
     /**
-     * Finds the sessions connected to this node that get publishes of a topic and are in no bucket. From any thread.
+     * Finds this node's transient sessions that match a topic. Thread-safe.
      *
-     * @param answer gets at most {@code max} subscriptions of each shard, once for each shard and on its loop
+     * @param answer called once per shard, on its event loop, with at most {@code max} subscriptions
      */
     public void findTransientReceivers(String topic, int max, Consumer<List<Result.Receiver>> answer) {
         eachShard(shard -> shard.topics.transientReceivers(topic, max, answer));
     }
 
     /**
-     * Counts the subscriptions of clients that are connected to this node, and whose sessions are in no bucket. From any thread.
+     * Counts the subscriptions of these clients if they have transient sessions on this node. Thread-safe.
      *
-     * @param answer called once for each shard, on that shard's loop; has the clients of that shard
+     * @param answer called once per shard, on its event loop, with that shard's clients
      */
     public void countTransientSubscriptions(List<String> clientIds, Consumer<Map<String, Integer>> answer) {
         eachShard(shard -> shard.topics.countSubscriptions(clientIds, answer));
     }
 
     /**
-     * Asks all shards what they know of a client and a topic. From any thread.
+     * Collects diagnostics about a client and a topic from all shards. Thread-safe.
      *
-     * @param answer called once for each shard, on that shard's loop
+     * @param answer called once per shard, on its event loop
      */
     public void findClues(String clientId, String topic, Consumer<TopicDiagnostics> answer) {
         eachShard(shard -> shard.topics.clue(clientId, topic, answer));
     }
 
-    /** Lists retained messages of the whole cluster in the order of their topics, as {@link TopicSearch#retained} tells. From any thread. */
+    /** Lists the cluster's retained messages in topic order; see {@link TopicSearch#retained}. Thread-safe. */
     public void listRetained(String filter, Predicate<Message> wanted, String after, int max, RetainedCallback answer) {
         Shard shard = shards.get(0);
         shard.loop.submit(() -> shard.topics.retained(filter, wanted, after, max, answer));
     }
 
-    /** Has this node's answers to questions of operators given by {@code respondent}. From any thread. */
+    /** Sets the handler for management requests from any node. Thread-safe. */
     public void answerBy(RpcHandler rpcHandler) {
         Shard shard = shards.get(ScatterGather.SHARD);
         shard.loop.submit(() -> shard.scatterGather.answerBy(rpcHandler));
     }
 
     /**
-     * Asks nodes of the cluster a question for an operator. From any thread.
+     * Sends a management request to one or all nodes. Thread-safe.
      *
-     * @param node the incarnation of one node, or null for all, this one included
-     * @param question not to be modified
-     * @param done runs once on a loop of this node, when all have answered or {@code millisMax} is over
+     * @param node the incarnation of one node, or null for all, including this one
+     * @param question must not be modified
+     * @param done runs once on one of the node's event loops, when all have responded or after {@code millisMax}
      */
     public void ask(@Nullable Long node, byte[] question, int millisMax, Consumer<ScatterGatherResult> done) {
         Shard shard = shards.get(ScatterGather.SHARD);
         shard.loop.submit(() -> shard.scatterGather.ask(node, question, millisMax, done));
     }
 
-    /** Has all shards tell {@code tracer} each step of messages and connections; null: nobody. From any thread. */
+    /** Sets the tracer of all shards, or null for none. Thread-safe. */
     public void traceBy(@Nullable Tracer tracer) {
         eachShard(shard -> shard.traceBy(tracer));
     }
 
-    /** What the control publishes: routes, lease, members. */
+    /** Returns the state that the control publishes: routes, lease and members. */
     public NodeState state() {
         return state;
     }
 
-    /**
-     * The incarnation must end, for whatever those around it have seen: it serves nobody any more, and {@link NodeLifecycle#restart} is asked for, once. From
-     * any thread.
-     */
+    /** Ends this incarnation: it stops serving and calls {@link NodeLifecycle#restart} once. Thread-safe. */
     public void incarnationOver(String reason) {
         loops.get(0).submit(() -> control.incarnationOver(reason));
     }

@@ -2,8 +2,8 @@ package io.covey.broker;
 
 import io.covey.control.ControlEvents;
 
-/** What a node reports for metrics and logs. From any thread; must not block. */
+/** Receives a node's events for metrics and logs. Called from any thread; must not block. */
 public interface NodeEvents extends ControlEvents {
-    /** Takes what the shard with this index reports, from this incarnation of the node and later ones. */
+    /** Returns the receiver for the events of the shard with this index. It is reused by later incarnations. */
     BrokerEvents ofShard(int shard);
 }

@@ -16,16 +16,16 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * The binary form of what nodes tell each other: a format version and the receiving node's incarnation once, then any number of messages,
- * each with the shard it is for.
+ * Encodes the messages between nodes. A frame has the format version and the receiver's incarnation, followed by any
+ * number of messages, each with its target shard.
  */
 public final class NodeMessageCodec {
-    /** The form that this release writes and reads. */
+    /** The format version that this release writes and reads. */
     static final int FORMAT = 2;
 
     private NodeMessageCodec() {}
 
-    /** The kinds of messages by their number on the wire: only ever appended to. */
+    /** Message types. The ordinal is the wire value, so only append to this list. */
     private enum Kind {
         LEASE_REQUEST,
         LEASE_GRANT,
@@ -56,9 +56,9 @@ public final class NodeMessageCodec {
         }
     }
 
-    /** Takes each message of a batch. */
+    /** Receives each message of a batch. */
     public interface Sink {
-        /** A message and the shard it is for. */
+        /** Receives a message and its target shard. */
         void message(ShardAddress target, NodeMessage message);
     }
 
@@ -67,7 +67,7 @@ public final class NodeMessageCodec {
         out.u8(FORMAT).i64(node);
     }
 
-    /** Adds a message for a shard of that node, or for its core ({@link NodeLink#CONTROL}). */
+    /** Adds a message for a shard of that node, or for its control ({@link NodeLink#CONTROL}). */
     public static void write(int shard, NodeMessage message, ByteWriter out) {
         out.varInt(shard - NodeLink.CONTROL);
         if (message instanceof ShardMessage.Hints hints) {
@@ -171,9 +171,9 @@ public final class NodeMessageCodec {
     }
 
     /**
-     * Reads a batch to its end.
+     * Decodes a whole batch.
      *
-     * @throws IllegalArgumentException where another release wrote it in a form that this one does not know
+     * @throws IllegalArgumentException if another release wrote it in an unknown format
      */
     public static void read(ByteReader in, Sink sink) {
         int format = in.u8();
@@ -263,7 +263,7 @@ public final class NodeMessageCodec {
         Lists.writeInts(recipient.subscriptionIds(), out);
     }
 
-    /** The shard is not written: it is the one that the message is for. */
+    /** The shard is not encoded, because it is the message's target. */
     private static Result.Recipient readRecipient(ByteReader in, ShardAddress shard) {
         String clientId = in.string();
         long epoch = in.varLong();

@@ -5,14 +5,14 @@ import io.covey.connection.SessionSettings;
 import io.covey.control.MembershipSettings;
 
 /**
- * The operator's settings of a node, times as their names say.
+ * The configured settings of a node.
  *
- * @param membership of how many nodes the cluster is made, and for how long one may serve without the others
- * @param batching how commands to buckets are gathered
- * @param waiting how much may wait for buckets, and for clients to read on
- * @param upkeep how often is done what nobody asks for
- * @param queue how much the queue of a persistent session holds
- * @param session limits of connections
+ * @param membership the cluster size and lease duration
+ * @param batching how bucket commands are batched
+ * @param waiting limits for data that waits for buckets or slow consumers
+ * @param upkeep the intervals of background maintenance
+ * @param queue the limits of a persistent session's queue
+ * @param session the limits of connections
  */
 public record NodeSettings(
         MembershipSettings membership,
@@ -23,45 +23,46 @@ public record NodeSettings(
         SessionSettings session) {
 
     /**
-     * Commands that go to a bucket together.
+     * Batching of bucket commands.
      *
-     * @param lingerMicros how long an urgent command waits at most for others before a batch starts, while the loop is crowded; 0 for the end of
-     *     the loop's turn, as always without a crowd
-     * @param lazyLingerMicros how long a command waits that nobody waits for
-     * @param commandsMax commands in one batch
-     * @param bytesMax bytes in one batch, except that one command always fits
+     * @param lingerMicros the longest that an urgent command waits for others while the event loop is under load. At 0,
+     *     or without load, it is sent at the end of the loop iteration
+     * @param lazyLingerMicros how long a non-urgent command waits
+     * @param commandsMax the maximum number of commands in a batch
+     * @param bytesMax the maximum bytes in a batch, although one command always fits
      */
     public record Batching(int lingerMicros, int lazyLingerMicros, int commandsMax, int bytesMax) {}
 
     /**
-     * Bounds of what waits for buckets, and for clients to read on.
+     * Limits for data that waits for buckets or slow consumers.
      *
-     * @param laneCommandsMax commands that wait for one partition in one shard; from half of it on publishers are not read, and at it clients
-     *     are refused
-     * @param laneBytesMax bytes that wait for one partition in one shard before publishers are not read
-     * @param shardBytesMax bytes that wait for all partitions in one shard before publishers are not read; at twice as much clients are refused
-     * @param unreadBytesMax bytes of QoS 0 that wait in one shard for all its clients together to read on
+     * @param laneCommandsMax commands queued in one lane. At half of it publishers are paused, and at the limit new
+     *     clients are refused
+     * @param laneBytesMax bytes queued in one lane before publishers are paused
+     * @param shardBytesMax bytes queued in all lanes of a shard before publishers are paused. At twice this, new
+     *     clients are refused
+     * @param unreadBytesMax QoS 0 bytes that a shard buffers for all its slow consumers together
      */
     public record Waiting(int laneCommandsMax, long laneBytesMax, long shardBytesMax, long unreadBytesMax) {}
 
     /**
-     * Looks at regular intervals.
+     * Intervals of background maintenance.
      *
-     * @param tickMillis how often a bucket's time is moved
-     * @param reconcileMillis how often handed messages are compared with those that arrived
-     * @param stuckMillis after how long a session that is owed messages and is sent none counts as stuck
+     * @param tickMillis how often a bucket's time advances
+     * @param reconcileMillis how often the messages that buckets handed out are compared with those that arrived
+     * @param stuckMillis how long a session may have deliverable messages without progress before it counts as stuck
      */
     public record Upkeep(int tickMillis, int reconcileMillis, int stuckMillis) {}
 
     /**
-     * What buckets let into the queue of a persistent session.
+     * The limits of a persistent session's queue.
      *
-     * @param messagesMax messages in it
-     * @param bytesMax bytes in it
+     * @param messagesMax the maximum number of messages
+     * @param bytesMax the maximum number of bytes
      */
     public record Queue(int messagesMax, long bytesMax) {}
 
-    /** The defaults of a node that is alone. */
+    /** The defaults of a standalone node. */
     public static final NodeSettings SINGLE = new NodeSettings(
             MembershipSettings.SINGLE,
             new Batching(4_000, 30_000, 64, 256 << 10),
@@ -70,62 +71,62 @@ public record NodeSettings(
             new Queue(BucketLimits.DEFAULT.queueMessagesMax(), BucketLimits.DEFAULT.queueBytesMax()),
             SessionSettings.DEFAULT);
 
-    /** The defaults of a node in a cluster of this many. */
+    /** Returns the defaults of a node in a cluster of this size. */
     public static NodeSettings clustered(int configuredMembers, int minimumMembers) {
         return SINGLE.with(MembershipSettings.clustered(configuredMembers, minimumMembers));
     }
 
-    /** These in another cluster. */
+    /** Returns a copy with other membership settings. */
     public NodeSettings with(MembershipSettings other) {
         return new NodeSettings(other, batching, waiting, upkeep, queue, session);
     }
 
-    /** These with commands gathered otherwise. */
+    /** Returns a copy with other batching settings. */
     public NodeSettings with(Batching other) {
         return new NodeSettings(membership, other, waiting, upkeep, queue, session);
     }
 
-    /** These with other bounds of what waits. */
+    /** Returns a copy with other buffer limits. */
     public NodeSettings with(Waiting other) {
         return new NodeSettings(membership, batching, other, upkeep, queue, session);
     }
 
-    /** These with looks at other intervals. */
+    /** Returns a copy with other maintenance intervals. */
     public NodeSettings with(Upkeep other) {
         return new NodeSettings(membership, batching, waiting, other, queue, session);
     }
 
-    /** These with other queues. */
+    /** Returns a copy with other queue limits. */
     public NodeSettings with(Queue other) {
         return new NodeSettings(membership, batching, waiting, upkeep, other, session);
     }
 
-    /** These with other limits for connections. */
+    /** Returns a copy with other connection limits. */
     public NodeSettings with(SessionSettings other) {
         return new NodeSettings(membership, batching, waiting, upkeep, queue, other);
     }
 
-    /** These with other waiting times before a batch. */
+    /** Returns a copy with other linger times. */
     public NodeSettings withLingering(int urgentMicros, int lazyMicros) {
         return with(new Batching(urgentMicros, lazyMicros, batching.commandsMax, batching.bytesMax));
     }
 
-    /** These with another bound of what waits in one shard. */
+    /** Returns a copy with another limit for the bytes queued in a shard's lanes. */
     public NodeSettings withWaitingBytesMax(long bytes) {
         return with(new Waiting(waiting.laneCommandsMax, waiting.laneBytesMax, bytes, waiting.unreadBytesMax));
     }
 
-    /** These with another bound of what waits in one shard for clients to read on. */
+    /** Returns a copy with another limit for the bytes that a shard buffers for slow consumers. */
     public NodeSettings withUnreadBytesMax(long bytes) {
         return with(new Waiting(waiting.laneCommandsMax, waiting.laneBytesMax, waiting.shardBytesMax, bytes));
     }
 
-    /** These with a lease of this length, renewed five times as often as it lasts. */
+    /** Returns a copy with this lease duration, renewed five times per duration. */
     public NodeSettings withLease(int millis) {
         return with(membership.withLease(millis));
     }
 
-    /** These with another time after which a session counts as stuck, and with looks that are often enough for it. */
+    /** Returns a copy with another stuck timeout, and a reconcile interval that is short enough for it. */
     public NodeSettings withStuckAfter(int millis) {
         int reconcileMillis = Math.max(1, Math.min(upkeep.reconcileMillis, millis / 2));
         return with(new Upkeep(upkeep.tickMillis, reconcileMillis, millis));

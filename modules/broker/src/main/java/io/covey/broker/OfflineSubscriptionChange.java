@@ -15,12 +15,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Subscribes a session without a connection, or unsubscribes it, for an operator. As with a SUBSCRIBE, the answer comes when all nodes know the subscription,
- * and when the retained messages are queued. These take a quarter of the queue at most, since other messages wait there. A Shared Subscription begins with the
- * client's next connection, which joins the group. Owned by the shard's loop.
+ * Subscribes or unsubscribes an offline session at an operator's request. As with a SUBSCRIBE, it completes when all
+ * nodes know the subscription and the retained messages are queued. These fill at most a quarter of the queue, to leave
+ * space for other messages. A Shared Subscription takes effect when the client next connects and joins the group.
+ * Confined to the shard's event loop.
  */
 final class OfflineSubscriptionChange {
-    /** Reads of retained messages that run at once. */
+    /** The maximum number of concurrent reads of retained messages. */
     private static final int READS_MAX = 8;
 
     private static final int[] NO_IDS = {};
@@ -146,7 +147,7 @@ final class OfflineSubscriptionChange {
     private void tell(@Nullable ReasonCode reason) {
         if (!answered) {
             answered = true;
-            full = true; // nothing more is read
+            full = true; // stops further reads
             done.accept(reason);
         }
     }

@@ -5,7 +5,7 @@ import io.covey.protocol.ReasonCode;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Changes sessions for an operator: their subscriptions, and which of them has a queue's messages. Owned by the shard's loop. */
+/** Changes subscriptions and moves queues at an operator's request. Confined to the shard's event loop. */
 final class OperatorChanges {
     private final Shard shard;
 
@@ -13,7 +13,10 @@ final class OperatorChanges {
         this.shard = shard;
     }
 
-    /** Changes a subscription of a client that is connected to this shard. Answers null at once if it is not, and never if it leaves meanwhile. */
+    /**
+     * Changes a subscription of a client on this shard. Reports null immediately if the client is not connected here,
+     * and nothing if it disconnects meanwhile.
+     */
     void subscription(String clientId, SubscriptionChange change, Consumer<@Nullable ReasonCode> done) {
         ShardConnection connection = shard.mayServe() ? shard.registry.current(clientId) : null;
         if (connection == null || !connection.isOpen()) {
@@ -24,16 +27,16 @@ final class OperatorChanges {
     }
 
     /**
-     * Changes a subscription of a session without a connection.
+     * Changes a subscription of an offline session.
      *
-     * @param epoch of the session's last connection
-     * @param done gets null if the client has come back meanwhile, or the bucket is silent
+     * @param epoch the epoch of the session's last connection
+     * @param done receives null if the client has reconnected meanwhile, or the bucket times out
      */
     void awaySubscription(String clientId, long epoch, SubscriptionChange change, Consumer<@Nullable ReasonCode> done) {
         new OfflineSubscriptionChange(shard, clientId, epoch, change, done).begin();
     }
 
-    /** Moves the messages that wait in a session's queue to another session. */
+    /** Moves one session's queued messages to another session. */
     void moveQueue(String from, String to, Consumer<QueueMove.Outcome> done) {
         new QueueMove(shard, from, to, done).begin();
     }

@@ -4,24 +4,27 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The steps that a client's earlier packets have begun and that are not complete: wills of its earlier connections are being published, its
- * subscriptions are being stored and made known. The client's later publishes wait for these steps, but for a bounded time: a node that stands still
- * must not keep clients of other nodes from publishing. Owned by the shard's loop.
+ * Holds back a client's publishes until the effects of its earlier packets are complete: the wills of its previous
+ * connections are published, and its subscriptions are stored and propagated. Each wait has a timeout, so that a
+ * stalled node cannot block publishers on other nodes. Confined to the shard's event loop.
  */
 final class OrderingBarrier {
-    /** How long publishes wait for what a bucket is to do: as long as a client waits for its session. */
+    /** The timeout for a bucket operation, equal to the timeout for opening a session. */
     static final int BUCKETS_MILLIS_MAX = SessionOpener.MILLIS_MAX;
 
-    /** How long publishes wait until all nodes know a new subscription. Those that answer take some milliseconds. */
+    /** The timeout for propagating a new subscription to all nodes. Responsive nodes take a few milliseconds. */
     static final int ROUTES_MILLIS_MAX = 1_000;
 
     /**
-     * How long publishes wait for a will that is being published. After that, {@link WillQueues}, lanes and channels keep the order on its topic;
-     * the wait is for messages of another QoS, which go other ways. Buckets of a node that has died are back after two to three seconds.
+     * The timeout for publishing a will. After it, {@link WillQueues}, lanes and channels keep the order on the will's
+     * topic; the wait is for messages of another QoS, which take other paths. The buckets of a failed node are
+     * available again after two to three seconds.
      */
     static final int WILLS_MILLIS_MAX = 5_000;
 
-    /** How long publishes wait until all nodes know where the session is now. Its bucket knows, so this is for messages of QoS 0. */
+    /**
+     * The timeout for propagating the session's new location. Its bucket already knows it, so this only affects QoS 0.
+     */
     static final int MOVED_MILLIS_MAX = 100;
 
     private final Shard shard;
@@ -30,7 +33,7 @@ final class OrderingBarrier {
     private final TimerWheel.Timer timer = new TimerWheel.Timer(this::expire);
     private boolean awaited;
 
-    /** A step that is not complete. */
+    /** A pending step. */
     private final class Step implements Runnable {
         private final long untilMillis;
 
@@ -38,7 +41,7 @@ final class OrderingBarrier {
             this.untilMillis = untilMillis;
         }
 
-        /** The step is complete. Has no effect when the publishes have stopped waiting for it. */
+        /** Completes the step. Has no effect after it has timed out. */
         @Override
         public void run() {
             if (!steps.remove(this)) {
@@ -53,7 +56,7 @@ final class OrderingBarrier {
         }
     }
 
-    /** @param over runs once, when no step is left; the object is of no use after that */
+    /** @param over runs once, when no step is left. The barrier must not be used afterwards */
     OrderingBarrier(Shard shard, Runnable over) {
         this.shard = shard;
         this.over = over;
@@ -62,8 +65,8 @@ final class OrderingBarrier {
     /**
      * Adds a step.
      *
-     * @param millisMax how long later publishes wait for it at most
-     * @return to be run when the step is complete, never from inside a call of the connection
+     * @param millisMax the longest that later publishes wait for it
+     * @return the callback that completes the step. It must not run from within a call of the connection
      */
     Runnable begin(int millisMax) {
         Step step = new Step(shard.lastMillis() + millisMax);
@@ -71,7 +74,10 @@ final class OrderingBarrier {
         return step;
     }
 
-    /** Sees to it that {@code over} runs when the last step is complete or has taken too long. Called when a publish begins to wait. */
+    /**
+     * Starts the timer, so that {@code over} runs when the last step completes or times out. Called when a publish
+     * starts waiting.
+     */
     void await() {
         awaited = true;
         long lastMillis = 0;

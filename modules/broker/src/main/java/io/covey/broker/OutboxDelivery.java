@@ -14,13 +14,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Carries out the entries of buckets' outboxes: publishes wills, and hands messages of Shared Subscriptions to members or back to the group. Then it takes
- * them off the outbox. Bounded by the outboxes. Owned by the shard's loop.
+ * Executes the entries of bucket outboxes: publishes wills, and passes Shared Subscription messages to members or back
+ * to the group. Then removes the entries. Bounded by the outboxes. Confined to the shard's event loop.
  *
- * <p>A shard carries out an entry once. Until the bucket has taken the entry off its outbox, it may name the entry again; the client may have gone on by
- * then, and a will that came again would follow later messages [order is kept]. What another shard has begun is carried out again where that one may be gone.
- * Target buckets drop such repeats by the entry's number. Shards do so too, but a shard whose first subscriber came meanwhile does not know the number. So a will
- * that was held up is left to the shard that has a new connection of its client, and {@link DispatchedWills} passes the number on.
+ * <p>A shard executes an entry once. The bucket may list the entry again until it is removed; the client may have
+ * published more by then, and a repeated will would follow those messages [order is kept]. An entry that another shard
+ * started is executed again if that shard may have failed. Target buckets deduplicate by the entry's number. Shards do
+ * too, but one whose first subscriber arrived meanwhile does not know the number. A delayed will is therefore left to
+ * the shard with the client's new connection, and {@link DispatchedWills} propagates the number.
  */
 final class OutboxDelivery implements Publication.Owner {
     private final Shard shard;
@@ -28,10 +29,10 @@ final class OutboxDelivery implements Publication.Owner {
 
     private record Key(int partition, long number) {}
 
-    /** An entry that the outbox still has, and the callers that wait for its end. */
+    /** An entry that is still in the outbox, and the callbacks that wait for its removal. */
     private static final class InWork {
         private final List<Runnable> done = new ArrayList<>(1);
-        /** Whether all targets have it. */
+        /** Whether all targets have received the entry. */
         private boolean carriedOut;
     }
 
@@ -39,13 +40,13 @@ final class OutboxDelivery implements Publication.Owner {
         this.shard = shard;
     }
 
-    /** Whether this shard has carried out an entry that the outbox may still have. */
+    /** Returns whether this shard has executed an entry that may still be in the outbox. */
     boolean isCarriedOut(int partition, long number) {
         InWork work = inWork.get(new Key(partition, number));
         return work != null && work.carriedOut;
     }
 
-    /** Carries out an entry; {@code done} runs when the bucket has taken it off the outbox. */
+    /** Executes an entry. {@code done} runs when the bucket has removed it from the outbox. */
     void publish(int partition, OutboxEntry entry, Runnable done) {
         Key key = new Key(partition, entry.number());
         InWork present = inWork.get(key);
@@ -95,7 +96,7 @@ final class OutboxDelivery implements Publication.Owner {
         shard.willQueues.add(publication);
     }
 
-    /** Puts a message of a group into the queue of a member's session, or gives it back to the group when the session does not take it. */
+    /** Adds a group's message to a member's queue, or returns it to the group if the session does not accept it. */
     private void handOver(int partition, long number, Origin origin, OutboxEffect.HandOver over) {
         Command command =
                 new SharedCommand.HandOver(over.filter(), over.clientId(), over.incarnation(), over.message(), origin);
@@ -122,7 +123,7 @@ final class OutboxDelivery implements Publication.Owner {
         if (work != null) {
             work.carriedOut = true;
             Command finish = new Command.FinishOutbox(new long[] {key.number});
-            // The answer to the same batch may still name the entry.
+            // The response to the same batch may still list the entry.
             lane(key.partition).submit(finish, false, result -> shard.loop.atEndOfTurn(() -> finished(key, work)));
         }
     }
@@ -132,7 +133,7 @@ final class OutboxDelivery implements Publication.Owner {
         work.done.forEach(Runnable::run);
     }
 
-    /** Leaves a will to the shard that has the client: its bucket has told that one of the will. */
+    /** Leaves a will to the shard that now has the client. The bucket has already listed the will to that shard. */
     void leave(Publication publication) {
         Key key = new Key(publication.packetId, publication.token);
         InWork work = inWork.get(key);
@@ -164,10 +165,10 @@ final class OutboxDelivery implements Publication.Owner {
     public void finished(Publication publication) {
         QuotaReason refused = publication.refused;
         if (refused != null) {
-            // The client is gone and cannot be told. The operator sees the loss among the dropped messages.
+            // The client is gone and cannot be notified, so count the message as dropped.
             shard.events.dropped(DropReason.of(refused), 1);
         }
-        // The client may go on at another node, whose messages do not pass through this shard's channels.
+        // The client may reconnect to another node, whose messages bypass this shard's channels.
         shard.channels.whenReceived(() -> shard.loop.atEndOfTurn(() -> {
             done(new Key(publication.packetId, publication.token));
             shard.wills.published(publication.publisher, publication.packetId, publication.token);
@@ -184,12 +185,12 @@ final class OutboxDelivery implements Publication.Owner {
         throw new IllegalStateException("an outbox entry has no epoch");
     }
 
-    /** Whether no entry is being carried out. */
+    /** Returns whether no entry is in progress. */
     boolean isIdle() {
         return inWork.isEmpty();
     }
 
-    /** Drops everything. The next owner of each bucket carries its entries out. */
+    /** Drops everything. The next owner of each bucket executes its entries. */
     void close() {
         inWork.clear();
     }

@@ -4,12 +4,12 @@ import java.security.cert.X509Certificate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The other end of a network connection, as the broker knows it without the client's own words.
+ * What the broker knows about a client from its network connection, independently of its CONNECT.
  *
  * @param address IP address and port
  * @param listener the name of the listener that accepted the connection
- * @param certificate the client certificate, which the listener has verified, or null
- * @param certifiedName the client's name in a certificate that a proxy in front has verified, or null
+ * @param certificate the verified client certificate, or null
+ * @param certifiedName the name in a client certificate that a proxy has verified, or null
  */
 public record Peer(
         String address, String listener, @Nullable X509Certificate certificate, @Nullable String certifiedName) {}

@@ -6,19 +6,20 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * CONNECTs that wait for an earlier connection of their client id at another shard. That shard is asked to close the connection. The session is
- * opened here once the bucket knows of the connection's end, so everything that the earlier connection still had to report counts: acknowledgements,
- * and what its DISCONNECT said of the will and of the session. At most one CONNECT waits per client id, the newest. Owned by the shard's loop.
+ * CONNECTs that wait for another shard to close an earlier connection of their client id. The session is opened only
+ * after the bucket knows of that close, so that everything the earlier connection had to report is applied first:
+ * acknowledgements, and the will and expiry changes of its DISCONNECT. Only the latest CONNECT of a client id waits.
+ * Confined to the shard's event loop.
  *
- * <p>A CONNECT waits once only. After that it takes the session over by force, unless the other connection came later. So two CONNECTs never wait for
- * each other.
+ * <p>A CONNECT waits only once. It then forces the takeover, unless the other connection is newer. Two CONNECTs
+ * therefore never wait for each other.
  */
 final class PendingTakeovers {
     private final Shard shard;
     private final Map<String, Waiting> waiting = new LinkedHashMap<>();
     private final RepeatingTimer resending;
 
-    /** One connection that waits. */
+    /** A waiting connection. */
     private static final class Waiting {
         private final ShardConnection connection;
         private final Result.Occupied occupied;
@@ -35,7 +36,7 @@ final class PendingTakeovers {
         this.resending = new RepeatingTimer(shard, () -> !waiting.isEmpty(), this::resend);
     }
 
-    /** Asks the other shard to close its connection, and lets this one wait for that. */
+    /** Requests that the other shard close its connection, and makes this one wait for that. */
     void await(ShardConnection connection, Result.Occupied occupied) {
         Waiting before = waiting.remove(connection.clientId());
         Waiting now = new Waiting(connection, occupied);
@@ -59,7 +60,7 @@ final class PendingTakeovers {
         }
     }
 
-    /** The other connection is gone: the one that waits asks for the session again. */
+    /** Retries opening the session, because the other connection has closed. */
     void vacated(String clientId, long epoch) {
         Waiting asks = waiting.get(clientId);
         if (asks != null && asks.occupied.epoch() == epoch) {
@@ -68,7 +69,7 @@ final class PendingTakeovers {
         }
     }
 
-    /** A connection of this shard has got the session: a CONNECT that came earlier stops waiting. */
+    /** Cancels an earlier waiting CONNECT, because a connection on this shard has opened the session. */
     void opened(String clientId, long turn) {
         Waiting asks = waiting.get(clientId);
         if (asks != null && asks.occupied.ticket() < turn) {
@@ -77,7 +78,7 @@ final class PendingTakeovers {
         }
     }
 
-    /** Lets a connection stop waiting; false when it did not wait. */
+    /** Cancels a connection's wait. Returns false if it was not waiting. */
     boolean withdraw(ShardConnection connection) {
         Waiting asks = waiting.get(connection.clientId());
         if (asks == null || asks.connection != connection) {
@@ -87,7 +88,7 @@ final class PendingTakeovers {
         return true;
     }
 
-    /** Asks the other shards again; those whose node has left need not answer. */
+    /** Resends the pending requests. A node that has left counts as having responded. */
     void resend() {
         List.copyOf(waiting.values()).forEach(this::kick);
     }

@@ -6,35 +6,35 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Has buckets store a connection's retained messages while earlier packets still wait for their turn, so that a client which sends many is not held up by
- * a round trip for each. All its messages are spread in their order all the same. It exists only while packets wait.
+ * Stores a connection's retained messages while earlier packets are still queued, so that a client that sends many does
+ * not pay one round trip for each. They are still fanned out in order. Exists only while packets are queued.
  *
- * <p>A message is not stored before each earlier one of its topic is spread: somebody who subscribes in between would get the later message
- * first [order is kept]. Nor is any stored while a SUBSCRIBE or UNSUBSCRIBE waits: the client would get it as one that was there
- * before [later takes effect later]. Owned by the shard's loop.
+ * <p>A message is not stored until all earlier ones on its topic have been fanned out, or a new subscriber would
+ * receive the later one first [order is kept]. None is stored while a SUBSCRIBE or UNSUBSCRIBE is queued, or the client
+ * would receive it as an existing retained message [later takes effect later]. Confined to the shard's event loop.
  */
 final class PipelinedRetainedWrites {
     private final Consumer<Publication> retain;
 
-    /** Of each topic the newest message that waits; earlier ones lead to it by {@link Publication#nextOfTopic}. */
+    /** The latest queued message of each topic. Earlier ones link to it through {@link Publication#nextOfTopic}. */
     private final Map<String, Publication> newest = new HashMap<>();
 
-    /** Retained messages that no earlier one of their topic holds back. */
+    /** Retained messages that are not blocked by an earlier message on their topic. */
     private final ArrayDeque<Publication> free = new ArrayDeque<>();
 
-    /** How many SUBSCRIBEs and UNSUBSCRIBEs wait. */
+    /** The number of queued SUBSCRIBEs and UNSUBSCRIBEs. */
     private int requests;
 
     /**
      * @param retain stores a message
-     * @param waiting the packets that wait already, in their order
+     * @param waiting the packets that are already queued, in order
      */
     PipelinedRetainedWrites(Consumer<Publication> retain, Iterable<QueuedPacket> waiting) {
         this.retain = retain;
         waiting.forEach(this::added);
     }
 
-    /** A packet joins those that wait. */
+    /** Records a packet that was added to the queue. */
     void added(QueuedPacket turn) {
         if (!(turn instanceof Publication publication)) {
             requests++;
@@ -48,7 +48,7 @@ final class PipelinedRetainedWrites {
         }
     }
 
-    /** The first packet that waits is on its way. */
+    /** Records that the first queued packet has been dispatched. */
     void removed(QueuedPacket first) {
         if (!(first instanceof Publication publication)) {
             requests--;
@@ -69,7 +69,7 @@ final class PipelinedRetainedWrites {
         }
     }
 
-    /** Has those stored whose time has come. */
+    /** Stores the messages that are no longer blocked. */
     void go() {
         Publication publication = free.peek();
         while (publication != null && requests == 0 && !publication.numbering) {

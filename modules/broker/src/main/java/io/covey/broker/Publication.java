@@ -8,13 +8,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One message on its way to all its receivers. Takes the results of the commands that it sends to buckets, and tells its owner. Owned by the shard's
- * loop.
+ * One message in flight to all its receivers. Receives the results of its bucket commands and notifies its owner.
+ * Confined to the shard's event loop.
  *
- * <table><caption>Life</caption>
- * <tr><td>numbering</td><td>the publisher's bucket gives it a number (QoS 2 of a persistent session only)</td></tr>
+ * <table><caption>Stages</caption>
+ * <tr><td>numbering</td><td>the publisher's bucket assigns a deduplication number (QoS 2 of a persistent session
+ * only)</td></tr>
  * <tr><td>retaining</td><td>the topic's bucket stores it (RETAIN only)</td></tr>
- * <tr><td>spread</td><td>every bucket with a matching session gets an append</td></tr>
+ * <tr><td>fan-out</td><td>every bucket with a matching session is sent an append</td></tr>
  * <tr><td>finished</td><td>every bucket has confirmed its append</td></tr></table>
  */
 final class Publication implements Consumer<Result>, QueuedPacket {
@@ -22,17 +23,17 @@ final class Publication implements Consumer<Result>, QueuedPacket {
     final Message message;
     /** The publisher's client id, for No Local. */
     final String publisher;
-    /** How its owner knows it: the token of the connection, or the number of the outbox entry. */
+    /** The owner's id for this publication: the connection's token, or the number of the outbox entry. */
     final long token;
-    /** The Packet Identifier of a publish that the publisher's bucket numbers, else 0. */
+    /** The Packet Identifier if the publisher's bucket numbers this publish, otherwise 0. */
     final int packetId;
 
     final long startedMicros;
-    /** The number by which buckets recognise a repeat; null for a publish that never comes again. */
+    /** The number by which buckets detect a duplicate; null for a publish that is never resent. */
     @Nullable
     Origin origin;
 
-    /** The next one with this topic that waits in the same line; kept by {@link PipelinedRetainedWrites} alone. */
+    /** The connection's next queued publication on this topic. Used only by {@link PipelinedRetainedWrites}. */
     @Nullable
     Publication nextOfTopic;
 
@@ -42,24 +43,24 @@ final class Publication implements Consumer<Result>, QueuedPacket {
     boolean numbering;
     boolean retaining;
     boolean retained;
-    /** Whether nobody gets the message, because it has come back by a ring of bridges. */
+    /** Whether the message is dropped because it returned through a ring of bridges. */
     boolean returned;
-    /** How many appends are not confirmed yet. */
+    /** The number of unconfirmed appends. */
     int outstanding;
-    /** How many sessions and shards want the message. */
+    /** The number of matching sessions and shards. */
     int matched;
-    /** Whether it also went to other shards. */
+    /** Whether the message was also sent to other shards. */
     boolean channelled;
-    /** Which limit made a bucket refuse the message; null when none did. */
+    /** The limit for which a bucket rejected the message, or null. */
     @Nullable
     QuotaReason refused;
 
-    /** Hears how the publication gets on. Every result that it is given is confirmed. */
+    /** Receives the progress of a publication. All results have been confirmed by the backups. */
     interface Owner {
-        /** The publisher's bucket has given the message a number. */
+        /** The publisher's bucket has assigned the message a number. */
         void numbered(Publication publication, Result.Numbered number);
 
-        /** The topic's bucket has stored the retained message, or refused it. */
+        /** The topic's bucket has stored or rejected the retained message. */
         void retained(Publication publication);
 
         /** A bucket has queued the message. */
@@ -68,7 +69,7 @@ final class Publication implements Consumer<Result>, QueuedPacket {
         /** All buckets have confirmed the message. */
         void finished(Publication publication);
 
-        /** The publisher's session belongs to another connection now. */
+        /** Another connection has taken over the publisher's session. */
         void fenced(Publication publication);
     }
 

@@ -7,13 +7,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Remembers which numbered publishes this shard has delivered, to recognise repeats [exactly once]. A publish comes again when a QoS 2 publisher goes on
- * with its session at another node, and when another node finishes an outbox. Owned by the shard's loop.
+ * Tracks the numbered publishes that this shard has delivered, to drop duplicates [exactly once]. A publish is resent
+ * when a QoS 2 publisher resumes its session on another node, or when another node completes an outbox. Confined to the
+ * shard's event loop.
  *
- * <p>Memory is bounded: each publish names the lowest number that may still be repeated, and sources that have been silent longest are forgotten.
+ * <p>Memory is bounded: each publish carries the lowest number that may still be resent, and the least recently used
+ * sources are evicted.
  */
 final class PublishDeduplicator {
-    /** Sources that are remembered; of those beyond, the longest unused one is forgotten. */
+    /** The maximum number of sources. Beyond it, the least recently used one is evicted. */
     static final int SOURCES_MAX = 8_192;
 
     private final Map<String, Seen> sources = new LinkedHashMap<>(16, 0.75f, true) {
@@ -34,14 +36,14 @@ final class PublishDeduplicator {
         }
     }
 
-    /** Whether this publish has come before. Remembers it. */
+    /** Records a publish and returns whether it is a duplicate. */
     boolean isRepeat(Origin origin) {
         Seen seen = sources.get(origin.source());
         if (seen == null || seen.incarnation < origin.incarnation()) {
             seen = new Seen(origin.incarnation());
             sources.put(origin.source(), seen);
         } else if (seen.incarnation > origin.incarnation()) {
-            return true; // of a session that has ended since
+            return true; // from a session that has since ended
         }
         if (origin.floor() > seen.floor) {
             long floor = origin.floor();

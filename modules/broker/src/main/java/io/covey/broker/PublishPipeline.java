@@ -13,15 +13,16 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queue of one connection's PUBLISHes, SUBSCRIBEs and UNSUBSCRIBEs. They leave in the order in which the client sent them, and lanes keep that
- * order [order is kept, later takes effect later]. The connection bounds how many wait here. Owned by the shard's loop.
+ * The queue of one connection's PUBLISHes, SUBSCRIBEs and UNSUBSCRIBEs. They are dispatched in the order in which the
+ * client sent them, and lanes keep that order [order is kept, later takes effect later]. The connection limits the
+ * queue's length. Confined to the shard's event loop.
  *
- * <p>A publish waits until the wills of the client's earlier connections are published and all nodes know its earlier subscriptions. A SUBSCRIBE
- * or UNSUBSCRIBE waits for the publishes before it, and not for other requests.
+ * <p>A publish waits until the wills of the client's earlier connections are published and all nodes know its earlier
+ * subscriptions. A SUBSCRIBE or UNSUBSCRIBE waits for earlier publishes, but not for other requests.
  *
- * <p>A publish leaves when its session's bucket has numbered it (QoS 2 of a persistent session), its topic's bucket has stored it (RETAIN), and the
- * lanes have room. The client gets its acknowledgement when every bucket has confirmed the message and the node still holds its
- * lease [acknowledged means kept].
+ * <p>A publish is dispatched when its session's bucket has numbered it (QoS 2 of a persistent session), its topic's
+ * bucket has stored it (RETAIN), and the lanes have capacity. It is acknowledged when every bucket has confirmed it and
+ * the node still holds its lease [acknowledged means kept].
  */
 final class PublishPipeline implements PublishHandler, Publication.Owner { // [MQTT-4.6.0-5..6]
     private static final int RAISE_FLOORS_MILLIS = 1_000;
@@ -29,24 +30,24 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
     private final ShardConnection connection;
     private final Shard shard;
     private final ArrayDeque<QueuedPacket> waiting = new ArrayDeque<>(0);
-    /** Null unless a retained message waits behind other packets, or has done so since packets last began to wait. */
+    /** Created when a retained message is queued behind other packets, and cleared when the queue is empty. */
     private @Nullable PipelinedRetainedWrites ahead;
 
-    /** Null before the first publish of QoS 2 is released. */
+    /** Null until the first QoS 2 publish is released. */
     private TimerWheel.@Nullable Timer floors;
 
     private @Nullable DeduplicationWatermarks numbers;
     private int inWork;
-    /** The steps that publishes wait for; null when there are none. */
+    /** The steps that publishes wait for, or null if there are none. */
     private @Nullable OrderingBarrier before;
 
-    /** Whether SUBSCRIBEs and UNSUBSCRIBEs wait for these steps, too. */
+    /** Whether SUBSCRIBEs and UNSUBSCRIBEs also wait for these steps. */
     private boolean alone;
 
-    /** Whether wills of the client's earlier connections are not completely published yet. */
+    /** Whether wills of the client's earlier connections are still being published. */
     private boolean behindWills;
 
-    /** Whether {@link #run} is under way: a publish that it starts may call it again. */
+    /** Guards {@link #run} against reentrant calls from a publish that it starts. */
     private boolean starting;
 
     private boolean channelled;
@@ -56,7 +57,7 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
         this.shard = shard;
     }
 
-    /** Begins a SUBSCRIBE or UNSUBSCRIBE when the publishes before it are on their way. */
+    /** Starts a SUBSCRIBE or UNSUBSCRIBE once all earlier publishes have been dispatched. */
     void request(Runnable begin) {
         if (waiting.isEmpty() && !alone) {
             begin.run();
@@ -67,10 +68,11 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
     }
 
     /**
-     * Holds back the publishes that come from now on, until a step that the client began before them is complete [later takes effect later].
+     * Holds back later publishes until a step that the client started before them is complete
+     * [later takes effect later].
      *
-     * @param millisMax how long they wait at most
-     * @return to be run when the step is complete, never from inside a call of the connection
+     * @param millisMax the longest that they wait
+     * @return the callback that completes the step. It must not run from within a call of the connection
      */
     Runnable holdBack(int millisMax) {
         OrderingBarrier present = before == null ? new OrderingBarrier(shard, this::allInForce) : before;
@@ -78,7 +80,7 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
         return present.begin(millisMax);
     }
 
-    /** Like {@link #holdBack}, and holds back SUBSCRIBEs and UNSUBSCRIBEs, too. */
+    /** Like {@link #holdBack}, but also holds back SUBSCRIBEs and UNSUBSCRIBEs. */
     Runnable holdBackAll() {
         Runnable step = holdBack(OrderingBarrier.BUCKETS_MILLIS_MAX);
         alone = true;
@@ -153,8 +155,8 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
     }
 
     /**
-     * Starts the publishes and requests that need not wait any more. Must not be called from inside a call of the connection, since a message may be
-     * for the publisher itself and is then delivered at once.
+     * Starts the publishes and requests that are no longer blocked. Must not be called from within a call of the
+     * connection, since a message may be delivered immediately to its own publisher.
      */
     void run() {
         if (starting) {
@@ -206,7 +208,7 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
         return true;
     }
 
-    /** Starts a publish that is first in the queue; false when it has to wait. */
+    /** Starts the publish at the head of the queue. Returns false if it has to wait. */
     private boolean start(Publication publication) {
         if (before != null) { // [later takes effect later]
             before.await();
@@ -297,11 +299,9 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
     @Override
     public void finished(Publication publication) {
         if (publication.refused != null && publication.packetId != 0 && connection.tellsRefusals()) {
-            // [exactly once] The client may use the Packet Identifier for another message after the refusal, so the
-            // bucket
-            // forgets it first. A client that does not learn of the refusal sends this message again, and the bucket
-            // must
-            // give it the same number: by that number, buckets that have the message already drop it.
+            // [exactly once] After a rejection the client may reuse the Packet Identifier, so the bucket releases it
+            // first. A client that is not notified resends this message, and the bucket must then assign the same
+            // number, so that buckets that already have the message drop it.
             connection
                     .lane()
                     .submit(
@@ -375,7 +375,7 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
         }
     }
 
-    /** The connection is over: tells the buckets which publish numbers they need not remember. */
+    /** Sends the final deduplication watermarks after the connection has closed. */
     void close() {
         raiseFloors();
         if (floors != null) {
@@ -383,7 +383,10 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
         }
     }
 
-    /** Drops all publishes that wait: they must not overtake the one that a bucket has refused [order is kept]. The client gets no answer to them. */
+    /**
+     * Drops all queued publishes without acknowledging them. They must not overtake the one that a bucket rejected
+     * [order is kept].
+     */
     private void dropWaiting() {
         for (QueuedPacket turn : waiting) {
             if (turn instanceof Publication publication) {
@@ -395,12 +398,12 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
         ahead = null;
     }
 
-    /** Whether a publish of this connection went to another shard by a channel. */
+    /** Returns whether any publish of this connection was sent through a channel. */
     boolean isChannelled() {
         return channelled;
     }
 
-    /** Whether all publishes and requests are answered. */
+    /** Returns whether all publishes and requests are complete. */
     boolean isIdle() {
         return inWork == 0;
     }

@@ -12,14 +12,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves the messages that wait in one session's queue to the end of another one's, in parts. Each part is removed only when the other queue has it. So nothing
- * is lost when the node dies meanwhile, but one part may be in both queues. Owned by the shard's loop.
+ * Moves one session's queued messages to the end of another session's queue, in chunks. A chunk is removed only after
+ * the target has it, so a node failure loses nothing but may leave one chunk in both queues. Confined to the shard's
+ * event loop.
  */
 public final class QueueMove {
-    /** Messages of one part. */
+    /** The maximum number of messages in a chunk. */
     private static final int PART_MAX = 200;
 
-    /** A client that connects while it gets messages makes the part start again. */
+    /** The retry limit for a chunk. A retry is needed when the target client connects during the move. */
     private static final int TRIES_MAX = 20;
 
     private static final String SILENT = "a partition does not answer";
@@ -34,10 +35,10 @@ public final class QueueMove {
     private int tries;
 
     /**
-     * What came of it.
+     * The result of a move.
      *
      * @param messages how many were moved
-     * @param failure why the others were not, or the empty string
+     * @param failure why the rest were not, or the empty string
      */
     public record Outcome(int messages, String failure) {}
 
@@ -67,7 +68,7 @@ public final class QueueMove {
         }
         ask(from, new MaintenanceCommand.ReadQueue(from, true, Math.min(PART_MAX, room)), result -> {
             Result.Queue queue = (Result.Queue) result;
-            left = left < 0 ? queue.messages() : left; // what comes from now on stays
+            left = left < 0 ? queue.messages() : left; // later arrivals are not moved
             if (!queue.present()) {
                 tell("there is no session of the client id '" + from + "'");
             } else if (left <= 0 || queue.first().isEmpty()) {
@@ -78,7 +79,7 @@ public final class QueueMove {
         });
     }
 
-    /** As many of these messages as the target's queue has bytes for. */
+    /** Returns as many of these messages as fit the byte limit of the target's queue. */
     private List<QueueEntry> fitting(List<QueueEntry> entries, SessionDescription target) {
         long room = shard.settings.queue().bytesMax() - target.queue().bytes();
         List<QueueEntry> fitting = new ArrayList<>();
@@ -118,7 +119,7 @@ public final class QueueMove {
         return session.owner() != null && session.expirySeconds() == 0;
     }
 
-    /** The bucket has handed some messages to the client's connection: they go there at once. */
+    /** Forwards the messages that the bucket has handed out to the target's connection. */
     private void send(SessionDescription target, Result.Handed handed) {
         ShardAddress owner = target.owner();
         if (owner == null) {
@@ -138,7 +139,10 @@ public final class QueueMove {
         }
     }
 
-    /** Removes the part at its old place, unless the target's queue has dropped messages: then some of the part may be missing there. */
+    /**
+     * Removes the chunk from the source, unless the target's queue has dropped messages, which may include part of the
+     * chunk.
+     */
     private void check(SessionDescription before, List<QueueEntry> entries) {
         ask(to, new Command.Describe(to), result -> {
             SessionDescription target = ((Result.Described) result).session();

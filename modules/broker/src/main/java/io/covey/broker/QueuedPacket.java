@@ -1,7 +1,7 @@
 package io.covey.broker;
 
-/** A packet in the line of one connection's packets: a PUBLISH, SUBSCRIBE or UNSUBSCRIBE. */
+/** A PUBLISH, SUBSCRIBE or UNSUBSCRIBE in a connection's {@link PublishPipeline}. */
 sealed interface QueuedPacket permits Publication, QueuedPacket.Request {
-    /** A SUBSCRIBE or UNSUBSCRIBE that came behind publishes. */
+    /** A SUBSCRIBE or UNSUBSCRIBE that is queued behind publishes. */
     record Request(Runnable begin) implements QueuedPacket {}
 }

@@ -3,15 +3,15 @@ package io.covey.broker;
 import io.covey.bucket.Result;
 import java.util.List;
 
-/** Takes the answer to the question who receives a topic. Exactly one method is called, on a loop of the node. */
+/** Receives the subscribers of a topic. Exactly one method is called, on one of the node's event loops. */
 public interface ReceiversCallback {
     /**
      * @param selected how many subscriptions match the topic
-     * @param first some of them
-     * @param partitionsMissing how many partitions have not answered in time
+     * @param first a sample of them
+     * @param partitionsMissing how many partitions timed out
      */
     void found(int selected, List<Result.Receiver> first, int partitionsMissing);
 
-    /** Nobody can tell at the moment. */
+    /** Reports that the query cannot be served now. */
     void unavailable(String reason);
 }

@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Compares now and then what the buckets have handed to this shard's connections with what has arrived there. So a lost hint costs time and never a
- * message [store first]. The same comparison finds connections whose session belongs to another connection by now [one owner]. Owned by the shard's
- * loop.
+ * Periodically compares what the buckets have handed out to this shard's connections with what has arrived, so that a
+ * lost hint causes a delay but no loss [store first]. The comparison also finds connections whose session has been
+ * taken over [one owner]. Confined to the shard's event loop.
  */
 final class Reconciler {
-    /** Sessions in one command. */
+    /** The maximum number of sessions in one command. */
     private static final int SESSIONS_MAX = 512;
 
-    /** How soon a shard without connections looks again whether there are any. */
+    /** The poll interval of a shard without connections. */
     private static final long REST_MICROS = 1_000_000;
 
     private final Shard shard;
@@ -26,7 +26,7 @@ final class Reconciler {
         this.shard = shard;
     }
 
-    /** Starts to go round the partitions, each once per period. */
+    /** Starts visiting the partitions round-robin, each once per period. */
     void start() {
         int partitions = shard.lanes.count();
         long pauseMicros = Math.max(1_000L, shard.settings.upkeep().reconcileMillis() * 1_000L / partitions);
@@ -39,7 +39,7 @@ final class Reconciler {
         });
     }
 
-    /** Asks all buckets at once: hints may have died with a node. */
+    /** Reconciles all partitions immediately, since a failed node may have lost hints. */
     void reconcileAll() {
         for (int partition = 0; partition < shard.lanes.count(); partition++) {
             reconcile(partition);

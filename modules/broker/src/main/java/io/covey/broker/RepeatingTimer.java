@@ -2,9 +2,9 @@ package io.covey.broker;
 
 import java.util.function.BooleanSupplier;
 
-/** Does something again and again, at a fixed pace, as long as it is needed. Owned by the shard's loop. */
+/** Runs a task at a fixed interval for as long as a condition holds. Confined to the shard's event loop. */
 final class RepeatingTimer {
-    /** How soon what has no answer is asked again. */
+    /** The retry interval for requests without a response. */
     private static final int PAUSE_MICROS = 100_000;
 
     private final Shard shard;
@@ -18,7 +18,7 @@ final class RepeatingTimer {
         this.again = again;
     }
 
-    /** It may be needed from now on. */
+    /** Starts the timer if the condition holds and it is not running. */
     void schedule() {
         if (!comes && needed.getAsBoolean()) {
             comes = true;

@@ -10,33 +10,34 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a client from getting a retained message twice around a SUBSCRIBE. A message that is published at about that time may come as a new message and
- * be found by the read of retained ones, too. Messages are compared by topic, time and payload. Where older messages of the topic come behind the one that was
- * read, that one comes again in its place among them. Owned by the shard's loop.
+ * Prevents a client from receiving a retained message twice around a SUBSCRIBE. A message published at about that time
+ * may both arrive live and be found by the retained read. Messages are compared by topic, timestamp and payload. If
+ * older live messages on the topic follow the one that was read, it is sent again in its place after them. Confined to
+ * the shard's event loop.
  */
 final class RetainedDeduplicator {
-    /** Messages remembered of either kind; beyond, one may come twice. */
+    /** How many live messages and how many read messages are tracked. Beyond that, a duplicate is possible. */
     private static final int MESSAGES_MAX = 1_024;
 
     /**
-     * How long a published message may take to get here. An older one that a read finds does not come again. A node that stands still holds messages up for
-     * 12 s, until the others go on without it, and then its buckets need some seconds to be back.
+     * The longest that a live message may be in flight; an older one found by a read will not arrive again. A stalled
+     * node delays messages for the 12 s until it is expelled, plus some seconds for its buckets to fail over.
      */
     static final int UNDER_WAY_MILLIS = 20_000;
 
     private final ShardConnection connection;
     private final Shard shard;
-    /** Messages that came as new ones, each with its number among them. */
+    /** Messages that arrived live, each with its arrival number. */
     private final Map<Identity, Long> arrived = new HashMap<>();
 
-    /** By topic, messages that reads have found. */
+    /** The messages that reads have found, by topic. */
     private final Map<String, List<Found>> found = new HashMap<>();
 
     private final TimerWheel.Timer timer = new TimerWheel.Timer(this::forgetAll);
     private int foundCount;
     private long arrivals;
 
-    /** Tells messages apart. */
+    /** Identifies a message. */
     private record Identity(String topic, long publishedAtMillis, long digest) {
         private static Identity of(Message message) {
             long digest = 0xCBF2_9CE4_8422_2325L;
@@ -50,11 +51,11 @@ final class RetainedDeduplicator {
     /** A message that reads have found. */
     private static final class Found {
         private final Identity identity;
-        /** The new subscriptions that it was found for. */
+        /** The filters of the new subscriptions that matched it. */
         private final List<String> filters = new ArrayList<>(1);
-        /** Copies that are to be sent. */
+        /** The number of copies still to be sent. */
         private int due;
-        /** Whether copies were to be sent. */
+        /** Whether any subscription wanted a copy. */
         private boolean wanted;
 
         private Found(Identity identity) {
@@ -85,18 +86,18 @@ final class RetainedDeduplicator {
         foundCount = 0;
     }
 
-    /** How many messages came as new ones so far; compared later to know which came since. */
+    /** Returns the number of live arrivals so far. Callers compare it later to detect new ones. */
     long arrivals() {
         return arrivals;
     }
 
-    /** Whether reads have found the message and the client has been sent as many copies as they found. */
+    /** Returns whether reads have found the message and all those copies have been sent. */
     boolean isDone(Message message) {
         Found known = found(message);
         return known != null && known.due == 0;
     }
 
-    /** A message came as a new one while a SUBSCRIBE is under way. */
+    /** Records a live message that arrived during a SUBSCRIBE. */
     void arrived(Message message) {
         arrivals++;
         if (arrived.size() < MESSAGES_MAX) {
@@ -105,9 +106,9 @@ final class RetainedDeduplicator {
     }
 
     /**
-     * Whether a message that was found for a new subscription is to be sent: not where it has come already.
+     * Returns whether to send a message that was read for a new subscription: false if it has already arrived live.
      *
-     * @param since the {@link #arrivals} when the SUBSCRIBE began
+     * @param since the value of {@link #arrivals} when the SUBSCRIBE began
      */
     boolean wants(Message message, Subscription subscription, long since) {
         Long number = arrived.isEmpty() ? null : arrived.get(Identity.of(message));
@@ -122,7 +123,7 @@ final class RetainedDeduplicator {
         return true;
     }
 
-    /** The message was found for a new subscription that does not want it. */
+    /** Records a message that was read for a new subscription that skips retained messages. */
     void passOver(Message message, Subscription subscription) { // [MQTT-3.3.1-11]
         note(message, subscription);
     }
@@ -146,7 +147,10 @@ final class RetainedDeduplicator {
         return now;
     }
 
-    /** Whether the client must not get this message: it has got it, or did not want messages that were there before it subscribed. */
+    /**
+     * Returns whether to suppress this message, because the client already has it or its subscription skips existing
+     * retained messages.
+     */
     boolean isSurplus(Message message) {
         Found known = found(message);
         if (known == null) {
@@ -157,7 +161,7 @@ final class RetainedDeduplicator {
             known.due--;
             return false;
         }
-        // Where another subscription matches, too, the copy may be for that one.
+        // If another subscription also matches, the copy may be for that one.
         for (Subscription each : shard.subscriptions.subscriptions(connection)) {
             if (!known.filters.contains(each.filter())
                     && TopicFilters.matches(TopicFilters.plainFilter(each.filter()), message.topic())) {
@@ -168,8 +172,8 @@ final class RetainedDeduplicator {
     }
 
     /**
-     * The client gets this message, which was on its way while newer ones were read. So these have to come again behind it: the client must end with the value that
-     * the topic has.
+     * Handles a live message that was in flight while newer ones were read. Those must be sent again after it, so that
+     * the client ends up with the topic's current value.
      */
     private void forgetSentBefore(Message older) {
         List<Found> ofTopic = found.get(older.topic());
@@ -184,17 +188,17 @@ final class RetainedDeduplicator {
         }
     }
 
-    /** No SUBSCRIBE is under way any more. */
+    /** Clears the live arrivals once no SUBSCRIBE is in flight. */
     void settled() {
         arrived.clear();
     }
 
-    /** Whether nothing is remembered. */
+    /** Returns whether nothing is tracked. */
     boolean isEmpty() {
         return arrived.isEmpty() && found.isEmpty();
     }
 
-    /** The connection is over. */
+    /** Cancels the timer after the connection has closed. */
     void close() {
         shard.wheel.clear(timer);
     }

@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster's retained messages, for parts of the node that compare or keep them and are no clients. Owned by the loop of one shard. A node that does not belong to
- * the cluster any more gives no answer.
+ * Access to the cluster's retained messages for internal components such as bridges. Confined to one shard's event
+ * loop. Callbacks are never called once the node has lost its lease.
  */
 public interface RetainedMessages {
     /**
@@ -25,9 +25,9 @@ public interface RetainedMessages {
     }
 
     /**
-     * Stores a retained message, or deletes it where the payload is empty. Nobody is sent the message.
+     * Stores a retained message, or deletes it if the payload is empty. Subscribers do not receive it.
      *
-     * @param done gets false if a limit has rejected the message
+     * @param done receives false if a limit has rejected the message
      */
     void store(Message message, Consumer<Boolean> done);
 }

@@ -10,11 +10,12 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Reads retained messages from buckets for all SUBSCRIBEs of a shard. A filter with wildcards is read in every partition, so what waits for one partition goes there in
- * one command. Each line has one command under way, and its answer is about as large as one page: that bounds what all SUBSCRIBEs together hold.
+ * Reads retained messages from buckets for all of a shard's SUBSCRIBEs. A wildcard filter is read in every partition,
+ * so the reads queued for one partition share a command. Each queue has one command in flight, whose response is about
+ * one page, which bounds the memory of all SUBSCRIBEs together.
  *
- * <p>Reads that find little have lines of their own: a device that subscribes to its own topics does not wait for a thousand dashboards that read everything. Owned by
- * the shard's loop.
+ * <p>Narrow filters have separate queues, so that a device subscribing to its own topics does not wait behind
+ * dashboards that read everything. Confined to the shard's event loop.
  */
 final class RetainedReads {
     private final Lanes lanes;
@@ -22,12 +23,12 @@ final class RetainedReads {
     private final Line[] ofSubtrees;
     private final Line[] ofManyTopics;
 
-    /** Who reads. */
+    /** Receives the result of a read. */
     interface Reader {
-        /** The messages. */
+        /** Receives a page of messages. */
         void page(Result.RetainedPage page);
 
-        /** Called before the read begins. Where this returns false, the read does not begin and {@link #page} is not called. */
+        /** Called before the read starts. Returning false cancels it, and {@link #page} is not called. */
         default boolean begins() {
             return true;
         }
@@ -35,11 +36,11 @@ final class RetainedReads {
 
     private record Read(Command.ReadRetained question, Reader reader) {}
 
-    /** Reads that wait for one partition. */
+    /** The reads queued for one partition. */
     private static final class Line {
         private final int partition;
         private final ArrayDeque<Read> waiting = new ArrayDeque<>();
-        /** Whether {@link #ask} is under way or comes. */
+        /** Whether {@link #ask} is in flight or scheduled. */
         private boolean moves;
 
         Line(int partition) {
@@ -58,7 +59,7 @@ final class RetainedReads {
         return IntStream.range(0, partitions).mapToObj(Line::new).toArray(Line[]::new);
     }
 
-    /** Reads a page of the retained messages in a partition that match the filter and whose topics come after this one. */
+    /** Reads a page of one partition's retained messages that match the filter and sort after the given topic. */
     void read(int partition, String filter, String after, Reader reader) {
         Line line = linesFor(filter)[partition];
         line.waiting.add(new Read(new Command.ReadRetained(filter, after), reader));
@@ -75,7 +76,10 @@ final class RetainedReads {
         return isOfSubtree(filter) ? ofSubtrees : ofManyTopics;
     }
 
-    /** Whether two levels are named before the first wildcard, as in {@code devices/7/#}. Fewer levels as a rule stand for the topics of many devices. */
+    /**
+     * Returns whether two levels precede the first wildcard, as in {@code devices/7/#}. Fewer usually match the topics
+     * of many devices.
+     */
     private static boolean isOfSubtree(String filter) {
         int namedEnd = filter.indexOf('/', filter.indexOf('/') + 1);
         return namedEnd >= 0 && !TopicFilters.hasWildcard(filter.substring(0, namedEnd));

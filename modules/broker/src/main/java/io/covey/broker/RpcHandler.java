@@ -2,8 +2,11 @@ package io.covey.broker;
 
 import java.util.function.Consumer;
 
-/** Answers the questions that the management interface of some node asks all nodes. */
+/** Handles management requests from any node of the cluster. */
 public interface RpcHandler {
-    /** Answers a question, from any thread, or never. Called on an event loop that serves clients, so it must not block. */
+    /**
+     * Handles a request. The response may be sent from any thread, or never. Called on an event loop that serves
+     * clients, so it must not block.
+     */
     void answer(byte[] question, Consumer<byte[]> answer);
 }

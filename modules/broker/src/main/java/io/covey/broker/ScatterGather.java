@@ -11,14 +11,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks all nodes of the cluster, this one included, the same question for an operator. The core does not know what questions and answers mean: the management
- * interface of each node writes and reads them. Owned by the loop of the node's first shard.
+ * Sends a management request to all nodes, including this one, and collects the responses. Both are opaque bytes to the
+ * core; the management module encodes them. Confined to the event loop of the node's first shard.
  */
 final class ScatterGather {
-    /** The shard whose loop this runs on, at every node. */
+    /** The shard that runs this class on every node. */
     static final int SHARD = 0;
 
-    /** Questions at a time; more are answered as if no node had replied. */
+    /** The maximum number of concurrent requests. Further ones complete as if no node had responded. */
     static final int PENDING_MAX = 1_000;
 
     private final Shard shard;
@@ -26,7 +26,7 @@ final class ScatterGather {
     private @Nullable RpcHandler rpcHandler;
     private long lastNumber;
 
-    /** One question, and the answers that have come. */
+    /** A pending request and its responses so far. */
     private static final class Pending {
         private final Map<Long, byte[]> answers = new LinkedHashMap<>();
         private final List<Long> silent;
@@ -50,15 +50,15 @@ final class ScatterGather {
         this.shard = shard;
     }
 
-    /** From now on this node's answers come from here. */
+    /** Sets the handler for requests to this node. */
     void answerBy(RpcHandler answering) {
         rpcHandler = answering;
     }
 
     /**
-     * Asks the nodes that {@code wanted} names, or all members of the cluster.
+     * Sends a request to the node {@code wanted}, or to all members if that is null.
      *
-     * @param done runs once, when all have answered or the time is over
+     * @param done runs once, when all have responded or on timeout
      */
     void ask(@Nullable Long wanted, byte[] question, int millisMax, Consumer<ScatterGatherResult> done) {
         List<Long> nodes = wanted == null ? shard.lanes.state.members().nodes() : List.of(wanted);
@@ -76,7 +76,7 @@ final class ScatterGather {
         }
     }
 
-    /** Answers a question of this or another node. */
+    /** Handles a request from this or another node. */
     void answer(ShardMessage.Question question) {
         RpcHandler answering = rpcHandler;
         if (answering != null) {
@@ -88,7 +88,7 @@ final class ScatterGather {
         }
     }
 
-    /** A node has answered. */
+    /** Handles a node's response. */
     void answered(ShardMessage.Reply reply) {
         Pending asked = pending.get(reply.number());
         if (asked != null && asked.silent.remove((Long) reply.from())) {
@@ -106,7 +106,7 @@ final class ScatterGather {
         }
     }
 
-    /** The incarnation is over: no further answer comes. */
+    /** Completes all pending requests, because the incarnation is over. */
     void close() {
         List.copyOf(pending.keySet()).forEach(this::settle);
     }

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What the nodes of the cluster have answered to one question.
+ * The responses to one {@link ScatterGather} request.
  *
- * @param answers by the incarnation of the node
- * @param silent the incarnations of members that have not answered in time
+ * @param answers by node incarnation
+ * @param silent the incarnations of the members that timed out
  */
 public record ScatterGatherResult(Map<Long, byte[]> answers, List<Long> silent) {
     public ScatterGatherResult {

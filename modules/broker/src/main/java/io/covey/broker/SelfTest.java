@@ -18,14 +18,15 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that the node plays to itself, to find out whether clients are answered: CONNECT, a PUBLISH of QoS 1, DISCONNECT. Its packets take the way
- * of every client's packets from the event loop on. Its session is opened in one partition, and its PUBLISH deletes a retained message that does not
- * exist in another, so both wait for owners, backups and disks. No metric counts this client, and the authenticator is not asked.
+ * An internal client that checks whether the node serves: it sends CONNECT, a QoS 1 PUBLISH and DISCONNECT. From the
+ * event loop on, its packets take the same path as any client's. Its session is in one partition, and its PUBLISH
+ * deletes a nonexistent retained message in another, so both depend on owners, backups and disks. It is not
+ * authenticated and appears in no metric.
  *
- * <p>Made by {@link Node#test}. Owned by the shard's loop, except where a method says otherwise.
+ * <p>Created by {@link Node#test}. Confined to the shard's event loop unless a method notes otherwise.
  */
 public final class SelfTest {
-    /** No Topic Filter that a client can send matches it, since it has U+0000 and begins with a dollar sign. */
+    /** No client's Topic Filter can match this, since it contains U+0000 and begins with a dollar sign. */
     private static final String TOPIC = "$\0/";
 
     private static final byte[] NOTHING = {};
@@ -42,7 +43,7 @@ public final class SelfTest {
     private volatile State state = State.CONNECTING;
     private volatile @Nullable ReasonCode refusal;
 
-    /** How far the test is. */
+    /** The progress of the test. */
     private enum State {
         CONNECTING,
         PUBLISHING,
@@ -50,7 +51,10 @@ public final class SelfTest {
         REFUSED
     }
 
-    /** Takes the packets that the broker sends to this client. The connection calls it, so the next packet is sent later, from the loop. */
+    /**
+     * Receives the broker's packets. The connection is the caller, so the next packet is submitted to the event loop
+     * instead of being sent directly.
+     */
     private final class Wire implements ClientConnection {
         @Override
         public boolean isOwn() {
@@ -60,7 +64,7 @@ public final class SelfTest {
         @Override
         public void send(ControlPacket packet) {
             if (packet instanceof ConnAck ack) {
-                // A refusal because of a limit is an answer, too.
+                // A rejection because of a quota also proves that the node responds.
                 answered(ack.reason(), State.PUBLISHING);
                 if (state == State.PUBLISHING) {
                     loop.submit(SelfTest.this::publish);
@@ -110,8 +114,8 @@ public final class SelfTest {
     /**
      * @param sessionPartition the partition of the client id
      * @param topicPartition the partition of the topic
-     * @param partitions how many partitions there are
-     * @param number tells this test from all others of the shard
+     * @param partitions the partition count
+     * @param number unique among the shard's tests
      */
     SelfTest(EventLoop loop, int shard, int sessionPartition, int topicPartition, int partitions, long number) {
         this.loop = loop;
@@ -122,7 +126,7 @@ public final class SelfTest {
         this.number = number;
     }
 
-    /** Extends a name until it belongs to the partition that is wanted. */
+    /** Appends a counter to a name until it hashes to the wanted partition. */
     private static String name(String begins, IntPredicate fits) {
         int tries = 0;
         while (!fits.test(tries)) {
@@ -131,7 +135,7 @@ public final class SelfTest {
         return begins + tries;
     }
 
-    /** Connects. On the shard's loop. */
+    /** Connects. Runs on the shard's event loop. */
     void begin(Shard to) {
         String begins = Long.toHexString(to.lanes.self.node()) + "/" + shard + "/" + number + "/";
         String clientId = SelfTestClient.id(name(
@@ -181,23 +185,23 @@ public final class SelfTest {
         state = State.REFUSED;
     }
 
-    /** Ends the test early. From any thread. */
+    /** Cancels the test. Thread-safe. */
     public void giveUp() {
         loop.submit(this::lose);
     }
 
-    /** Whether all packets were answered. From any thread. */
+    /** Returns whether all packets got a response. Thread-safe. */
     public boolean isAnswered() {
         return state == State.ANSWERED;
     }
 
-    /** Whether no answer will come any more. From any thread. */
+    /** Returns whether the test has finished. Thread-safe. */
     public boolean isOver() {
         State now = state;
         return now == State.ANSWERED || now == State.REFUSED;
     }
 
-    /** The question that waits for an answer, in words for the operator. From any thread. */
+    /** Describes the pending request for the operator. Thread-safe. */
     @Override
     public String toString() {
         boolean publishes = state == State.PUBLISHING;

@@ -1,24 +1,24 @@
 package io.covey.broker;
 
-/** Why a session is sent nothing at the moment, or that it is sent something. */
+/** Whether a session is being sent messages, and if not, why. */
 public enum SendState {
     /** The client has no connection. */
     NOT_CONNECTED("not connected"),
-    /** The connection waits for its session, or has just ended. */
+    /** The connection is waiting for its session, or has just closed. */
     CONNECTION_CHANGING("its connection is being opened or has just ended"),
-    /** The node that holds the connection did not answer in time. */
+    /** The node that holds the connection timed out. */
     CONNECTION_UNKNOWN("the node that holds the connection does not answer"),
-    /** Nothing waits, and nothing could: there are no subscriptions. */
+    /** Nothing is queued, and the session has no subscriptions. */
     NO_SUBSCRIPTION("no subscription"),
-    /** Nothing waits: nothing that matches a subscription was published since. */
+    /** Nothing is queued, because no matching message was published. */
     QUEUE_EMPTY("queue empty: nothing that matches a subscription waits"),
-    /** The client does not read what was sent. */
+    /** The client is not reading from its socket. */
     NOT_WRITABLE("socket not writable: the client does not read"),
-    /** The client has as many unacknowledged messages as it may have. */
+    /** The client has reached its limit of unacknowledged messages. */
     WINDOW_FULL("window full"),
-    /** Messages wait, nothing hinders them, and none has been sent for long: a defect. */
+    /** Messages are queued and deliverable, but none has been sent for a long time. This is a bug. */
     STUCK("stuck: messages wait and there is room, but none is sent; its queue is asked for again every few seconds"),
-    /** Messages wait, and nothing hinders them. */
+    /** Messages are queued and deliverable. */
     SENDING("messages are being sent");
 
     private final String words;
@@ -27,7 +27,7 @@ public enum SendState {
         this.words = words;
     }
 
-    /** The state in words for an operator. */
+    /** Returns a description for the operator. */
     public String words() {
         return words;
     }

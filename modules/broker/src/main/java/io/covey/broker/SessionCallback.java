@@ -1,13 +1,16 @@
 package io.covey.broker;
 
-/** Takes the answer to {@link Node#describe}: exactly one call, on a loop of the node, within {@link SessionLookup#MILLIS_MAX} milliseconds. */
+/**
+ * Receives the result of {@link Node#describe}: exactly one call, on one of the node's event loops, within
+ * {@link SessionLookup#MILLIS_MAX} milliseconds.
+ */
 public interface SessionCallback {
-    /** There is such a session. */
+    /** Receives the session. */
     void found(SessionReport report);
 
-    /** There is no session of this client id. */
+    /** Reports that the client id has no session. */
     void unknown();
 
-    /** Nobody can tell at the moment. */
+    /** Reports that the query cannot be served now. */
     void unavailable(String reason);
 }

@@ -12,24 +12,24 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the management interface's questions about a session: asks the bucket first, then the shard that has the connection. The answer says when
- * one of them did not reply in time. Owned by the shard's loop.
+ * Looks up a session for the management API: first in its bucket, then on the shard that has its connection. The result
+ * shows if either timed out. Confined to the shard's event loop.
  */
 final class SessionLookup {
-    /** Every question is answered within this time. */
+    /** The timeout of a lookup. */
     static final int MILLIS_MAX = 2_000;
 
-    /** How long the shard of the connection may take. */
+    /** The timeout for the shard that has the connection. */
     static final int OWNER_MILLIS_MAX = 700;
 
-    /** Questions at a time; more are refused. */
+    /** The maximum number of concurrent lookups. Further ones are rejected. */
     static final int PENDING_MAX = 256;
 
     private final Shard shard;
     private final Map<Long, Pending> pending = new LinkedHashMap<>();
     private long lastNumber;
 
-    /** One question. */
+    /** A pending lookup. */
     private static final class Pending {
         private final SessionCallback answer;
         private final EventLoop.Cancellable limit;
@@ -45,7 +45,7 @@ final class SessionLookup {
         this.shard = shard;
     }
 
-    /** Asks for a client id's session. */
+    /** Looks up a client id's session. */
     void ask(String clientId, SessionCallback answer) {
         if (!shard.takesClients()) {
             answer.unavailable("this node does not serve at the moment");
@@ -105,7 +105,7 @@ final class SessionLookup {
         }
     }
 
-    /** Answers another shard that asks for a connection of this one. */
+    /** Responds to another shard's query for a connection on this one. */
     void answer(ShardMessage.ConnectionQuery query) {
         ShardConnection connection = shard.registry.current(query.clientId());
         boolean isMeant = connection != null && connection.epoch() == query.epoch();
@@ -113,12 +113,12 @@ final class SessionLookup {
         shard.link.send(query.replyTo(), new ShardMessage.ConnectionAnswer(query.number(), live));
     }
 
-    /** The shard of the connection has answered. */
+    /** Handles the response of the shard that has the connection. */
     void answered(ShardMessage.ConnectionAnswer answer) {
         owned(answer.number(), answer.live(), true);
     }
 
-    /** The incarnation is over. */
+    /** Fails all pending lookups, because the incarnation is over. */
     void close() {
         List<Pending> left = new ArrayList<>(pending.values());
         pending.clear();

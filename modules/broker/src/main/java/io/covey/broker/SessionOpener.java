@@ -13,16 +13,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leads a connection from CONNECT to its session. The authenticator accepts the client, then the bucket opens the session, then earlier connections of
- * the client id end. Owned by the shard's loop.
+ * Takes a connection from CONNECT to an open session: the client is authenticated, the bucket opens the session, and
+ * earlier connections of the client id are closed. Confined to the shard's event loop.
  */
 final class SessionOpener {
-    /** How long the authenticator may take; after that the client gets 0x88. */
+    /** The authentication timeout, after which the client gets 0x88. */
     static final int AUTHENTICATED_MILLIS_MAX = 10_000;
 
     /**
-     * How long a client waits for its session; after that it gets 0x88. When a node stands still, the others go on without it after 12 s. A client that
-     * connects meanwhile is served late and not refused, so this is longer.
+     * The timeout for opening the session, after which the client gets 0x88. It is longer than the 12 s that it takes
+     * to expel a stalled node, so that a client connecting meanwhile is delayed rather than refused.
      */
     static final int MILLIS_MAX = 20_000;
 
@@ -30,7 +30,7 @@ final class SessionOpener {
     private final Shard shard;
     private final WireOutput output;
     private final Connection connection;
-    /** Null once the client is accepted for good: most clients never send AUTH. */
+    /** Null once the client is authenticated, unless it may send AUTH, which most never do. */
     private @Nullable ConnectionAuthentication authentication;
 
     private Command.@Nullable OpenSession asked;
@@ -42,7 +42,7 @@ final class SessionOpener {
     private long waitingSinceMicros = -1;
     private long untilMillis = Long.MAX_VALUE;
 
-    /** @param connection the dialogue with the client */
+    /** @param connection the protocol state machine */
     SessionOpener(ShardConnection client, Shard shard, WireOutput output, Connection connection) {
         this.client = client;
         this.shard = shard;
@@ -51,12 +51,14 @@ final class SessionOpener {
         this.authentication = new ConnectionAuthentication(shard, output, this::authenticated);
     }
 
-    /** The place of this connection in the order in which the shard's connections began to open, from 1. */
+    /** Returns this connection's position in the order in which the shard's connections started opening, from 1. */
     long number() {
         return number;
     }
 
-    /** When the client gets 0x88 unless the step in hand is complete; without meaning once the session is open. */
+    /**
+     * Returns the deadline of the current step, at which the client gets 0x88. Meaningless once the session is open.
+     */
     long untilMillis() {
         return untilMillis;
     }
@@ -68,13 +70,13 @@ final class SessionOpener {
 
     // Authentication.
 
-    /** CONNECT came. */
+    /** Authenticates a CONNECT. */
     void authenticate(Connect connect) {
         answerWithin(AUTHENTICATED_MILLIS_MAX);
         authentication().begin(connect);
     }
 
-    /** AUTH came, also once the session is open. */
+    /** Handles AUTH, before or after the session is open. */
     void authenticateFurther(Auth packet) {
         answerWithin(AUTHENTICATED_MILLIS_MAX);
         authentication().proceed(packet);
@@ -84,7 +86,7 @@ final class SessionOpener {
         return Objects.requireNonNull(authentication, "the client may still send AUTH");
     }
 
-    /** Why the authenticator has refused the client, in words for the log; empty where the reason says it all. */
+    /** Returns why the client was refused, for the log; empty if the reason code is sufficient. */
     String refusal() {
         return refusal;
     }
@@ -119,9 +121,9 @@ final class SessionOpener {
         return revocation != null;
     }
 
-    // The session.
+    // Opening the session.
 
-    /** Asks the bucket for the session, unless the node is too busy for new clients. */
+    /** Requests the session from the bucket, unless the node is too busy for new clients. */
     void begin(OpenRequest request) {
         boolean serves = shard.takesClients();
         if (!serves || client.lane().isFull() || shard.lanes.isFull()) {
@@ -153,7 +155,7 @@ final class SessionOpener {
         client.lane().submit(command, true, this::answered);
     }
 
-    /** Asks the bucket again, because the connection at the other shard is gone. */
+    /** Requests the session again, after the connection on the other shard has closed. */
     void askInTurn(long turn) {
         ask(asked().withTicket(turn));
     }
@@ -193,7 +195,7 @@ final class SessionOpener {
             client.beginWaiting(opened);
             output.resumed(opened.received());
             long turn = asked().ticket();
-            asked = null; // open connections are many
+            asked = null; // saves memory per connection
             shard.pendingTakeovers.opened(
                     client.clientId(), turn > Command.OpenSession.NO_TICKET ? turn : opened.epoch());
             client.kicked(kickedUpTo);
@@ -205,7 +207,7 @@ final class SessionOpener {
 
     // Earlier and later connections of the client id.
 
-    /** Notes since when the connection waits for an earlier one. */
+    /** Records when the connection started waiting for an earlier one. */
     void beginWaiting() {
         waitingSinceMicros = waitingSinceMicros < 0 ? shard.loop.monotonicMicros() : waitingSinceMicros;
     }
@@ -217,12 +219,12 @@ final class SessionOpener {
         }
     }
 
-    /** Remembers a Kick: it may come before this connection knows its epoch. */
+    /** Records a takeover request, which may arrive before this connection knows its epoch. */
     void kicked(long upToEpoch) {
         kickedUpTo = Math.max(kickedUpTo, upToEpoch);
     }
 
-    /** Whether a Kick was for this epoch. */
+    /** Returns whether a takeover request covers this epoch. */
     boolean isKicked(long epoch) {
         return epoch <= kickedUpTo;
     }

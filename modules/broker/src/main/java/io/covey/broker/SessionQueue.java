@@ -8,15 +8,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection's way to the queue that its session has in a bucket: acknowledges messages there and takes those that the bucket hands out. Owned by the
- * shard's loop.
+ * A connection's access to its session's queue in the bucket: sends acknowledgements and receives the messages that the
+ * bucket hands out. Confined to the shard's event loop.
  */
 final class SessionQueue {
     private final ShardConnection client;
     private final Shard shard;
     private final Connection connection;
     private final DeliveryProgress progress;
-    /** Null before the first, and so for every transient session. */
+    /** Created on first use, so it stays null for a transient session. */
     private @Nullable AckBatcher acknowledgements;
 
     /** @param client a connection whose session is open */
@@ -36,7 +36,7 @@ final class SessionQueue {
         return present;
     }
 
-    /** Sends what the client has acknowledged, because the next command of the caller must not overtake that. */
+    /** Queues the pending acknowledgements now, so that the caller's next command cannot overtake them. */
     void flushAcknowledgements() {
         if (acknowledgements != null) {
             acknowledgements.flush();
@@ -46,13 +46,13 @@ final class SessionQueue {
     private void acknowledged(long[] received, Result result) {
         if (!(result instanceof Result.Fenced)) {
             for (int i = 0; i < received.length && client.isOpen(); i++) {
-                connection.receivedRecorded(received[i], shard.lastMillis()); // PUBREL leaves
+                connection.receivedRecorded(received[i], shard.lastMillis()); // sends PUBREL
             }
         }
         handed(result);
     }
 
-    /** Takes the messages that a command has brought from the queue. */
+    /** Delivers the queued messages in a command's result. */
     void handed(Result result) {
         if (!client.isOpen()) {
             return;
@@ -74,13 +74,13 @@ final class SessionQueue {
         client.settle();
     }
 
-    /** The bucket holds messages for the session that have not arrived: fetches them [store first]. */
+    /** Fetches messages that the bucket has handed out but that have not arrived [store first]. */
     void behind() {
         progress.behind(connection.takesMore(), shard.nowMillis());
         fetch(connection.nextSequence());
     }
 
-    /** Fetches messages from this sequence on that the bucket has handed out and that have not arrived. */
+    /** Fetches the handed-out messages from this sequence number on. */
     void fetch(long fromSequence) {
         shard.events.hintsLost();
         Command fetch = new Command.Fetch(client.clientId(), client.epoch(), fromSequence);
@@ -94,7 +94,7 @@ final class SessionQueue {
 
     private void fetched(List<QueueEntry> entries) {
         if (entries.isEmpty()) {
-            handed(entries); // an answer, too
+            handed(entries); // the connection also needs an empty response
             return;
         }
         shard.events.hintsReconciled(entries.size());

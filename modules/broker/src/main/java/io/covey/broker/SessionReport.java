@@ -7,20 +7,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session as the management interface shows it: what its bucket holds, and what the shard of its connection tells. The two are asked one
- * after the other, so counts may be a moment apart.
+ * A session as the management API shows it, combined from its bucket and from the shard of its connection. They are
+ * queried in turn, so the counts may differ slightly.
  *
- * @param live the connection, or null where there is none or its shard told nothing
- * @param ownerAnswered whether the shard of its connection was heard
+ * @param live the connection, or null if there is none or its shard did not report it
+ * @param ownerAnswered whether the shard of the connection responded
  */
 public record SessionReport(SessionDescription session, @Nullable LiveConnection live, boolean ownerAnswered) {
 
-    /** Its subscriptions, wherever they are kept. */
+    /** Returns the subscriptions, from the bucket or from the connection. */
     public List<Subscription> subscriptions() {
         return session.subscriptions().isEmpty() && live != null ? live.subscriptions() : session.subscriptions();
     }
 
-    /** Messages that wait for being sent: those that were sent and are not acknowledged do not count. */
+    /** Returns the number of messages that have not been sent yet. Those in flight do not count. */
     public int waiting() {
         int sent = live == null ? 0 : live.view().inFlight();
         return Math.max(
@@ -28,7 +28,7 @@ public record SessionReport(SessionDescription session, @Nullable LiveConnection
                 live == null ? 0 : live.view().waiting());
     }
 
-    /** Why nothing is being sent, or that something is. */
+    /** Returns whether messages are being sent, and if not, why. */
     public SendState state() {
         if (session.owner() == null) {
             return SendState.NOT_CONNECTED;
@@ -49,7 +49,7 @@ public record SessionReport(SessionDescription session, @Nullable LiveConnection
         return live.stuck().now() ? SendState.STUCK : SendState.SENDING;
     }
 
-    /** {@link #state} in words, with what the client is waited for. */
+    /** Describes {@link #state}, with the number of outstanding acknowledgements if relevant. */
     public String reason() {
         SendState state = state();
         int inFlight = live == null ? 0 : live.view().inFlight();

@@ -6,9 +6,12 @@ import io.covey.bucket.SessionSelection;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Asks every bucket of the cluster for sessions, or has it end them, as an operator wants. Owned by the loop of the node's first shard. */
+/**
+ * Lists or deletes sessions in every bucket of the cluster at an operator's request. Confined to the event loop of the
+ * node's first shard.
+ */
 final class SessionSearch {
-    /** After this time the question is answered with what buckets have told so far. */
+    /** After this timeout, the results so far are returned. */
     static final int MILLIS_MAX = 3_000;
 
     private final Shard shard;
@@ -17,7 +20,7 @@ final class SessionSearch {
         this.shard = shard;
     }
 
-    /** One question, and the part of its answer that has come. */
+    /** A request and its partial result. */
     private final class Question {
         private final MaintenanceCommand command;
         private final MaintenanceCommand.Order order;
@@ -80,7 +83,7 @@ final class SessionSearch {
         new Question(new MaintenanceCommand.ListSessions(selection, order, max), order, max, answer).ask();
     }
 
-    /** Ends sessions that have no connection. Goes on after {@link #MILLIS_MAX}, when the answer has told how far it is. */
+    /** Deletes offline sessions. After {@link #MILLIS_MAX} it reports its progress and continues in the background. */
     void end(SessionSelection selection, SessionsCallback answer) {
         new Question(new MaintenanceCommand.EndSessions(selection), MaintenanceCommand.Order.ABSENT, 0, answer).ask();
     }

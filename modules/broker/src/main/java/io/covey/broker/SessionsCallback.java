@@ -3,17 +3,20 @@ package io.covey.broker;
 import io.covey.bucket.Result;
 import java.util.List;
 
-/** Takes the answer to {@link Node#listSessions} and {@link Node#endSessions}: exactly one call, on a loop of the node, within seconds. */
+/**
+ * Receives the result of {@link Node#listSessions} or {@link Node#endSessions}: exactly one call, on one of the node's
+ * event loops, within seconds.
+ */
 public interface SessionsCallback {
     /**
-     * What the buckets have answered.
+     * Receives the combined result of the buckets.
      *
-     * @param selected how many sessions were meant, or have ended
-     * @param first the first of them, where they were to be listed
-     * @param partitionsMissing how many partitions did not answer in time, whose sessions are not among these
+     * @param selected how many sessions matched, or were deleted
+     * @param first the first of them, for a listing
+     * @param partitionsMissing how many partitions timed out; their sessions are missing
      */
     void found(int selected, List<Result.SessionLine> first, int partitionsMissing);
 
-    /** Nobody can tell at the moment. */
+    /** Reports that the query cannot be served now. */
     void unavailable(String reason);
 }

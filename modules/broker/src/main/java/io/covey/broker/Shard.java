@@ -23,23 +23,24 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One event loop of a node with everything that it owns: connections, their subscriptions, lanes to the buckets and channels to other shards. Nothing
- * here is called from another thread.
+ * One event loop of a node and the state confined to it: connections, their subscriptions, lanes to the buckets and
+ * channels to other shards. No method is called from another thread.
  */
 final class Shard implements BucketCommands {
-    /** How long an orderly stop waits for publishes and reports. */
+    /** How long a graceful stop waits for pending publishes and close reports. */
     private static final long STOP_MILLIS_MAX = 10_000;
 
     private static final int STOP_POLL_MICROS = 5_000;
 
-    /** How long the shard waits for the reports of ended connections before their buckets may move to other nodes. */
+    /** How long the shard waits for close reports before their buckets may migrate to other nodes. */
     private static final long REPORTED_MILLIS_MAX = 5_000;
 
     private static final int DISCONNECT_STEP_MICROS = 10_000;
 
     /**
-     * At least so many connections have ended and are not reported yet, so that a few of them do not wait. Each client that is sent away costs the other nodes time.
-     * Where they have little, they report late, and clients that came all at once would wait for each other.
+     * A drain keeps at least this many disconnects in progress, so that a few clients are not spread over the whole
+     * period. The limit adapts to the other nodes: if they are busy with reconnecting clients, the close reports slow
+     * down.
      */
     private static final int DISCONNECTED_AT_ONCE = 10;
 
@@ -76,7 +77,7 @@ final class Shard implements BucketCommands {
     private final RouteAnnouncer announcer;
     private final Set<ShardConnection> connections = new LinkedHashSet<>();
 
-    /** Hears each step of messages and connections; null while no operator follows any. */
+    /** Null while no trace is running. */
     @Nullable
     Tracer tracer;
 
@@ -88,7 +89,7 @@ final class Shard implements BucketCommands {
     private boolean stopping;
     private boolean over;
 
-    /** What a shard gets from its node. */
+    /** The dependencies that a shard receives from its node. */
     record Ports(
             NodeSettings settings,
             BucketGateway gateway,
@@ -145,29 +146,29 @@ final class Shard implements BucketCommands {
         this.changes = new OperatorChanges(this);
     }
 
-    /** The limits of connections that begin now. */
+    /** Returns the limits for new connections. */
     SessionSettings sessionSettings() {
         return sessionSettings;
     }
 
-    /** Limits connections that begin from now on. */
+    /** Sets the limits for new connections. */
     void limitSessions(SessionSettings changed) {
         sessionSettings = changed;
     }
 
-    /** Starts the work that repeats. */
+    /** Starts the periodic tasks. */
     void start() {
         reconciler.start();
     }
 
-    /** Tells this one each step of messages and connections; null: nobody. */
+    /** Sets the tracer, or null for none. */
     void traceBy(@Nullable Tracer now) {
         tracer = now;
         channels.traceBy(now);
         fanOut.traceBy(now);
     }
 
-    /** A client connected. */
+    /** Accepts a client connection. */
     ClientInput connect(ClientConnection wire) {
         ShardConnection connection = new ShardConnection(this, wire);
         connections.add(connection);
@@ -177,7 +178,7 @@ final class Shard implements BucketCommands {
         return connection;
     }
 
-    /** The network connection is gone. */
+    /** Removes a connection whose socket has closed. */
     void forget(ShardConnection connection) {
         connections.remove(connection);
     }
@@ -186,34 +187,34 @@ final class Shard implements BucketCommands {
         new RevocationScan(this, List.copyOf(connections).iterator()).run();
     }
 
-    /** Counts stuck sessions: one more, or one less. */
+    /** Adds 1 or -1 to the number of stuck sessions. */
     void countStuck(int by) {
         stuck += by;
         events.stuckSessions(stuck);
     }
 
-    /** How many clients are connected. */
+    /** Returns the number of connected clients. */
     int connections() {
         return connections.size();
     }
 
-    /** Reads the cluster time, which never goes back here. */
+    /** Reads the cluster time. The result never decreases. */
     long nowMillis() {
         nowMillis = Math.max(nowMillis, loop.clusterMillis());
         return nowMillis;
     }
 
-    /** The time that {@link #nowMillis} read last: that of the input that is being handled. */
+    /** Returns the last result of {@link #nowMillis}, which is the time of the input being handled. */
     long lastMillis() {
         return nowMillis;
     }
 
-    /** Whether the shard still acts on inputs: it stops when the lease is lost [serves while it belongs]. */
+    /** Returns whether the shard still handles input. It stops when the lease is lost [serves while it belongs]. */
     boolean mayServe() {
         return !over && lanes.mayAct();
     }
 
-    /** Whether new clients are accepted now. */
+    /** Returns whether new clients are accepted. */
     boolean takesClients() {
         return !over && !stopping && lanes.state.serving() && lanes.holdsLease() && lanes.mayAct();
     }
@@ -222,7 +223,7 @@ final class Shard implements BucketCommands {
         return over;
     }
 
-    /** A message from another shard. */
+    /** Handles a message from another shard. */
     void message(ShardMessage message) {
         if (!mayServe()) {
             return;
@@ -255,14 +256,14 @@ final class Shard implements BucketCommands {
         }
     }
 
-    /** Sends the node's clients what has changed below {@code $SYS}. */
+    /** Sends the changed {@code $SYS} topics to this shard's clients. */
     void tellSystemTopics(List<Message> all) {
         if (mayServe()) {
             systemTopics.tell(all, nowMillis());
         }
     }
 
-    /** Sends this node's figures to the other nodes, and hands back what every node has sent last. */
+    /** Sends this node's statistics to the other nodes, and passes the latest of every node to the callback. */
     void exchangeFigures(long[] own, Consumer<List<long[]>> all) {
         if (mayServe()) {
             figures.tell(own, all);
@@ -292,7 +293,7 @@ final class Shard implements BucketCommands {
         }
     }
 
-    /** Sends a message that a bucket has queued to the connections that have room for it. */
+    /** Forwards a message that a bucket has queued to the connections with window capacity for it. */
     void appended(Message message, List<Result.Recipient> recipients) {
         for (int i = 0; i < recipients.size(); i++) {
             Result.Recipient recipient = recipients.get(i);
@@ -304,7 +305,7 @@ final class Shard implements BucketCommands {
         }
     }
 
-    /** Asks for the session of a client id, in whichever bucket and shard it is. */
+    /** Looks up the session of a client id anywhere in the cluster. */
     void describe(String clientId, SessionCallback answer) {
         sessionLookup.ask(clientId, answer);
     }
@@ -346,7 +347,7 @@ final class Shard implements BucketCommands {
         });
     }
 
-    /** Asks again for everything that a node may have taken with it, because the members have changed. */
+    /** Resends all requests that a departed node may have lost, after a membership change. */
     void members(MembershipView view) {
         if (!over) {
             channels.members();
@@ -356,7 +357,7 @@ final class Shard implements BucketCommands {
         }
     }
 
-    // What the node's control does through this shard.
+    // Bucket access for the node's control.
 
     @Override
     public int partitionCount() {
@@ -388,7 +389,7 @@ final class Shard implements BucketCommands {
         outbox.publish(partition, entry, done);
     }
 
-    /** Publishes the outbox entries that batches of this shard have created. */
+    /** Executes the outbox entries that this shard's batches have created. */
     private final class OwnOutbox implements Lanes.OutboxHandler {
         @Override
         public void created(int partition, OutboxEntry entry) {
@@ -403,7 +404,7 @@ final class Shard implements BucketCommands {
         }
     }
 
-    /** Closes the connection of a client id, because an operator wants that. */
+    /** Disconnects a client at an operator's request. */
     void disconnectClient(String clientId) {
         ShardConnection connection = registry.current(clientId);
         if (connection != null && mayServe()) {
@@ -411,11 +412,11 @@ final class Shard implements BucketCommands {
         }
     }
 
-    // Ending.
+    // Shutdown.
 
     /**
-     * Closes every connection and waits, for a bounded time, until the buckets know of it. The connections close one after the other, so that the other
-     * nodes do not get all clients at once. New clients are refused from now on; commands to buckets go on.
+     * Closes every connection and waits, with a timeout, until the buckets know. Connections are closed gradually, so
+     * that the other nodes do not get a reconnect storm. New clients are refused; bucket commands continue.
      */
     void disconnect(int spreadMillis, Runnable done) {
         stopping = true;
@@ -424,7 +425,7 @@ final class Shard implements BucketCommands {
 
     private void disconnect(
             List<ShardConnection> leaving, int from, long begunMillis, int spreadMillis, Runnable done) {
-        // Counted by the clock, because a busy loop takes its steps late: they are larger then.
+        // Based on elapsed time, so that a busy loop that runs a step late closes more connections in it.
         long elapsed = Math.min(spreadMillis, loop.monotonicMillis() - begunMillis);
         int due = (int) (leaving.size() * elapsed / spreadMillis);
         int more = Math.max(0, DISCONNECTED_AT_ONCE - registry.ending());
@@ -448,7 +449,7 @@ final class Shard implements BucketCommands {
         }
     }
 
-    /** Closes every connection and waits, for a bounded time, until all publishes and reports are complete. */
+    /** Closes every connection and waits, with a timeout, until all publishes and close reports are complete. */
     void stop(Runnable done) {
         if (over) {
             done.run();
@@ -471,7 +472,10 @@ final class Shard implements BucketCommands {
         }
     }
 
-    /** Ends the shard with its incarnation: it acknowledges, delivers and reports nothing any more [serves while it belongs]. */
+    /**
+     * Stops the shard with its incarnation. It no longer acknowledges, delivers or reports anything
+     * [serves while it belongs].
+     */
     void abandon() {
         if (over) {
             return;

@@ -24,16 +24,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's connection as its shard sees it: whether it is the connection of its client id, and what the rest of the shard wants of it. The
- * dialogue with the client is {@link Connection}'s. Owned by the shard's loop.
+ * One client's connection as its shard sees it: whether it owns its client id, and its interface to the rest of the
+ * shard. {@link Connection} implements the protocol. Confined to the shard's event loop.
  *
  * <table><caption>Phases</caption>
- * <tr><td>NEW</td><td>the client has not been accepted yet</td></tr>
- * <tr><td>OPENING</td><td>the bucket is asked to open the session; perhaps an earlier connection at another shard has to end first</td></tr>
- * <tr><td>WAITING</td><td>the session is open, and an earlier connection of the client id in this shard has to end first</td></tr>
- * <tr><td>OPEN</td><td>CONNACK is sent: this is the connection of its client id</td></tr>
- * <tr><td>DRAINING</td><td>the connection has ended, and the publishes that came before that are being completed</td></tr>
- * <tr><td>REPORTING</td><td>the bucket is being told of the end</td></tr>
+ * <tr><td>NEW</td><td>the client is not authenticated yet</td></tr>
+ * <tr><td>OPENING</td><td>the bucket is opening the session, possibly after another shard has closed an earlier
+ * connection</td></tr>
+ * <tr><td>WAITING</td><td>the session is open, but an earlier connection of the client id must close first</td></tr>
+ * <tr><td>OPEN</td><td>CONNACK has been sent, and this connection owns its client id</td></tr>
+ * <tr><td>DRAINING</td><td>the connection has closed, and its publishes are being completed</td></tr>
+ * <tr><td>REPORTING</td><td>the close is being reported to the bucket</td></tr>
  * <tr><td>OVER</td><td>nothing is left to do</td></tr></table>
  */
 final class ShardConnection implements ClientInput, Subscriber {
@@ -59,7 +60,7 @@ final class ShardConnection implements ClientInput, Subscriber {
     private long epoch = -1;
     private long incarnation;
     private boolean hintMissed;
-    /** When this connection took over a session that an earlier one had begun. */
+    /** When this connection resumed an existing session. */
     private long continuedMillis = Long.MIN_VALUE;
 
     private @Nullable SessionQueue queue;
@@ -101,7 +102,7 @@ final class ShardConnection implements ClientInput, Subscriber {
         wakeAt(connection.nextDeadlineMillis());
     }
 
-    // Questions of the rest of the shard.
+    // Accessors for the rest of the shard.
 
     @Override
     public String clientId() {
@@ -129,19 +130,19 @@ final class ShardConnection implements ClientInput, Subscriber {
         return opening;
     }
 
-    /** Who follows what happens here for an operator, or null. */
+    /** Returns the tracer, or null if this client is not traced. */
     @Nullable
     Tracer tracer() {
         Tracer tracer = shard.tracer;
         return tracer == null || !output.isTraced() ? null : tracer;
     }
 
-    /** Who the client is. */
+    /** Returns the client's identity. */
     ClientName name() {
         return effects;
     }
 
-    /** Counts what happens to this connection. */
+    /** Returns the receiver of this connection's events. */
     BrokerEvents events() {
         return events;
     }
@@ -162,32 +163,38 @@ final class ShardConnection implements ClientInput, Subscriber {
         return phase == Phase.OPEN;
     }
 
-    /** Whether the connection has ended and its publishes are not all complete. */
+    /** Returns whether the connection has closed but still has publishes in flight. */
     boolean isDraining() {
         return phase == Phase.DRAINING;
     }
 
-    /** Whether the connection has ended and something is left to do. */
+    /** Returns whether the connection has closed but its teardown is not complete. */
     boolean isEnding() {
         return phase == Phase.DRAINING || phase == Phase.REPORTING;
     }
 
-    /** The sequence of the next message that a persistent session expects from its queue; a transient one expects none. */
+    /**
+     * Returns the next sequence number that a persistent session expects, or {@link Long#MAX_VALUE} for a transient
+     * one.
+     */
     long nextSequence() {
         return persistent ? connection.nextSequence() : Long.MAX_VALUE;
     }
 
-    /** Whether the client learns that a publish is refused. A client that does not learn it keeps the message. */
+    /** Returns whether the client is notified of a rejected publish. If not, it keeps the message and resends it. */
     boolean tellsRefusals() {
         return isV5 && phase == Phase.OPEN;
     }
 
-    /** Whether the client reads what is sent. */
+    /** Returns whether the client's socket is writable. */
     boolean takesMore() {
         return output.isWritable();
     }
 
-    /** Whether a message would leave at once: the client reads, and above QoS 0 it has acknowledged enough. */
+    /**
+     * Returns whether a message would be sent immediately: the socket is writable and, above QoS 0, the window has
+     * capacity.
+     */
     boolean takesMore(QoS qos) {
         return qos == QoS.AT_MOST_ONCE ? output.isWritable() : connection.takesMore();
     }
@@ -200,7 +207,7 @@ final class ShardConnection implements ClientInput, Subscriber {
         }
     }
 
-    // From the wire.
+    // Network events.
 
     @Override
     public void packet(ControlPacket packet) {
@@ -226,7 +233,7 @@ final class ShardConnection implements ClientInput, Subscriber {
     @Override
     public void writable(boolean writable) {
         if (!writable) {
-            connection.writable(false, shard.nowMillis()); // may be called while the connection sends
+            connection.writable(false, shard.nowMillis()); // may be called while the connection is sending
         } else if (shard.mayServe()) {
             connection.writable(true, shard.nowMillis());
             subscriptions.takesMore();
@@ -248,7 +255,7 @@ final class ShardConnection implements ClientInput, Subscriber {
         shard.wheel.clear(tick);
     }
 
-    /** Starts the publishes that the last input has brought. To be called after each input of the connection. */
+    /** Starts the publishes from the last input. Call after each input to the connection. */
     void settle() {
         pipeline.run();
         drain();
@@ -269,14 +276,14 @@ final class ShardConnection implements ClientInput, Subscriber {
         }
     }
 
-    /** Has the connection check its time limits at this time at the latest. */
+    /** Schedules a check of the connection's timeouts no later than this time. */
     void wakeAt(long millis) {
         shard.wheel.shortlyBefore(tick, millis);
     }
 
     // Opening.
 
-    /** The CONNECT has passed all checks: asks for the session. */
+    /** Requests the session for a CONNECT that has passed all checks. */
     void open(OpenRequest request) {
         clientId = request.clientId();
         persistent = request.persistent();
@@ -287,33 +294,33 @@ final class ShardConnection implements ClientInput, Subscriber {
         opening.begin(request);
     }
 
-    /** The bucket is being asked for the session. */
+    /** Enters the OPENING phase. */
     void beginOpening() {
         phase = Phase.OPENING;
     }
 
-    /** Nothing is left to do: the session was refused, or the end is reported. */
+    /** Enters the OVER phase, because the session was refused or the close has been reported. */
     void finish() {
         phase = Phase.OVER;
     }
 
-    /** A later connection of the client id has got the session first. */
+    /** Closes this connection, because a later one with the same client id opened the session first. */
     void overtaken() {
         finish();
         connection.takenOver(shard.nowMillis());
         output.close();
     }
 
-    /** The session is open; CONNACK waits until the earlier connection of the client id is gone. */
+    /** Enters the WAITING phase: the session is open, and CONNACK waits until earlier connections have closed. */
     void beginWaiting(Result.Opened opened) {
         phase = Phase.WAITING;
-        persistent = persistent || opened.sessionPresent(); // a durable session stays so until it ends
+        persistent = persistent || opened.sessionPresent(); // a durable session stays durable until it ends
         epoch = opened.epoch();
         incarnation = opened.incarnation();
         queue = new SessionQueue(this, shard, connection, progress);
     }
 
-    /** No earlier connection of the client id is left: sends CONNACK. */
+    /** Sends CONNACK, now that no earlier connection of the client id is left. */
     void proceed(Result.Opened opened) {
         opening.endWaiting();
         if (phase != Phase.WAITING) {
@@ -334,7 +341,7 @@ final class ShardConnection implements ClientInput, Subscriber {
         if (shard.wills.isComing(clientId)) {
             pipeline.holdBackForWills();
         }
-        connection.opened(opened, shard.nowMillis()); // also where the client has gone: it may have published before
+        connection.opened(opened, shard.nowMillis()); // even if the client has left, since it may have published
         if (hintMissed && phase == Phase.OPEN) {
             queue().fetch(connection.nextSequence());
         }
@@ -342,8 +349,9 @@ final class ShardConnection implements ClientInput, Subscriber {
     }
 
     /**
-     * A later connection wants the session: closes this one if its epoch is that low. The bucket hears of the end, because the later connection may
-     * wait for it. While this connection still waits for earlier ones itself, it reports nothing before they are gone.
+     * Handles a takeover request: closes this connection if its epoch is at most the given one. The close is reported
+     * to the bucket, since the later connection may be waiting for it. If this connection is itself still waiting for
+     * earlier ones, it reports only after they have closed.
      */
     void kicked(long upToEpoch) {
         opening.kicked(upToEpoch);
@@ -358,14 +366,14 @@ final class ShardConnection implements ClientInput, Subscriber {
         }
     }
 
-    /** A message of the queue came before the connection could take it: the connection asks the bucket for it later. */
+    /** Records a hint that arrived before the connection was open, so that the message is fetched later. */
     void hintMissed() {
         hintMissed = true;
     }
 
     // Publishing.
 
-    /** A publish is complete. */
+    /** Acknowledges a completed publish. */
     void published(long token, ReasonCode reason) {
         if (phase == Phase.OPEN) {
             connection.published(token, reason, shard.lastMillis());
@@ -373,7 +381,7 @@ final class ShardConnection implements ClientInput, Subscriber {
         settle();
     }
 
-    /** The bucket has forgotten a Packet Identifier of QoS 2, or did not know it. */
+    /** Completes a PUBREL after the bucket has released the Packet Identifier, or did not find it. */
     void released(int packetId, boolean found) {
         if (phase == Phase.OPEN) {
             connection.released(packetId, found, shard.lastMillis());
@@ -381,14 +389,14 @@ final class ShardConnection implements ClientInput, Subscriber {
         }
     }
 
-    /** Stops reading from the client, because a lane or channel has too much to do. */
+    /** Stops reading from the client, because a lane or channel is overloaded. */
     void pause(BackPressureSource congestion) {
         if (output.pause()) {
             congestion.resumeLater(this);
         }
     }
 
-    /** The lane or channel has room again. */
+    /** Resumes reading, because the lane or channel has capacity again. */
     void resume() {
         output.resume();
         if (shard.mayServe()) {
@@ -413,7 +421,7 @@ final class ShardConnection implements ClientInput, Subscriber {
         settle();
     }
 
-    /** Changes a subscription for an operator, who hears the outcome unless the connection ends before. */
+    /** Changes a subscription at an operator's request. The callback does not run if the connection closes first. */
     void change(SubscriptionChange change, Consumer<ReasonCode> done) {
         connection.change(change, done);
         settle();
@@ -422,8 +430,8 @@ final class ShardConnection implements ClientInput, Subscriber {
     // Delivering.
 
     /**
-     * Whether an earlier connection of the session may have sent this message already. While a session moves to this shard, a message of QoS 0 may
-     * go to both shards, and the client must not get it twice [MQTT-4.3.1-1].
+     * Returns whether an earlier connection of the session may already have sent this message. While a session moves to
+     * this shard, a QoS 0 message may reach both shards, and the client must not receive it twice [MQTT-4.3.1-1].
      */
     boolean mayHaveHad(Message message) {
         return message.publishedAtMillis() < continuedMillis;
@@ -445,22 +453,24 @@ final class ShardConnection implements ClientInput, Subscriber {
         }
     }
 
-    /** Sends a message of a Shared Subscription that is not in the session's queue; false when there is no room for it. */
+    /**
+     * Sends a Shared Subscription message that is not in the session's queue. Returns false if there is no capacity.
+     */
     boolean deliverShared(SharedReceipt receipt, Delivery delivery, long nowMillis) {
         return phase == Phase.OPEN && connection.deliverShared(receipt, delivery, nowMillis);
     }
 
-    /** Sends a message that a group's bucket has lent; false when the connection is over. */
+    /** Sends a message that a group's bucket has lent. Returns false if the connection has closed. */
     boolean deliverLent(SharedReceipt receipt, Delivery delivery, long nowMillis) {
         return phase == Phase.OPEN && connection.deliverLent(receipt, delivery, nowMillis);
     }
 
-    /** Whether a message of a Shared Subscription would leave at once. */
+    /** Returns whether a Shared Subscription message would be sent immediately. */
     boolean takesMoreShared() {
         return phase == Phase.OPEN && connection.takesMore();
     }
 
-    /** The publisher's shard has sent a message that the bucket handed out to this connection. */
+    /** Handles a hint: a message that the bucket handed out to this connection, forwarded by the publisher's shard. */
     void hinted(long sequence, Delivery delivery) {
         if (phase == Phase.OPEN) {
             subscriptions.delivered(delivery.message());
@@ -470,27 +480,27 @@ final class ShardConnection implements ClientInput, Subscriber {
         }
     }
 
-    /** The session's queue; only once the session is open. */
+    /** Returns the session's queue. The session must be open. */
     SessionQueue queue() {
         return Objects.requireNonNull(queue, "the session is open");
     }
 
-    // Ending.
+    // Closing.
 
-    /** The connection is over. */
+    /** Starts the teardown after the connection has closed. */
     void ended(EndOfConnection end) {
         if (phase == Phase.OPEN) {
             leave().close(end, hasWill); // [MQTT311-3.1.2-12]
         }
     }
 
-    /** The bucket has refused a command, because the session belongs to another connection. */
+    /** Handles a command that the bucket rejected because another connection owns the session. */
     void fenced() {
         superseded();
         drain();
     }
 
-    /** The session belongs to another connection: closes this one without a report. */
+    /** Closes this connection without reporting to the bucket, because another connection owns the session. */
     void superseded() {
         if (phase == Phase.OPEN || phase == Phase.WAITING) {
             leave();
@@ -509,12 +519,15 @@ final class ShardConnection implements ClientInput, Subscriber {
         return leaving;
     }
 
-    /** Takes the messages of Shared Subscriptions that the client has not completed, so that other members get them. */
+    /**
+     * Removes and returns the Shared Subscription messages that the client has not completed, for redelivery to other
+     * members.
+     */
     List<SharedReceipt> takeUncompletedShared() {
         return connection.takeUncompletedShared();
     }
 
-    /** Reports the end once all publishes are complete. */
+    /** Reports the close once all publishes are complete. */
     void drain() {
         ConnectionTeardown leaving = departure;
         if (leaving == null || phase != Phase.DRAINING || !leaving.isComplete()) {
@@ -534,7 +547,9 @@ final class ShardConnection implements ClientInput, Subscriber {
         settle();
     }
 
-    /** Closes the connection without a report, because the incarnation is over [serves while it belongs]. */
+    /**
+     * Closes the connection without reporting to the bucket, because the incarnation is over [serves while it belongs].
+     */
     void abandon() {
         phase = Phase.OVER;
         progress.moved();
@@ -543,13 +558,13 @@ final class ShardConnection implements ClientInput, Subscriber {
         shard.wheel.clear(tick);
     }
 
-    /** What the client may do, or null while its session is not open. */
+    /** Returns the client's permissions, or null while its session is not open. */
     @Nullable
     Permissions permissions() {
         return phase == Phase.OPEN ? connection.permissions() : null;
     }
 
-    /** What the management interface shows of the connection, or null while its session is not open. */
+    /** Returns a snapshot for the management API, or null while the session is not open. */
     @Nullable
     LiveConnection live() {
         ConnectionView view = connection.view();

@@ -8,7 +8,7 @@ import io.covey.routing.ShardAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What shards tell each other, on one node and across nodes. */
+/** A message between shards, on one node or across nodes. */
 public sealed interface ShardMessage extends NodeMessage {
     /** Messages that buckets handed to connections of the receiving shard. */
     record Hints(List<Hint> hints) implements ShardMessage {
@@ -16,63 +16,69 @@ public sealed interface ShardMessage extends NodeMessage {
         public record Hint(Message message, List<Result.Recipient> recipients) {}
     }
 
-    /** Publishes for the receiving shard's transient sessions (and of QoS 0 for all), numbered per pair of shards. */
+    /**
+     * Publishes for the receiving shard's transient sessions, and QoS 0 publishes for all its sessions. Numbered per
+     * pair of shards.
+     */
     record Publishes(ShardAddress from, long sequence, List<Item> items) implements ShardMessage {
         /**
          * One publish.
          *
          * @param publisher the publisher's client id, for No Local
-         * @param origin for deduplication of what may come again by another way, or null
-         * @param share where it is for one member of a Shared Subscription only, else null
+         * @param origin the deduplication number of a publish that may also arrive by another path, or null
+         * @param share set if the publish is for one member of a Shared Subscription, otherwise null
          */
         public record Item(String publisher, Message message, @Nullable Origin origin, @Nullable Share share) {}
 
         /**
-         * The Shared Subscription of which one member in the receiving shard is to have the message.
+         * The Shared Subscription of which one member on the receiving shard gets the message.
          *
-         * @param filter with its {@code $share/name/} prefix
-         * @param passes how often the message has been passed on
-         * @param loan where the group's bucket has chosen the member, else null
+         * @param filter including its {@code $share/name/} prefix
+         * @param passes how often the message has been forwarded
+         * @param loan set if the group's bucket has chosen the member, otherwise null
          */
         public record Share(String filter, int passes, @Nullable Loan loan) {}
 
         /**
          * A message that a group's bucket lends to a connection.
          *
-         * @param partition the group's
-         * @param number of the outbox entry
-         * @param lowest the lowest number that was unfinished when the entry was read
-         * @param clientId the member
-         * @param epoch of its connection
+         * @param partition the group's partition
+         * @param number the number of the outbox entry
+         * @param lowest the lowest unfinished number when the entry was read
+         * @param clientId the member's client id
+         * @param epoch the epoch of its connection
          */
         public record Loan(int partition, long number, long lowest, String clientId, long epoch) {}
     }
 
-    /** Publishes of the receiver up to this number have arrived. */
+    /** Acknowledges all {@link Publishes} up to this sequence number. */
     record PublishesReceived(ShardAddress from, long sequence) implements ShardMessage {}
 
-    /** Close the connection of this client id with this epoch or a lower one: the session has a new owner. */
+    /** A takeover request: close this client id's connection if its epoch is at most this one. */
     record Kick(ShardAddress replyTo, String clientId, long epoch) implements ShardMessage {}
 
     /**
-     * There is no connection of this client id with this epoch or a lower one here any more.
+     * Confirms that the sender has no connection of this client id with this or a lower epoch.
      *
-     * @param clusterMillis not before anything that the connection was sent
+     * @param clusterMillis no earlier than any message that the connection was sent
      */
     record Kicked(String clientId, long epoch, long clusterMillis) implements ShardMessage {}
 
-    /** Asks for the connection of this client id with this epoch, for the management interface. */
+    /** Requests a snapshot of the connection with this client id and epoch, for the management API. */
     record ConnectionQuery(ShardAddress replyTo, long number, String clientId, long epoch) implements ShardMessage {}
 
-    /** What was asked for by the query of this number; null where there is no such connection, or its session is not open yet. */
+    /**
+     * The response to a {@link ConnectionQuery}. {@code live} is null if there is no such connection or its session is
+     * not open.
+     */
     record ConnectionAnswer(long number, @Nullable LiveConnection live) implements ShardMessage {}
 
-    /** A question of an operator ({@link ScatterGather}); not to be modified. */
+    /** A {@link ScatterGather} request. The array must not be modified. */
     record Question(ShardAddress replyTo, long number, byte[] text) implements ShardMessage {}
 
-    /** What a node has answered to the question of this number; not to be modified. */
+    /** A node's response to the {@link Question} with this number. The array must not be modified. */
     record Reply(long number, long from, byte[] text) implements ShardMessage {}
 
-    /** What a node counts, for the totals of the cluster; not to be modified. */
+    /** A node's statistics, for the cluster totals. The array must not be modified. */
     record Figures(long from, long[] values) implements ShardMessage {}
 }

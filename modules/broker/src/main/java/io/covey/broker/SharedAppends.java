@@ -8,12 +8,12 @@ import java.util.TreeMap;
 import java.util.function.ToIntFunction;
 
 /**
- * The partitions whose buckets get the publishes of a topic: those with matching sessions, and those that distribute for Shared Subscriptions. Immutable;
- * made once per topic and route table.
+ * The partitions that receive a topic's publishes: those with matching sessions, and those that distribute for Shared
+ * Subscriptions. Immutable; created once per topic and route table.
  */
 final class SharedAppends {
     private final int[] partitions;
-    /** By the place of the partition; empty where no group has its bucket anywhere. */
+    /** The groups per partition index. Empty if no group is served by a bucket. */
     private final List<List<String>> shared;
 
     private final boolean[] throughBucket;
@@ -25,11 +25,11 @@ final class SharedAppends {
     }
 
     /**
-     * For a topic.
+     * Creates the appends for a topic.
      *
-     * @param sessions partitions with sessions that match
-     * @param routes the groups that match
-     * @param bucketOf the partition of the bucket that distributes for a group, or {@link SharedRoute#NO_PARTITION}
+     * @param sessions the partitions with matching sessions
+     * @param routes the matching groups
+     * @param bucketOf returns the partition that distributes for a group, or {@link SharedRoute#NO_PARTITION}
      */
     static SharedAppends of(int[] sessions, List<SharedRoute> routes, ToIntFunction<SharedRoute> bucketOf) {
         boolean[] throughBucket = new boolean[routes.size()];
@@ -52,17 +52,17 @@ final class SharedAppends {
         return new SharedAppends(all, List.copyOf(filters.values()), throughBucket);
     }
 
-    /** All partitions, ascending; not to be modified. */
+    /** Returns all partitions in ascending order. The array must not be modified. */
     int[] partitions() {
         return partitions;
     }
 
-    /** Whether the group at this place gets the publish from its bucket. */
+    /** Returns whether the group at this index receives the publish through its bucket. */
     boolean isThroughBucket(int route) {
         return throughBucket[route];
     }
 
-    /** The append for the partition at this place. */
+    /** Returns the append for the partition at this index. */
     Command withShared(Command.Append append, int place) {
         List<String> filters = shared.isEmpty() ? List.of() : shared.get(place);
         return filters.isEmpty()

@@ -14,18 +14,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends messages to Shared Subscriptions whose members are all transient [MQTT 5.0, 4.8.2]. The publisher's shard chooses a shard, in turn and by the number
- * of its members; that shard chooses a member. A message that finds no member there goes on to another shard, and so does one whose member leaves without
- * completing it. Owned by the shard's loop.
+ * Sends messages to Shared Subscriptions whose members are all transient [MQTT 5.0, 4.8.2]. The publisher's shard picks
+ * a shard round-robin, weighted by its number of members, and that shard picks a member. A message is forwarded to
+ * another shard if it finds no member, or if its member leaves without completing it. Confined to the shard's event
+ * loop.
  */
 final class SharedFanOut {
-    /** How often a message goes on to another shard. After that it is dropped and counted, since members may come and go faster than messages travel. */
+    /**
+     * How often a message is forwarded before it is dropped and counted. Members may come and go faster than messages
+     * travel.
+     */
     static final int PASSES_MAX = 8;
 
-    /** How many members of one shard are asked to take a message. */
+    /** How many members of one shard are offered a message. */
     private static final int ATTEMPTS_MAX = 16;
 
-    /** Groups whose turn is remembered; a forgotten group begins anew. */
+    /** How many groups' round-robin positions are cached. An evicted group starts over. */
     private static final int TURNS_MAX = 65_536;
 
     private final Lanes lanes;
@@ -36,9 +40,9 @@ final class SharedFanOut {
     private final TopicCache<Turn> turns = new TopicCache<>(TURNS_MAX);
     private @Nullable Tracer tracer;
 
-    /** The newest routes. */
+    /** Provides the current routes. */
     interface Routes {
-        /** The Shared Subscriptions that match a topic. */
+        /** Returns the Shared Subscriptions that match a topic. */
         List<SharedRoute> shared(String topic, boolean qosAbove0);
     }
 
@@ -46,7 +50,7 @@ final class SharedFanOut {
         private int next;
     }
 
-    /** A message on its way to a member of one group, and the receipt for the member that takes it. */
+    /** A message in flight to a member of one group. It is also the receipt for the member that accepts it. */
     private final class Passed implements SharedReceipt {
         private final String filter;
         private final String publisher;
@@ -62,7 +66,7 @@ final class SharedFanOut {
 
         @Override
         public void completed() {
-            // Nobody waits for the completion.
+            // Nothing waits for the completion.
         }
 
         @Override
@@ -78,12 +82,12 @@ final class SharedFanOut {
         this.routes = routes;
     }
 
-    /** Tells this one of dropped messages; null: nobody. */
+    /** Sets the tracer for dropped messages, or null for none. */
     void traceBy(@Nullable Tracer now) {
         tracer = now;
     }
 
-    /** The channel that has no room, where a publish of QoS above 0 to this group has no other way; else null. */
+    /** Returns a full channel if all channels to this group's members are full, otherwise null. */
     @Nullable
     BackPressureSource blocked(SharedRoute route) {
         BackPressureSource full = null;
@@ -99,7 +103,7 @@ final class SharedFanOut {
     /**
      * Sends a publication to one member of a group.
      *
-     * @return the channel where its publisher is to pause; or null
+     * @return the channel for which the publisher has to pause, or null
      */
     @Nullable
     BackPressureSource start(Publication publication, SharedRoute route) {
@@ -132,14 +136,14 @@ final class SharedFanOut {
         Turn turn = turns.get(filter);
         if (turn == null) {
             turn = new Turn();
-            // Not all shards begin with the same member.
+            // Shards start at different members.
             turn.next = (int) (lanes.self.node() * 31 + lanes.self.shard());
             turns.put(filter, turn);
         }
         return turn.next++;
     }
 
-    /** The shard of the member whose turn it is, or the next one that has room and is not left out. */
+    /** Returns the shard of the next member in round-robin order, skipping full channels and the excluded shard. */
     private ShardAddress chosen(SharedRoute route, int turn, Message message, @Nullable ShardAddress leftOut) {
         List<ShardAddress> shards = route.shards();
         int first = 0;
@@ -160,12 +164,12 @@ final class SharedFanOut {
         return preferred.equals(leftOut) ? shards.get((first + 1) % shards.size()) : preferred;
     }
 
-    /** A publish came from another shard, for a member of this one. */
+    /** Delivers a publish from another shard to a member on this one. */
     void arrived(ShardMessage.Publishes.Item item, ShardMessage.Publishes.Share share) {
         deliver(share.filter(), share.passes(), item.publisher(), item.message(), item.origin());
     }
 
-    /** @param origin for deduplication of what comes to its first shard again [exactly once], or null */
+    /** @param origin the deduplication number, checked on the message's first shard [exactly once], or null */
     private void deliver(String filter, int passes, String publisher, Message message, @Nullable Origin origin) {
         if (origin != null && passes == 0 && recent.isRepeat(ofGroup(origin, filter))) {
             return;
@@ -210,7 +214,7 @@ final class SharedFanOut {
                         lanes.loop.clusterMillis());
     }
 
-    /** Gives a message to another member, where there is one. */
+    /** Passes a message to another member, if there is one. */
     private void passOn(Passed passed) {
         boolean above0 = passed.message.qos() != QoS.AT_MOST_ONCE;
         SharedRoute route = route(passed, above0);
@@ -219,7 +223,7 @@ final class SharedFanOut {
             return;
         }
         if (above0 && route.partition() != SharedRoute.NO_PARTITION) {
-            // The group has got a member whose session keeps messages.
+            // The group has gained a persistent member.
             lanes.lane(route.partition())
                     .submit(
                             new SharedCommand.GiveBack(passed.filter, "", 0, List.of(passed.message), false, null),
@@ -240,7 +244,7 @@ final class SharedFanOut {
             }
             if (subscriptions.nextShared(passed.filter, above0, connection -> true) == null) {
                 reportLoss(passed, Drop.Cause.GROUP_ENDED);
-                return; // the group's last member is gone, but the routes do not tell it yet
+                return; // the last member has left, but the routes are not updated yet
             }
         }
         if (above0 || !awaitsReader(next)) {
@@ -258,7 +262,9 @@ final class SharedFanOut {
         }
     }
 
-    /** No member reads at the moment: a message of QoS 0 waits for one of this shard to read on, within the bounds of its connection. */
+    /**
+     * Buffers a QoS 0 message for one of this shard's members when none is writable, within that connection's limits.
+     */
     private boolean awaitsReader(Passed passed) {
         LocalSubscriptions.SharedMember<ShardConnection> member =
                 subscriptions.nextShared(passed.filter, false, ShardConnection::isOpen);

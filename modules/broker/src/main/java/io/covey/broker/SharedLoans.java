@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Delivers messages of Shared Subscriptions that their buckets lend to connections of this shard, and tells the buckets which were completed and which come
- * back. A transient session has no queue in a bucket, so the group's bucket keeps the message until then. Bounded by the room that members have. Owned by
- * the shard's loop.
+ * Delivers Shared Subscription messages that buckets lend to this shard's connections, and reports which were completed
+ * or returned. A transient session has no queue in a bucket, so the group's bucket keeps the message until then.
+ * Bounded by the members' windows. Confined to the shard's event loop.
  */
 final class SharedLoans {
     private final Lanes lanes;
@@ -39,7 +39,7 @@ final class SharedLoans {
         this.subscriptions = subscriptions;
     }
 
-    /** Hears what becomes of one lent message. */
+    /** Records the outcome of one lent message. */
     private final class Loan implements SharedReceipt {
         private final Borrower borrower;
         private final long number;
@@ -68,7 +68,7 @@ final class SharedLoans {
         return unsettled.computeIfAbsent(borrower, key -> new Settled());
     }
 
-    /** Delivers a lent message to a connection of this shard, unless the message has come before. */
+    /** Delivers a lent message to a connection of this shard, unless it is a duplicate. */
     void lent(String filter, ShardMessage.Publishes.Loan lent, Message message) {
         if (seen.isRepeat(Origin.ofOutbox(lent.partition(), lent.number(), lent.lowest()))) {
             return;
@@ -88,7 +88,7 @@ final class SharedLoans {
         }
     }
 
-    /** Tells the buckets what has become of lent messages since the last call. */
+    /** Reports the outcomes since the last call to the buckets. */
     void flush() {
         flushing = false;
         unsettled.forEach((borrower, settled) -> lanes.lane(lanes.partitionOfShared(borrower.filter))

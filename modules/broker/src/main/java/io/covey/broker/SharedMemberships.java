@@ -9,16 +9,22 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Tells the buckets of Shared Subscriptions when one connection's client joins, leaves, comes back or completes messages. Owned by the shard's loop. */
+/**
+ * Notifies the buckets of Shared Subscriptions when one connection's client joins, leaves, reconnects or completes
+ * messages. Confined to the shard's event loop.
+ */
 final class SharedMemberships {
-    /** How many messages of one group a member may have at most, whatever its Receive Maximum: other members cannot work on them. */
+    /**
+     * The maximum number of a group's messages assigned to one member, regardless of its Receive Maximum. Other members
+     * cannot process them meanwhile.
+     */
     static final int ROOM_MAX = 256;
 
     private static final long UNKNOWN = -1;
 
     private final ShardConnection connection;
     private final Shard shard;
-    /** Takes no memory until the first. */
+    /** Allocated on first use. */
     private Set<String> filters = Set.of();
 
     SharedMemberships(ShardConnection connection, Shard shard) {
@@ -26,7 +32,7 @@ final class SharedMemberships {
         this.shard = shard;
     }
 
-    /** Tells the groups of a session that goes on that the client is back, and how many messages it has completed. */
+    /** Notifies a resumed session's groups that the client is online, and how many messages it has completed. */
     void present(List<Subscription> subscriptions, List<Result.ShareProgress> shares) {
         for (Subscription subscription : subscriptions) {
             if (TopicFilters.isShared(subscription.filter())) {
@@ -44,7 +50,7 @@ final class SharedMemberships {
         return UNKNOWN;
     }
 
-    /** The client subscribes; the handler hears Done, or Refused where the group's bucket is full. */
+    /** Joins a group. The handler receives Done, or Refused if the group's bucket is full. */
     void join(Subscription subscription, Consumer<? super Result> joined) {
         join(subscription, UNKNOWN, joined);
     }
@@ -70,12 +76,12 @@ final class SharedMemberships {
                 joined);
     }
 
-    /** As many messages as the client takes at once, and the same number at hand. */
+    /** Returns twice the client's Receive Maximum: one window in flight and one prefetched. */
     private int room() {
         return Math.min(ROOM_MAX, 2 * connection.receiveMaximum());
     }
 
-    /** The client unsubscribes; its connection may have ended since. */
+    /** Leaves a group. The connection may already have closed. */
     void leave(String filter) {
         if (!filters.isEmpty() && filters.remove(filter) || !connection.isOpen() && TopicFilters.isShared(filter)) {
             submit(
@@ -86,7 +92,7 @@ final class SharedMemberships {
         }
     }
 
-    /** Tells the groups how many of their messages the session has completed. */
+    /** Reports to the groups how many of their messages the session has completed. */
     void progressed(List<Result.ShareProgress> shares) {
         for (int i = 0; i < shares.size(); i++) {
             Result.ShareProgress share = shares.get(i);
@@ -98,7 +104,7 @@ final class SharedMemberships {
         }
     }
 
-    /** The connection is over. A persistent session stays a member without a connection; a transient one leaves. */
+    /** Handles the closed connection. A persistent session remains an offline member; a transient one leaves. */
     void end() {
         for (String filter : List.copyOf(filters)) {
             if (connection.persistent()) {

@@ -8,22 +8,23 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Keeps a client from getting an old retained message after a newer one. While the broker reads retained messages for a SUBSCRIBE, new ones may reach
- * the client at once; this class remembers their topics, so that older values that were read before are not sent. Owned by the shard's loop.
+ * Prevents a client from receiving an old retained message after a newer one. While retained messages are read for a
+ * SUBSCRIBE, new ones may reach the client live. This class tracks their topics, so that older values from the read are
+ * not sent. Confined to the shard's event loop.
  */
 final class StaleRetainedFilter {
     private static final int SIFT_AT_MIN = 1_024;
 
-    /** Topics beyond this number are not remembered; an old value may then come after a newer one. */
+    /** The maximum number of tracked topics. Beyond it, an old value may follow a newer one. */
     private static final int TOPICS_MAX = 65_536;
 
     private final Map<String, Long> publishedAtMillis = new HashMap<>();
     private int siftAt = SIFT_AT_MIN;
 
     /**
-     * The client was sent a message that is newer than the retained ones that were read.
+     * Records that the client was sent a message that is newer than the retained ones that were read.
      *
-     * @param flows the SUBSCRIBEs for which retained messages were or are being read
+     * @param flows the SUBSCRIBEs whose retained messages have been or are being read
      */
     void add(Message message, List<SubscribeFlow> flows) {
         if (publishedAtMillis.size() >= siftAt) {
@@ -34,12 +35,12 @@ final class StaleRetainedFilter {
         }
     }
 
-    /** Forgets topics of which no older value waits to be sent. */
+    /** Removes the topics for which no older value is waiting to be sent. */
     private void sift(List<SubscribeFlow> flows) {
         Set<String> waiting = new HashSet<>();
         for (SubscribeFlow flow : flows) {
             if (flow.isReading()) {
-                return; // the answer may hold older values of any topic
+                return; // the response may hold older values of any topic
             }
             flow.addWaitingTopics(waiting);
         }
@@ -47,7 +48,7 @@ final class StaleRetainedFilter {
         siftAt = Math.max(SIFT_AT_MIN, 2 * publishedAtMillis.size());
     }
 
-    /** Whether the client has got a newer value than this retained message. */
+    /** Returns whether the client has received a newer value than this retained message. */
     boolean isOutdated(Message retained) {
         Long live = publishedAtMillis.get(retained.topic());
         return live != null && live > retained.publishedAtMillis();

@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Sends this node's figures to the other nodes and keeps the newest figures of each, for the totals of the cluster. A message that is lost does not
- * matter, since the next round brings newer figures. Owned by the loop of the node's first shard.
+ * Sends this node's statistics to the other nodes and keeps the latest of each, for the cluster totals. A lost message
+ * does not matter, since the next round replaces it. Confined to the event loop of the node's first shard.
  */
 final class StatisticsExchange {
-    /** The shard whose loop this runs on, at every node. */
+    /** The shard that runs this class on every node. */
     static final int SHARD = 0;
 
     private final NodeLink link;
@@ -26,12 +26,15 @@ final class StatisticsExchange {
         this.state = state;
     }
 
-    /** Keeps the figures that another node has sent. */
+    /** Stores the statistics that another node has sent. */
     void told(ShardMessage.Figures figures) {
         told.put(figures.from(), figures.values());
     }
 
-    /** Sends this node's figures to the other members, and hands the newest figures of all members to {@code all}, this node's first. */
+    /**
+     * Sends this node's statistics to the other members, and passes the latest of all members to {@code all}, this
+     * node's first.
+     */
     void tell(long[] own, Consumer<List<long[]>> all) {
         List<Long> members = state.members().nodes();
         told.keySet().retainAll(members);

@@ -6,7 +6,7 @@ import io.covey.protocol.Message;
 import io.covey.protocol.TopicFilters;
 import java.util.function.Consumer;
 
-/** Reads and changes retained messages in their buckets. Owned by the shard's loop. */
+/** Reads and changes retained messages in their buckets. Confined to the shard's event loop. */
 final class StoredRetained implements RetainedMessages {
     private final Shard shard;
 

@@ -3,8 +3,9 @@ package io.covey.broker;
 import java.util.function.IntConsumer;
 
 /**
- * Finds a connection that is stuck: messages wait in its session's queue, the client has room for them, and none is sent for longer than a lost hint can
- * explain. The queue is then asked for again, which does no harm to a connection that is only slow. Owned by the shard's loop.
+ * Detects a stuck connection: its queue has messages and the client has capacity, but none has been sent for longer
+ * than a lost hint explains. The queue is then fetched again, which is harmless if the connection is only slow.
+ * Confined to the shard's event loop.
  */
 final class StuckSessionDetector {
     private static final long NOT = -1;
@@ -18,8 +19,8 @@ final class StuckSessionDetector {
     private int times;
 
     /**
-     * @param stuckMillis after how long it is found stuck
-     * @param counted takes 1 when it begins to be stuck, and -1 when that ends
+     * @param stuckMillis how long without progress counts as stuck
+     * @param counted receives 1 when the connection becomes stuck, and -1 when it recovers
      */
     StuckSessionDetector(int stuckMillis, BrokerEvents events, IntConsumer counted) {
         this.stuckMillis = stuckMillis;
@@ -27,7 +28,7 @@ final class StuckSessionDetector {
         this.counted = counted;
     }
 
-    /** The bucket holds messages for the session that have not arrived; the queue is being asked for them. */
+    /** Records that the bucket has handed out messages that have not arrived, and that they are being fetched. */
     void behind(boolean hasRoom, long nowMillis) {
         if (behindSinceMillis == NOT || !hasRoom) {
             behindSinceMillis = nowMillis;
@@ -42,7 +43,7 @@ final class StuckSessionDetector {
     }
 
     /**
-     * The queue has answered with messages.
+     * Records a fetch that returned messages.
      *
      * @param owedSinceMillis since when the first of them could have been sent
      */
@@ -58,7 +59,7 @@ final class StuckSessionDetector {
         events.sessionKicked();
     }
 
-    /** A message of the queue was sent, or the connection is over. */
+    /** Clears the stuck state, because a queued message was sent or the connection has closed. */
     void moved() {
         behindSinceMillis = NOT;
         if (stuck) {
@@ -71,12 +72,12 @@ final class StuckSessionDetector {
         return stuck;
     }
 
-    /** How often the connection was found stuck. */
+    /** Returns how often the connection was found stuck. */
     int times() {
         return times;
     }
 
-    /** When the connection was last found stuck, or -1. */
+    /** Returns when the connection was last found stuck, or -1. */
     long foundAtMillis() {
         return foundAtMillis;
     }

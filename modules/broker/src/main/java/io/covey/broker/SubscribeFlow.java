@@ -17,21 +17,28 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One SUBSCRIBE, from its bucket over the routes to SUBACK and the retained messages. Owned by the shard's loop.
+ * Executes one SUBSCRIBE: stores it, propagates its routes, and sends SUBACK and the retained messages. Confined to the
+ * shard's event loop.
  *
  * <table><caption>Steps</caption>
  * <tr><td>store</td><td>a persistent session's bucket confirms the subscriptions</td></tr>
- * <tr><td>announce</td><td>every node that may serve clients knows the routes [SUBACK means live]</td></tr>
- * <tr><td>read</td><td>retained messages are read until there are none left or a chunk is full</td></tr>
- * <tr><td>answer</td><td>SUBACK, once; then the chunk is delivered, at the pace at which the client takes it, or waits in the persistent session's queue; then
- *     more is read, when that has room</td></tr></table>
+ * <tr><td>announce</td><td>every node that may serve clients learns the routes [SUBACK means live]</td></tr>
+ * <tr><td>read</td><td>retained messages are read until none are left or a chunk is full</td></tr>
+ * <tr><td>respond</td><td>SUBACK is sent once. The chunk is delivered at the client's pace, or added to the persistent
+ * session's queue. More is read when there is capacity</td></tr></table>
  */
 final class SubscribeFlow {
-    /** Reads of one SUBSCRIBE that run at once, while they find messages: one filter with wildcards in every partition. */
+    /**
+     * The maximum number of concurrent reads while they find messages. Enough for one wildcard filter in every
+     * partition.
+     */
     private static final int READS_MAX = 32;
-    /** How many more run at once while they find nothing: few topics have a retained message, and a SUBSCRIBE may have thousands of filters. */
+    /**
+     * How many more reads may run concurrently while they find nothing. Few topics have a retained message, and a
+     * SUBSCRIBE may have thousands of filters.
+     */
     private static final int EMPTY_READS_MAX = 2_000;
-    /** A chunk is full with this many messages or bytes, give or take the pages that are being read. */
+    /** A chunk is full at this many messages or bytes. Pages that are already being read may exceed it. */
     private static final int CHUNK_MESSAGES_MAX = 1_000;
 
     private static final long CHUNK_BYTES_MAX = 1 << 20;
@@ -42,36 +49,36 @@ final class SubscribeFlow {
     private final PublishPipeline pipeline;
     private final int packetId;
     private final List<Subscription> subscriptions;
-    /** Lets later publishes of the client go on. */
+    /** Releases the client's later publishes. */
     private Runnable inForce = () -> {};
 
     private int awaitingRoutes;
-    /** How many retained messages had come as new ones when the SUBSCRIBE began. */
+    /** The number of live retained messages that had arrived when the SUBSCRIBE began. */
     private final long arrivalsBefore;
 
     private boolean answered;
-    /** Shared Subscriptions that their buckets refused for lack of room. */
+    /** Shared Subscriptions that were rejected because their buckets are full. */
     private final Set<String> refused = new LinkedHashSet<>();
 
     private boolean enqueuing;
 
-    /** How many messages wait in the session's queue, by the last answer of its bucket. */
+    /** The length of the session's queue in the bucket's last response. */
     private int queued;
 
     private int enqueuedMessages;
     private long enqueuedBytes;
 
-    /** Subscriptions that want retained messages: those before {@code planned} have been read, or are being read. */
+    /** Subscriptions that want retained messages. Those before {@code planned} have been or are being read. */
     private final List<Subscription> toRead = new ArrayList<>();
 
     private int planned;
     private int plannedPartition;
 
-    /** Reads that have to go on, because they found more than a page. */
+    /** Reads that must continue, because they found more than one page. */
     private final ArrayDeque<Read> continued = new ArrayDeque<>();
 
     private int reading;
-    /** How many reads in a row have found nothing. */
+    /** The number of consecutive reads that found nothing. */
     private int emptyReads;
 
     private final ArrayDeque<Found> found = new ArrayDeque<>();
@@ -89,7 +96,7 @@ final class SubscribeFlow {
             this.after = after;
         }
 
-        /** Puts the read off where messages that were found meanwhile fill the chunk. */
+        /** Postpones the read if other reads have filled the chunk meanwhile. */
         @Override
         public boolean begins() {
             if (connection.isOpen() && !isChunkFull()) {
@@ -157,8 +164,8 @@ final class SubscribeFlow {
     }
 
     /**
-     * Whether to read the retained message of a subscription that does not want it, so that the message is recognised if it also comes as a new one.
-     * Filters with wildcards are left out: that would cost as much as for a client that wants all messages.
+     * Returns whether to read the retained message of a subscription that skips it, in order to recognize it if it also
+     * arrives live. Wildcard filters are excluded, since that would cost as much as a normal retained read.
      */
     private boolean passesOver(String filter) { // [MQTT-3.3.1-11]
         return connection.isOpen()
@@ -173,7 +180,7 @@ final class SubscribeFlow {
         }
         awaitingRoutes = connection.persistent() ? 2 : 1;
         if (connection.isOpen()) {
-            joinGroups(); // a client that has left joins with its next connection
+            joinGroups(); // a disconnected client joins when it reconnects
         }
         if (connection.persistent()) {
             inForce = pipeline.holdBack(OrderingBarrier.BUCKETS_MILLIS_MAX);
@@ -219,7 +226,7 @@ final class SubscribeFlow {
         }
         atBucket.run();
         if (!connection.isOpen()) {
-            awaitingRoutes--; // the routes of this shard are not announced any more
+            awaitingRoutes--; // this shard's routes are no longer announced
             return;
         }
         if (result instanceof Result.SubscriptionsChanged changed) {
@@ -258,7 +265,7 @@ final class SubscribeFlow {
         return !continued.isEmpty() || planned < toRead.size();
     }
 
-    /** The next read; there must be one. */
+    /** Returns the next read. There must be one. */
     private Read nextRead() {
         Read more = continued.poll();
         if (more != null) {
@@ -300,17 +307,17 @@ final class SubscribeFlow {
         }
     }
 
-    /** Whether answers with retained messages are on their way. */
+    /** Returns whether reads of retained messages are in flight. */
     boolean isReading() {
         return reading > 0;
     }
 
-    /** Adds the topics whose retained messages were read, and wait for the client to take them. */
+    /** Adds the topics of the retained messages that were read but not yet sent. */
     void addWaitingTopics(Set<String> topics) {
         found.forEach(each -> topics.add(each.message.topic()));
     }
 
-    /** How many reads may be under way: fewer for a small queue, because each brings a page that must find room. */
+    /** Returns the limit of concurrent reads. It is lower for a small queue, which has to hold a page from each. */
     private int readsMax() {
         int finding = Math.max(1, Math.min(READS_MAX, shard.settings.queue().messagesMax() / CHUNK_MESSAGES_MAX));
         return finding + Math.min(emptyReads, EMPTY_READS_MAX);
@@ -338,7 +345,10 @@ final class SubscribeFlow {
         read();
     }
 
-    /** Queues what goes through the session's bucket; SUBACK follows its confirmation, so that a lost node does not lose them. */
+    /**
+     * Adds the QoS 1 and 2 messages to the session's queue. SUBACK follows the confirmation, so that a node failure
+     * cannot lose them.
+     */
     private void answer() {
         List<Command.Enqueue.Item> items = connection.persistent() ? takeQueued() : List.of();
         if (items.isEmpty()) {
@@ -359,7 +369,7 @@ final class SubscribeFlow {
             if (next.qos() == QoS.AT_MOST_ONCE || !fitsQueue(items.size(), bytes + next.message.sizeBytes())) {
                 found.add(next);
             } else if (connection.subscriptions().wantsRetained(next.message, next.subscription, arrivalsBefore)) {
-                // unlessOutdated: a newer value may wait in the queue, where this shard has not seen it.
+                // unlessOutdated: the queue may hold a newer value that this shard has not seen.
                 items.add(new Command.Enqueue.Item(
                         next.message, next.qos(), true, next.subscriptionIds(), true)); // [MQTT-3.3.1-8]
                 enqueuedMessages++;
@@ -370,7 +380,10 @@ final class SubscribeFlow {
         return items;
     }
 
-    /** Whether a message goes into the queue together with others: a page of retained messages may be larger than the whole queue. */
+    /**
+     * Returns whether another message fits in this enqueue command. A page of retained messages may be larger than the
+     * whole queue.
+     */
     private boolean fitsQueue(int others, long bytes) {
         NodeSettings.Queue queue = shard.settings.queue();
         return others == 0 || others < queue.messagesMax() / 4 && bytes <= queue.bytesMax() / 4;
@@ -399,7 +412,10 @@ final class SubscribeFlow {
         deliverDirectly();
     }
 
-    /** Delivers what needs no queue, while the client takes it; goes on when it does again, or when the queue has room for the rest. */
+    /**
+     * Sends the messages that bypass the queue while the client has capacity. Call again when the client or the queue
+     * has more.
+     */
     void deliverDirectly() {
         if (reading > 0 || enqueuing || !answered) {
             return;
@@ -429,13 +445,16 @@ final class SubscribeFlow {
         }
     }
 
-    /** So many messages wait in the session's queue. */
+    /** Updates the known length of the session's queue. */
     void queued(int waiting) {
         queued = waiting;
         deliverDirectly();
     }
 
-    /** Whether the session's queue takes another chunk: a quarter of it may be full, and live messages need some of it, too. */
+    /**
+     * Returns whether the session's queue can take another chunk. It may be at most a quarter full, to leave space for
+     * live messages.
+     */
     private boolean queueHasRoom() {
         NodeSettings.Queue queue = shard.settings.queue();
         return queued == 0

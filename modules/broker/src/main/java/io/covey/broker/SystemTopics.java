@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Sends the broker's own messages below {@code $SYS} to this shard's clients, at QoS 0. The newest message of each topic is kept here for new subscriptions;
- * none goes to a bucket, a disk or another node. Bounded by the topics that the node tells. Owned by the shard's loop.
+ * Sends the broker's own {@code $SYS} messages to this shard's clients at QoS 0. The latest message of each topic is
+ * kept here for new subscriptions; none reaches a bucket, a disk or another node. Bounded by the node's set of topics.
+ * Confined to the shard's event loop.
  */
 final class SystemTopics {
     private static final String ROOT = "$SYS";
@@ -24,17 +25,17 @@ final class SystemTopics {
         this.fanOut = fanOut;
     }
 
-    /** Whether the broker alone publishes to this topic. */
+    /** Returns whether only the broker publishes to this topic. */
     static boolean isOne(String topic) {
         return topic.startsWith(BELOW);
     }
 
-    /** Whether this filter matches only topics of the broker itself [MQTT-4.7.2-1]. */
+    /** Returns whether this filter matches only the broker's own topics [MQTT-4.7.2-1]. */
     static boolean areAllOf(String filter) {
         return filter.startsWith(BELOW) || filter.equals(ROOT);
     }
 
-    /** Takes the newest messages of all topics, and sends those that have changed. */
+    /** Stores the latest messages of all topics, and sends those that have changed. */
     void tell(List<Message> all, long nowMillis) {
         for (Message message : all) {
             if (message.qos() != QoS.AT_MOST_ONCE || !isOne(message.topic())) {
@@ -48,7 +49,7 @@ final class SystemTopics {
         }
     }
 
-    /** The retained messages for a new subscription. */
+    /** Returns the retained messages for a new subscription. */
     List<Message> matching(String filter) {
         List<Message> matching = new ArrayList<>();
         retained.forEach((topic, message) -> {

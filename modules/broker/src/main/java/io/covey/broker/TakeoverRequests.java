@@ -6,9 +6,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Handles requests of other shards to close a connection here (Kicks). The answer leaves as soon as the connection is gone and its bucket knows that.
- * It does not wait until the request is repeated, because a client id may have many connections at once that each wait for the one before. Connections that
- * wait at other shards bound the number of requests: each asks about one epoch. Owned by the shard's loop.
+ * Handles takeover requests ({@link ShardMessage.Kick}) from other shards. The response is sent as soon as the
+ * connection has closed and its bucket knows. It does not wait for the request to be resent, because one client id may
+ * have a chain of connections that each wait for the previous one. Bounded by the connections waiting on other shards,
+ * each of which requests one epoch. Confined to the shard's event loop.
  */
 final class TakeoverRequests {
     private final Shard shard;
@@ -16,9 +17,9 @@ final class TakeoverRequests {
     private long openings;
 
     /**
-     * A Kick that has no answer yet.
+     * A request without a response yet.
      *
-     * @param openings how many connections had begun to open when it came
+     * @param openings how many connections had started opening when it arrived
      */
     private record Waiting(ShardMessage.Kick kick, long openings) {}
 
@@ -26,12 +27,15 @@ final class TakeoverRequests {
         this.shard = shard;
     }
 
-    /** Counts a connection that begins to open, and returns its number. */
+    /** Counts a connection that starts opening, and returns its number. */
     long opening() {
         return ++openings;
     }
 
-    /** Closes the connection that a Kick names. The answer leaves when its publishes are complete and its end is reported. */
+    /**
+     * Closes the connection that a request names. The response is sent when its publishes are complete and its close is
+     * reported.
+     */
     void take(ShardMessage.Kick kick) {
         ShardConnection current = shard.registry.current(kick.clientId());
         if (current != null) {
@@ -49,7 +53,9 @@ final class TakeoverRequests {
         reconsider(kick.clientId());
     }
 
-    /** A connection of the client id has opened, or is gone: answers what can be answered now. */
+    /**
+     * Responds to the requests that are now satisfied. Call when a connection of the client id has opened or closed.
+     */
     void reconsider(String clientId) {
         List<Waiting> ofClient = waiting.get(clientId);
         if (ofClient == null) {
@@ -69,9 +75,8 @@ final class TakeoverRequests {
             return false;
         }
         for (ShardConnection connection : shard.registry.unsettled(kick.clientId())) {
-            // A connection that is still opening may have the epoch that is meant, since it does not know its epoch
-            // yet. A
-            // connection that began after the Kick came cannot: it gets a higher epoch than the sender's.
+            // A connection that is still opening does not know its epoch, so it may be the target. One that started
+            // after the request arrived cannot be, since it gets a higher epoch than the sender's.
             boolean mayBeMeant = connection.isEnding()
                     ? connection.epoch() <= kick.epoch()
                     : connection.opening().number() <= asked.openings();

@@ -9,25 +9,30 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Connections whose session is open in its bucket while an earlier connection of the client id may still exist, here or at another shard. They wait
- * until that connection is gone [MQTT-3.1.4-3]. Bounded by the connections. Owned by the shard's loop.
+ * Connections whose session is open in its bucket while an earlier connection of the client id may still exist, on this
+ * or another shard. They wait until that connection has closed [MQTT-3.1.4-3]. Bounded by the connections. Confined to
+ * the shard's event loop.
  *
- * <p>The other shard is asked to close the earlier connection, again and again until it answers or its node is no member any more. It answers when
- * the connection has closed and its publishes are in the buckets, so none of them comes after a publish of the later connection [order is kept].
+ * <p>The takeover request is resent until the other shard responds or its node leaves. That shard responds when the
+ * connection has closed and its publishes are in the buckets, so none of them follows a publish of the later connection
+ * [order is kept].
  */
 final class Takeovers { // [MQTT311-3.1.4-2]
-    /** A node that is neither a member nor departed may be too new for this node's view: it is asked this often before it counts as gone. */
+    /**
+     * A node that is neither a member nor departed may be newer than this node's view. It counts as departed after this
+     * many attempts.
+     */
     private static final int UNKNOWN_ATTEMPTS_MAX = 10;
 
     private final Shard shard;
     private final Map<String, List<Takeover>> pending = new LinkedHashMap<>();
     private final RepeatingTimer resending;
 
-    /** A connection that waits. */
+    /** A waiting connection. */
     private static final class Takeover {
         private final ShardConnection connection;
         private final Result.Opened opened;
-        /** Connections at other shards that are to be closed and have not answered. */
+        /** The earlier connections on other shards whose close is not confirmed yet. */
         private final List<Result.Predecessor> remote;
 
         private int attempts;
@@ -44,7 +49,7 @@ final class Takeovers { // [MQTT311-3.1.4-2]
         this.resending = new RepeatingTimer(shard, () -> !pending.isEmpty(), this::resend);
     }
 
-    /** Lets the connection go on once it is the only one of its client id. */
+    /** Lets the connection proceed once it is the only one with its client id. */
     void begin(ShardConnection connection, Result.Opened opened) {
         String clientId = connection.clientId();
         shard.wills.sessionOpened(clientId);
@@ -93,7 +98,7 @@ final class Takeovers { // [MQTT311-3.1.4-2]
         }
     }
 
-    /** Whether this node will never answer, because it has left the cluster. */
+    /** Returns whether a node has left the cluster and will never respond. */
     static boolean isGone(Shard shard, long node, int attempts) {
         MembershipView members = shard.lanes.state.members();
         if (members.nodes().contains(node)) {
@@ -102,7 +107,7 @@ final class Takeovers { // [MQTT311-3.1.4-2]
         return members.departed().contains(node) || attempts > UNKNOWN_ATTEMPTS_MAX;
     }
 
-    /** Another shard has answered that its connection is gone. */
+    /** Handles another shard's confirmation that its connection has closed. */
     void kicked(ShardMessage.Kicked kicked) {
         List<Takeover> ofClient = pending.get(kicked.clientId());
         if (ofClient == null) {
@@ -114,7 +119,7 @@ final class Takeovers { // [MQTT311-3.1.4-2]
         recheck(kicked.clientId());
     }
 
-    /** Lets connections of this client id go on whose earlier connections are gone by now. */
+    /** Lets those connections of a client id proceed whose predecessors have all closed. */
     void recheck(String clientId) {
         proceedInOrder(clientId);
         if (!isPending(clientId) && !shard.registry.isDraining(clientId, Long.MAX_VALUE)) {
@@ -139,18 +144,21 @@ final class Takeovers { // [MQTT311-3.1.4-2]
         }
     }
 
-    /** Whether a connection of this client id waits until earlier ones are gone. */
+    /** Returns whether a connection of this client id is waiting for earlier ones to close. */
     boolean isPending(String clientId) {
         return pending.containsKey(clientId);
     }
 
-    /** Whether a connection of this client id and epoch, or of an earlier one, may still be alive somewhere behind this shard. */
+    /**
+     * Returns whether a connection of this client id, with this or a lower epoch, is still waiting for its own
+     * predecessors.
+     */
     boolean isPending(String clientId, long epoch) {
         List<Takeover> ofClient = pending.get(clientId);
         return ofClient != null && ofClient.get(0).opened.epoch() <= epoch;
     }
 
-    /** Asks the other shards again; those whose node has left need not answer. */
+    /** Resends the pending requests. A node that has left counts as having responded. */
     void resend() {
         for (String clientId : List.copyOf(pending.keySet())) {
             List<Takeover> ofClient = pending.get(clientId);

@@ -5,11 +5,13 @@ import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Many deadlines with one timer of the loop. Setting, moving and clearing take constant time. Deadlines are cluster milliseconds, and fire up to one slot late.
- * Owned by the shard's loop.
+ * A hierarchical timer wheel that multiplexes many deadlines onto one event loop timer. Setting, moving and clearing
+ * take constant time. Deadlines are in cluster milliseconds and fire up to one slot late. Confined to the shard's event
+ * loop.
  *
- * <p>The wheel has two rings of slots, and each slot has a list of timers. The near ring spans four seconds. A later timer waits in a wide slot of the far ring,
- * and moves to the near ring when that slot begins. The far ring spans four minutes; the wheel looks at a timer beyond that once in each span.
+ * <p>There are two rings of slots, each slot with a list of timers. The near ring spans four seconds. A later timer
+ * waits in a wide slot of the far ring, and moves to the near ring when that slot begins. The far ring spans four
+ * minutes; a timer beyond that is revisited once per span.
  */
 final class TimerWheel {
     /** The width of a slot: how late a timer may fire. */
@@ -20,19 +22,19 @@ final class TimerWheel {
 
     static final int FAR_SLOT_MILLIS = NEAR_PER_FAR * SLOT_MILLIS;
 
-    /** The slots of each ring. */
+    /** The number of slots in each ring. */
     private static final int SLOTS = 1024;
 
     private static final long SPAN_MILLIS = (long) SLOTS * SLOT_MILLIS;
 
     private final EventLoop loop;
 
-    /** The near ring, and behind it the far ring. */
+    /** The near ring, followed by the far ring. */
     private final @Nullable Timer[] slots = new @Nullable Timer[2 * SLOTS];
 
     private final ArrayList<Timer> firing = new ArrayList<>();
     private int armed;
-    /** The number of the near slot (not yet folded to the ring) up to which everything has fired. */
+    /** The absolute number of the near slot up to which all timers have fired. */
     private long passed;
 
     private EventLoop.@Nullable Cancellable wake;
@@ -56,7 +58,7 @@ final class TimerWheel {
         }
     }
 
-    /** Fires the timer at this time, or earlier where it is set for earlier. */
+    /** Sets the timer to this time, unless it is already set to an earlier one. */
     void atLatest(Timer timer, long dueMillis) {
         if (dueMillis < timer.dueMillis) {
             clear(timer);
@@ -66,8 +68,9 @@ final class TimerWheel {
     }
 
     /**
-     * Like {@link #atLatest}, but a distant timer fires up to {@link #FAR_SLOT_MILLIS} early, together with others. Its owner must then set it again. This suits a
-     * deadline that has usually moved by then, as that of a Keep Alive: the loop need not wake up for each one.
+     * Like {@link #atLatest}, but a distant timer fires up to {@link #FAR_SLOT_MILLIS} early, together with others, and
+     * its owner must then set it again. This saves wake-ups for deadlines that usually move before they fire, such as
+     * Keep Alive.
      */
     void shortlyBefore(Timer timer, long dueMillis) {
         if (dueMillis < timer.dueMillis) {
@@ -76,7 +79,7 @@ final class TimerWheel {
         }
     }
 
-    /** Does not fire the timer. */
+    /** Cancels the timer. */
     void clear(Timer timer) {
         timer.dueMillis = Long.MAX_VALUE;
         timer.firing = false;
@@ -85,7 +88,7 @@ final class TimerWheel {
         }
     }
 
-    /** Stops the loop's timer: nothing fires any more. */
+    /** Stops the wheel. No timer fires afterwards. */
     void close() {
         if (wake != null) {
             wake.cancel();
@@ -96,7 +99,7 @@ final class TimerWheel {
 
     private void insert(Timer timer) {
         if (armed == 0) {
-            // The clock may have been corrected since, before the node served clients.
+            // The clock may have stepped before the node started serving.
             passed = Math.floorDiv(loop.clusterMillis(), SLOT_MILLIS);
         }
         // Rounded up, so that a timer never fires before its time.
@@ -111,7 +114,7 @@ final class TimerWheel {
         }
     }
 
-    /** The number of the far slot that covers this near one. */
+    /** Returns the number of the far slot that contains this near slot. */
     private static long farNumber(long nearNumber) {
         return Math.floorDiv(nearNumber, NEAR_PER_FAR);
     }
@@ -160,7 +163,7 @@ final class TimerWheel {
         }
         wakeSlot = number;
         long delayMillis = Math.max(0, number * SLOT_MILLIS - loop.clusterMillis());
-        // A clock that was set back must not leave the wheel asleep for long.
+        // Capped, so that a clock that was set back cannot suspend the wheel for long.
         wake = loop.schedule(Math.min(delayMillis, SPAN_MILLIS) * 1_000, this::turn);
     }
 
@@ -182,7 +185,7 @@ final class TimerWheel {
         wakeForNext();
     }
 
-    /** Fires the timers that are due in a slot. All leave the slot first, because a timer that fires may set or clear others. */
+    /** Fires the due timers of a slot. All are unlinked first, because a timer that fires may set or clear others. */
     private void fire(int slot, long now) {
         Timer timer = slots[slot];
         while (timer != null) {
@@ -218,7 +221,7 @@ final class TimerWheel {
         wakeBy(number);
     }
 
-    /** Whether this near slot has timers, or a far slot that begins with it. */
+    /** Returns whether this near slot, or a far slot that begins with it, has timers. */
     private boolean hasTimers(long number) {
         return slots[nearSlot(number)] != null
                 || number % NEAR_PER_FAR == 0 && slots[farSlot(farNumber(number))] != null;

@@ -6,11 +6,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cache by topic or filter. Clients choose these names, so the cache bounds their number and their characters; when it is full, it forgets
- * everything and starts anew. Owned by the shard's loop.
+ * A cache keyed by topic or filter. Clients choose the keys, so both their number and their total length are bounded.
+ * When either limit is reached, the cache is cleared. Confined to the shard's event loop.
  */
 final class TopicCache<V> {
-    /** Characters of all names together, of which a name has up to 65,535. */
+    /** The maximum total length of the keys. One key can have up to 65,535 characters. */
     static final int CHARACTERS_MAX = 4 << 20;
 
     private final int namesMax;
@@ -21,13 +21,13 @@ final class TopicCache<V> {
         this.namesMax = namesMax;
     }
 
-    /** The value of a name, or null. */
+    /** Returns the value for a key, or null. */
     @Nullable
     V get(String name) {
         return values.get(name);
     }
 
-    /** Adds a value for a name that has none. */
+    /** Adds a value for a key that has none. */
     void put(String name, V value) {
         if (values.size() >= namesMax || characters + name.length() > CHARACTERS_MAX) {
             clear();
@@ -36,18 +36,18 @@ final class TopicCache<V> {
         characters += name.length();
     }
 
-    /** Forgets everything. */
+    /** Removes all entries. */
     void clear() {
         values.clear();
         characters = 0;
     }
 
-    /** The names that are remembered. */
+    /** Returns the cached keys. */
     Set<String> names() {
         return values.keySet();
     }
 
-    /** How many names are remembered. */
+    /** Returns the number of entries. */
     int size() {
         return values.size();
     }

@@ -15,9 +15,11 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
-/** Asks the buckets of the cluster about topics, for an operator. Owned by the loop of the node's first shard. */
+/**
+ * Runs an operator's topic queries against the cluster's buckets. Confined to the event loop of the node's first shard.
+ */
 final class TopicSearch {
-    /** After this time an operator gets what buckets have told so far. */
+    /** After this timeout, the results so far are returned. */
     static final int MILLIS_MAX = 2_000;
 
     private static final String NOT_SERVING = "this node does not serve at the moment";
@@ -28,7 +30,7 @@ final class TopicSearch {
         this.shard = shard;
     }
 
-    /** Finds the durable sessions that get publishes of a topic, at most {@code max} of each partition. */
+    /** Finds the durable sessions that match a topic, at most {@code max} per partition. */
     void receivers(String topic, int max, ReceiversCallback answer) {
         if (!shard.takesClients()) {
             answer.unavailable(NOT_SERVING);
@@ -73,7 +75,7 @@ final class TopicSearch {
         }
     }
 
-    /** Hands over the subscriptions of this shard's transient sessions that match a topic, at most {@code max}. */
+    /** Reports at most {@code max} subscriptions of this shard's transient sessions that match a topic. */
     void transientReceivers(String topic, int max, Consumer<List<Result.Receiver>> answer) {
         List<Result.Receiver> found = new ArrayList<>();
         shard.subscriptions.findTransient(topic, (connection, subscription) -> {
@@ -88,7 +90,7 @@ final class TopicSearch {
         answer.accept(found);
     }
 
-    /** Hands over how many subscriptions those of these clients have that are connected here, and whose sessions are in no bucket. */
+    /** Reports the subscription counts of those clients that have a transient session on this shard. */
     void countSubscriptions(List<String> clientIds, Consumer<Map<String, Integer>> answer) {
         Map<String, Integer> counts = new HashMap<>();
         for (String clientId : clientIds) {
@@ -101,7 +103,7 @@ final class TopicSearch {
         answer.accept(counts);
     }
 
-    /** Hands over what this shard knows of a client and a topic. */
+    /** Reports this shard's diagnostics for a client and a topic. */
     void clue(String clientId, String topic, Consumer<TopicDiagnostics> answer) {
         ShardConnection connection = shard.registry.current(clientId);
         Permissions permissions = connection == null ? null : connection.permissions();
@@ -114,11 +116,11 @@ final class TopicSearch {
     }
 
     /**
-     * Lists retained messages in the order of their topics.
+     * Lists retained messages in topic order.
      *
-     * @param wanted chooses among the messages that match the filter
+     * @param wanted selects among the messages that match the filter
      * @param after the topic after which the page begins, or the empty string
-     * @param max how many messages to list, at least 1
+     * @param max the page size, at least 1
      */
     void retained(String filter, Predicate<Message> wanted, String after, int max, RetainedCallback answer) {
         if (!shard.takesClients()) {

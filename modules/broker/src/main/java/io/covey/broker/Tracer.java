@@ -11,43 +11,46 @@ import io.covey.protocol.ReasonCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hears each step of messages and connections at one node. Shards have one only while an operator follows something, so that all others pay for one look at a
- * field. Called on shards' loops and, for {@link QueueObserver}, on partitions' threads; must not block.
+ * Receives each step of the messages and connections on one node. Shards have a tracer only while a trace is running,
+ * so otherwise the cost is one null check. Called on the shards' event loops and, for {@link QueueObserver}, on
+ * partition threads; must not block.
  */
 public interface Tracer extends QueueObserver {
-    /** Something happened to a connection, or to one of its messages. */
+    /** Reports an event of a connection or of one of its messages. */
     void connection(ClientName client, ConnectionEvent event, ReasonCode reason, String detail);
 
-    /** A packet other than PUBLISH and DISCONNECT came from a client whose session is open. */
+    /** Reports a packet other than PUBLISH and DISCONNECT from a client whose session is open. */
     void heard(ClientName client, ControlPacket packet);
 
-    /** A packet other than PUBLISH goes to a client. */
+    /** Reports a packet other than PUBLISH that is sent to a client. */
     void told(ClientName client, ControlPacket packet);
 
-    /** A client's message has passed the checks, and is published from now on. */
+    /** Reports that a client's message has passed validation and is being published. */
     void received(ClientName client, Message message);
 
-    /** A client's message has not passed the checks. */
+    /** Reports that a client's message has failed validation. */
     void refused(ClientName client, String topic, QoS qos, ConnectionEvent event, ReasonCode reason);
 
-    /** The broker is done with a client's message: it has all confirmations, or refuses the message. The client is told so at QoS 1 and 2. */
+    /**
+     * Reports that a client's message is fully confirmed or rejected. At QoS 1 and 2 the client receives this result.
+     */
     void done(ClientName client, Message message, ReasonCode reason);
 
-    /** The Will of a client is published. */
+    /** Reports that a client's Will is being published. */
     void will(String clientId, Message message);
 
-    /** The bucket of the topic, with its backups, has stored the retained message, or refused it. */
+    /** Reports that the topic's bucket and its backups have stored or rejected the retained message. */
     void retained(String publisher, Message message, @Nullable QuotaReason refused);
 
-    /** The bucket of some matching sessions, with its backups, has stored the message, or refused it. */
+    /** Reports that a bucket with matching sessions and its backups have stored or rejected the message. */
     void stored(String publisher, Message message, int receivers, @Nullable QuotaReason refused);
 
-    /** A message was dropped on its way to other shards and to members of Shared Subscriptions. */
+    /** Reports a message that was dropped on the path to another shard or to a Shared Subscription member. */
     void dropped(String publisher, Message message, DropReason reason);
 
-    /** A message goes to a client. */
+    /** Reports a message that is sent to a client. */
     void sent(ClientName client, Delivery delivery, int packetId, boolean dup);
 
-    /** A connection has dropped a message that was for its client. */
+    /** Reports a message that a connection dropped instead of sending it. */
     void dropped(ClientName client, Message message, ConnectionEvent event);
 }

@@ -4,12 +4,12 @@ import io.covey.protocol.Message;
 import java.util.IdentityHashMap;
 
 /**
- * Bounds the memory of QoS 0 messages, and of large messages of transient sessions, that wait until clients of a shard read on. A message counts once, however many clients it waits for. Owned by the
- * shard's loop.
+ * Limits the memory that a shard uses to buffer QoS 0 messages, and large messages of transient sessions, for slow
+ * consumers. A message counts once, however many clients it waits for. Confined to the shard's event loop.
  */
 final class UnreadMemoryBudget {
     private final long bytesMax;
-    /** For how many clients each message waits. */
+    /** The reference count of each message. */
     private IdentityHashMap<Message, Integer> clients = new IdentityHashMap<>(0);
 
     private long bytes;
@@ -18,7 +18,7 @@ final class UnreadMemoryBudget {
         this.bytesMax = bytesMax;
     }
 
-    /** The message waits for one more client; false when there is no room. */
+    /** Adds a reference to a message. Returns false if it exceeds the budget. */
     boolean hold(Message message) {
         if (!clients.containsKey(message)) {
             // On a node with many shards, one large message can exceed a shard's share of the limit.
@@ -32,12 +32,12 @@ final class UnreadMemoryBudget {
         return true;
     }
 
-    /** The message waits for one client less. */
+    /** Releases a reference to a message. */
     void letGo(Message message) {
         if (clients.merge(message, -1, (before, less) -> before == 1 ? null : before + less) == null) {
             bytes -= message.sizeBytes();
             if (clients.isEmpty()) {
-                clients = new IdentityHashMap<>(0); // gives back what a burst has made it grow to
+                clients = new IdentityHashMap<>(0); // releases the table that a burst has grown
             }
         }
     }

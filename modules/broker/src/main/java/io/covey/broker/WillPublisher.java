@@ -9,19 +9,22 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes wills at their place among the other publishes of the client: after everything from the connection that was lost, and before everything
- * from the client's next connection. Bounded by the outboxes. Owned by the shard's loop.
+ * Publishes wills in order with the client's other publishes: after those of the lost connection, and before those of
+ * its next connection. Bounded by the outboxes. Confined to the shard's event loop.
  */
 final class WillPublisher {
     private final Shard shard;
     private final Map<String, List<Will>> ofClients = new HashMap<>();
 
-    /** A will that is not published yet, or not everywhere. */
+    /** A will that has not reached all its receivers yet. */
     private static final class Will {
         private final int partition;
         private final long number;
         private final List<Followers> followers = new ArrayList<>(1);
-        /** Publishes the will when earlier publishes of the client are complete; null before that is known and once it has begun. */
+        /**
+         * Publishes the will once the client's earlier publishes are complete. Null unless the will is waiting for
+         * that.
+         */
         private @Nullable Runnable held;
         /** False from the bucket's response that lists the will until the results of that response have been handled. */
         private boolean submitted;
@@ -32,7 +35,7 @@ final class WillPublisher {
         }
     }
 
-    /** A step that waits for some wills. */
+    /** A callback that waits for a number of wills. */
     private static final class Followers {
         private final Runnable next;
         private int wills;
@@ -47,7 +50,7 @@ final class WillPublisher {
         this.shard = shard;
     }
 
-    /** A bucket has a new outbox entry. If it is a will, publishes of connections that open from now on wait for it. */
+    /** Records a new outbox entry. If it is a will, the publishes of connections that open from now on wait for it. */
     void created(int partition, OutboxEntry entry) {
         if (entry.effect() instanceof OutboxEffect.Publish will) {
             find(will.clientId(), partition, entry.number());
@@ -70,7 +73,7 @@ final class WillPublisher {
     void publish(String clientId, int partition, long number, Runnable publish) {
         Will will = find(clientId, partition, number);
         will.submitted = true;
-        // A connection that waits for the will is later than the will, so the will must not wait for it in turn.
+        // A connection that waits for the will is later than the will, so waiting for that connection would deadlock.
         if (will.followers.isEmpty()
                 && (shard.takeovers.isPending(clientId) || shard.registry.isDraining(clientId, Long.MAX_VALUE))) {
             will.held = publish;
@@ -93,7 +96,9 @@ final class WillPublisher {
         }
     }
 
-    /** All publishes of the client's earlier connections are complete: publishes the wills that waited for that. */
+    /**
+     * Publishes the wills that waited for the publishes of the client's earlier connections, which are now complete.
+     */
     void release(String clientId) {
         for (Will will : List.copyOf(ofClients.getOrDefault(clientId, List.of()))) {
             Runnable publish = will.held;
@@ -104,7 +109,7 @@ final class WillPublisher {
         }
     }
 
-    /** A will has reached all its receivers, or is on its way in a channel. */
+    /** Records that a will has reached all its receivers or their channels. */
     void published(String clientId, int partition, long number) {
         List<Will> wills = ofClients.getOrDefault(clientId, List.of());
         for (Will will : wills) {
@@ -126,17 +131,17 @@ final class WillPublisher {
         }
     }
 
-    /** Whether wills of the client's earlier connections are not published yet. */
+    /** Returns whether wills of the client's earlier connections are still pending. */
     boolean isComing(String clientId) {
         return ofClients.containsKey(clientId);
     }
 
-    /** Whether publishes of a later connection here wait for wills of this client. */
+    /** Returns whether a later connection on this shard is waiting for this client's wills. */
     boolean isAwaited(String clientId) {
         return ofClients.getOrDefault(clientId, List.of()).stream().anyMatch(will -> !will.followers.isEmpty());
     }
 
-    /** Runs {@code next} when these wills are published. There must be some. */
+    /** Runs {@code next} when the client's pending wills are published. There must be at least one. */
     void precede(String clientId, Runnable next) {
         List<Will> wills = ofClients.getOrDefault(clientId, List.of());
         Followers followers = new Followers(wills.size(), next);

@@ -11,12 +11,13 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * One FIFO queue per client of the wills that this shard has started to publish but not yet dispatched to lanes and channels. Lanes
- * and channels keep the order from there on, so only a will in these queues can be overtaken [order is kept]. Bounded by the
- * outboxes. Owned by the shard's loop.
+ * One FIFO queue per client of the wills that this shard has started to publish but not yet dispatched to lanes and
+ * channels. Lanes and channels keep the order from there on, so only a will in these queues can be overtaken
+ * [order is kept]. Bounded by the outboxes. Confined to the shard's event loop.
  *
- * <p>The first will of a queue waits until it is stored (RETAIN only) and the channels have capacity. A delayed will also waits for
- * a lookup of its client: if the client has reconnected at another shard, that shard publishes the will instead.
+ * <p>The first will of a queue waits until it is stored (RETAIN only) and the channels have capacity. A delayed will
+ * also waits for a lookup of its client: if the client has reconnected at another shard, that shard publishes the will
+ * instead.
  */
 final class WillQueues {
     private static final int RETRY_MICROS = 50_000;

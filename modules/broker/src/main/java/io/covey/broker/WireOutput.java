@@ -8,7 +8,10 @@ import io.covey.protocol.Delivery;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Sends packets to one client until its connection is closed, and stops reading from it while there is no room. Owned by the shard's loop. */
+/**
+ * Sends packets to one client until its connection closes, and pauses reading from it under back-pressure. Confined to
+ * the shard's event loop.
+ */
 final class WireOutput implements PacketOutput {
     private final ClientConnection wire;
     private final BrokerEvents events;
@@ -40,7 +43,7 @@ final class WireOutput implements PacketOutput {
     @Override
     public void sendPublish(Delivery delivery, int packetId, boolean dup, int topicAlias) {
         if (!closed) {
-            if (!SystemTopics.isOne(delivery.message().topic())) { // the broker's own messages are nobody's traffic
+            if (!SystemTopics.isOne(delivery.message().topic())) { // $SYS messages do not count as traffic
                 events.publishSent(delivery.qos(), delivery.message().payload().length);
             }
             Tracer tracer = client.tracer();
@@ -61,7 +64,7 @@ final class WireOutput implements PacketOutput {
         wire.resumed(received);
     }
 
-    /** Whether the client takes more. */
+    /** Returns whether the client's socket is writable. */
     boolean isWritable() {
         return wire.isWritable();
     }
@@ -72,7 +75,7 @@ final class WireOutput implements PacketOutput {
         apply();
     }
 
-    /** Stops reading for want of room; false when it is stopped for that already. */
+    /** Pauses reading because of back-pressure. Returns false if it was already paused. */
     boolean pause() {
         boolean first = !paused;
         paused = true;
@@ -80,7 +83,7 @@ final class WireOutput implements PacketOutput {
         return first;
     }
 
-    /** There is room again. */
+    /** Resumes reading after back-pressure. */
     void resume() {
         paused = false;
         apply();
@@ -102,7 +105,7 @@ final class WireOutput implements PacketOutput {
         }
     }
 
-    /** The wire is gone. */
+    /** Records that the network connection has closed. */
     void lost() {
         closed = true;
     }
@@ -111,17 +114,17 @@ final class WireOutput implements PacketOutput {
         return closed;
     }
 
-    /** Whether it is the node's own. */
+    /** Returns whether this is the node's self-test client. */
     boolean isOwn() {
         return wire.isOwn();
     }
 
-    /** Whether operators who follow messages see those of this client. */
+    /** Returns whether this client appears in traces. */
     boolean isTraced() {
         return wire.isTraced();
     }
 
-    /** Limits of the session's queue. */
+    /** Returns the limits of the session's queue. */
     QueueLimits queueLimits() {
         return wire.queueLimits();
     }
@@ -135,7 +138,7 @@ final class WireOutput implements PacketOutput {
         return wire.certificateRevocation();
     }
 
-    /** Who is at the other end. */
+    /** Returns the client's address, listener and certificate. */
     Peer peer() {
         return new Peer(wire.remoteAddress(), wire.listener(), wire.certificate(), wire.certifiedName());
     }
