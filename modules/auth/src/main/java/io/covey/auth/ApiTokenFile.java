@@ -13,11 +13,12 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * Programs that may use the management port, by their tokens. Each line is {@code read TOKEN} or {@code operate TOKEN}, where {@code sha256:} and the token's
- * hash may stand for the token. Empty lines and lines that begin with {@code #} are ignored. Immutable.
+ * The API tokens for the management port. Each line is {@code read TOKEN} or {@code operate TOKEN}; a token may be
+ * given as {@code sha256:} followed by its hash. Empty lines and lines that begin with {@code #} are ignored.
+ * Immutable.
  */
 public final class ApiTokenFile {
-    /** Shorter tokens are refused, since somebody could guess them. */
+    /** Shorter tokens are rejected, since they could be guessed. */
     static final int LENGTH_MIN = 20;
 
     private static final int BYTES_MAX = 1 << 20;
@@ -41,12 +42,12 @@ public final class ApiTokenFile {
         this.tokens = List.copyOf(tokens);
     }
 
-    /** Reads and checks a file. */
+    /** Reads and validates a file. */
     public static ApiTokenFile read(Path path) throws UnusableFileException {
         return WatchedFile.read(path, KIND, BYTES_MAX, ApiTokenFile::parse);
     }
 
-    /** Reads a file, and later its changes. */
+    /** Reads a file and watches it for changes. */
     public static WatchedFile<ApiTokenFile> watch(Path path) throws UnusableFileException {
         return WatchedFile.open(path, KIND, BYTES_MAX, ApiTokenFile::parse);
     }
@@ -80,7 +81,7 @@ public final class ApiTokenFile {
                     return hash;
                 }
             } catch (IllegalArgumentException notHexadecimal) {
-                // Told below, like a hash of another length.
+                // Reported below, like a hash of the wrong length.
             }
             throw new UnusableFileException(place + "what follows sha256: is no hash of 64 hexadecimal digits");
         }
@@ -91,13 +92,13 @@ public final class ApiTokenFile {
         return Digest.of("SHA-256", token.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Without the tokens, since this goes to the log. */
+    /** Omits the tokens, since the result is logged. */
     @Override
     public String toString() {
         return "tokens=" + tokens.size();
     }
 
-    /** What this token allows. Compares it with all tokens, so that the time tells nothing. */
+    /** Returns what a token allows. Compares it with every known token, to avoid a timing side channel. */
     public Right rightOf(byte[] token) {
         byte[] given = Digest.of("SHA-256", token);
         Right right = Right.NONE;

@@ -9,8 +9,8 @@ import org.bouncycastle.crypto.generators.Argon2BytesGenerator;
 import org.bouncycastle.crypto.params.Argon2Parameters;
 
 /**
- * Compares passwords with hashes by Argon2id, such as {@code $argon2id$v=19$m=47104,t=1,p=1$salt$hash}. {@code mosquitto_passwd} makes these from Mosquitto 2.1 on,
- * with 46 MiB of memory for each comparison.
+ * Verifies passwords against Argon2id hashes such as {@code $argon2id$v=19$m=47104,t=1,p=1$salt$hash}.
+ * {@code mosquitto_passwd} writes these since Mosquitto 2.1; each verification needs 46 MiB.
  */
 final class Argon2Hash {
     private static final String PREFIX = "$argon2id$";
@@ -18,10 +18,13 @@ final class Argon2Hash {
             "\\$argon2id\\$v=19\\$m=(?<memory>[1-9]\\d{0,6}+),t=(?<passes>[1-9]\\d{0,3}+),p=(?<lanes>[1-9]\\d?+)"
                     + "\\$(?<salt>[A-Za-z0-9+/]{11,88}+)\\$(?<hash>[A-Za-z0-9+/]{16,88}+)");
 
-    /** So many KiB times passes take some two seconds. Hashes with more are refused, since comparing one would keep a thread busy for long. */
+    /**
+     * The limit for KiB times passes, about two seconds of CPU. Costlier hashes are rejected, since they would tie up a
+     * thread.
+     */
     private static final long WORK_MAX = 1 << 20;
 
-    /** All comparisons together have a quarter of the heap. The broker needs the rest. */
+    /** Concurrent verifications may use at most a quarter of the heap. */
     private static final int HEAP_SHARE = 4;
 
     private static final Semaphore FREE =
@@ -33,7 +36,7 @@ final class Argon2Hash {
         return hash.startsWith(PREFIX);
     }
 
-    /** Whether {@link #matches} accepts this text as a hash, where there is memory for it. */
+    /** Returns whether the text is a valid hash for {@link #matches}, given enough memory. */
     static boolean isHash(String text) {
         Matcher parts = FORM.matcher(text);
         return parts.matches()
@@ -43,13 +46,15 @@ final class Argon2Hash {
                 && parts.group("hash").length() % 4 != 1;
     }
 
-    /** How long a comparison takes, in iterations of PBKDF2. To fill a KiB takes about as long as one. */
+    /**
+     * Returns the cost of a verification in PBKDF2 iterations. Filling one KiB takes about as long as one iteration.
+     */
     static long duration(String hash) {
         Matcher parts = parts(hash);
         return (long) number(parts, "memory") * number(parts, "passes");
     }
 
-    /** Whether a process with such a heap has memory for a comparison. */
+    /** Returns whether a heap of this size is large enough to verify the hash. */
     static boolean hasRoom(String hash, long heapBytes) {
         return number(parts(hash), "memory") <= room(heapBytes);
     }
@@ -58,7 +63,7 @@ final class Argon2Hash {
         return (int) Math.min(WORK_MAX, heapBytes / HEAP_SHARE >> 10);
     }
 
-    /** Whether this is the password for the hash. Waits until there is memory for the comparison. */
+    /** Verifies a password. Blocks until enough memory is available. */
     static boolean matches(byte[] password, String hash) {
         Matcher parts = parts(hash);
         int memory = number(parts, "memory");

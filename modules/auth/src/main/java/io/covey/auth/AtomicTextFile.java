@@ -23,9 +23,9 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Changes a text file that other processes may read or change at the same time. It writes the new text to a second file, which then replaces the old one in
- * one step. So readers see either text completely. The second file is also the lock: other processes wait until it is gone. Some files cannot be replaced,
- * such as one that is mounted into a container on its own. These are written in place.
+ * Updates a text file that other processes may read or change concurrently. The new text is written to a temporary
+ * file, which atomically replaces the old one, so readers see either version completely. The temporary file is also the
+ * lock. A file that cannot be replaced, such as a single-file bind mount, is written in place.
  */
 final class AtomicTextFile {
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -62,7 +62,7 @@ final class AtomicTextFile {
                 }
             }
         } finally {
-            if (!replaced) { // after a replacement, a file with this name belongs to the next process
+            if (!replaced) { // after a replacement, a file with this name belongs to another process
                 Files.deleteIfExists(next);
             }
         }
@@ -76,7 +76,10 @@ final class AtomicTextFile {
         return String.join("", lines.stream().map(line -> line + "\n").toList()).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Creates the second file, readable for this user only. Returns false if this user may not create files in the directory. */
+    /**
+     * Creates the temporary file, readable only by this user. Returns false if the user may not create files in the
+     * directory.
+     */
     private static boolean begin(Path next) throws IOException {
         FileAttribute<?>[] rights = IS_POSIX
                 ? new FileAttribute<?>[] {
@@ -109,7 +112,10 @@ final class AtomicTextFile {
         }
     }
 
-    /** Replaces the old file. Returns false if that is impossible: the file is mounted, or this user cannot give the new file to the old one's owner. */
+    /**
+     * Replaces the old file. Returns false if it is a bind mount, or if this user cannot give the new file the old
+     * one's owner.
+     */
     private static boolean replace(Path file, Path next) throws IOException {
         if (IS_POSIX && !takeRights(file, next)) {
             return false;
@@ -126,8 +132,8 @@ final class AtomicTextFile {
     }
 
     /**
-     * Gives the new file the owner, group and permissions of the old one, so that a running node can still read it. If root creates the first file, it gets
-     * the owner of its directory, since that is probably the node's user.
+     * Copies the old file's owner, group and permissions, so that a running node can still read it. A new file created
+     * by root gets the owner of its directory, which is probably the node's user.
      */
     private static boolean takeRights(Path file, Path next) throws IOException {
         boolean exists = Files.exists(file);
@@ -163,7 +169,7 @@ final class AtomicTextFile {
         }
     }
 
-    /** Writes the new text over the old one, and then cuts off the rest. So the file is never empty. */
+    /** Overwrites the old text and then truncates, so that the file is never empty. */
     private static void write(FileChannel channel, byte[] text) throws IOException {
         ByteBuffer bytes = ByteBuffer.wrap(text);
         channel.position(0);

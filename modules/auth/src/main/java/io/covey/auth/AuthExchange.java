@@ -3,12 +3,12 @@ package io.covey.auth;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The server's side of one enhanced authentication, from the client's first data to a verdict. */
+/** The server side of one enhanced authentication, from the client's first data to the result. */
 interface AuthExchange {
     /**
-     * What the client is told.
+     * The response to the client.
      *
-     * @param verdict null where the client is to go on
+     * @param verdict the final result, or null if the exchange continues
      * @param data Authentication Data for the client, or null
      */
     record Reply(@Nullable AuthResult verdict, byte @Nullable [] data) {
@@ -18,10 +18,10 @@ interface AuthExchange {
     }
 
     /**
-     * Takes the client's next data. Returns at once; not called again before the answer.
+     * Handles the client's next data. Must not block, and is not called again before it has replied.
      *
-     * @param data empty where the client sent none; not to be modified
-     * @param answer takes the reply exactly once, on any thread
+     * @param data empty if the client sent none; must not be modified
+     * @param answer receives the reply exactly once, on any thread
      */
     void next(byte[] data, Consumer<Reply> answer);
 }

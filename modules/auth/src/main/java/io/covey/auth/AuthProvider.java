@@ -3,26 +3,26 @@ package io.covey.auth;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One way in which clients prove who they are. */
+/** One authentication method. */
 interface AuthProvider {
     /**
-     * Looks at a client. Returns at once; what takes time runs on other threads.
+     * Authenticates a client. Must not block.
      *
-     * @param answer takes the verdict exactly once, on any thread
+     * @param answer receives the result exactly once, on any thread
      */
     void check(AuthRequest client, Consumer<AuthResult> answer);
 
     /**
-     * The server's side of an enhanced authentication.
+     * Starts an enhanced authentication.
      *
-     * @param method the Authentication Method that the client names
-     * @return null where this is another one's
+     * @param method the Authentication Method in the CONNECT
+     * @return null if this provider does not support the method
      */
     default @Nullable AuthExchange dialogue(String method, AuthRequest client) {
         return null;
     }
 
-    /** Reads files again that have changed. Called every second on a thread that may wait for the disk, but never for the network. */
+    /** Reloads changed files. Called every second on a thread that may block on the disk, but never on the network. */
     default void refresh() {}
 
     /** Returns a number that grows whenever credentials of this method may have been revoked. */
@@ -30,6 +30,6 @@ interface AuthProvider {
         return 0;
     }
 
-    /** Ends what runs in the background. */
+    /** Stops background work. */
     default void close() {}
 }

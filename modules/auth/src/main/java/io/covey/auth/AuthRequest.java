@@ -4,7 +4,7 @@ import io.covey.broker.Peer;
 import io.covey.protocol.Connect;
 import org.jspecify.annotations.Nullable;
 
-/** A client that asks to connect: what it says of itself, and what the listener knows of it. */
+/** A request to authenticate: the client's CONNECT and what the listener knows about its connection. */
 record AuthRequest(Connect connect, Peer peer) {
     private static final byte[] NO_PASSWORD = {};
 
@@ -17,18 +17,18 @@ record AuthRequest(Connect connect, Peer peer) {
         return connect.clientId();
     }
 
-    /** The password; empty where the client sent none. Not to be modified. */
+    /** Returns the password, or an empty array if there is none. It must not be modified. */
     byte[] password() {
         byte[] password = connect.password();
         return password == null ? NO_PASSWORD : password;
     }
 
-    /** Whether the client says nothing to prove who it is. */
+    /** Returns whether the client sent neither a user name nor a password. */
     boolean isAnonymous() {
         return connect.userName() == null && connect.password() == null;
     }
 
-    /** The client's IP address. */
+    /** Returns the client's IP address. */
     String host() {
         int port = peer.address().lastIndexOf(':');
         String host = port < 0 ? peer.address() : peer.address().substring(0, port);

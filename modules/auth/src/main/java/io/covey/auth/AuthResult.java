@@ -6,17 +6,17 @@ import io.covey.protocol.ReasonCode;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What one log-in method says of a client. */
+/** The result of one {@link AuthProvider}. */
 sealed interface AuthResult {
-    /** The client is nobody that this method knows: the next method is asked. */
+    /** The provider does not know the client, so the next one is tried. */
     record Unknown() implements AuthResult {}
 
     /**
-     * The client has proved who it is.
+     * The client is authenticated.
      *
-     * @param userName the user that the access rules go by, or null
-     * @param attributes further facts for access rules, by name
-     * @param validMillis how long the proof holds, or {@link AuthenticationStep#FOR_EVER}
+     * @param userName the user for ACLs, or null
+     * @param attributes further values for ACLs, by name
+     * @param validMillis how long the authentication lasts, or {@link AuthenticationStep#FOR_EVER}
      * @param credential reports a later revocation
      */
     record Accepted(@Nullable String userName, Map<String, String> attributes, long validMillis, Credential credential)
@@ -27,23 +27,23 @@ sealed interface AuthResult {
     }
 
     /**
-     * The client must not connect, whatever other methods would say.
+     * The client is refused, and no further provider is tried.
      *
-     * @param why what was wrong and what to do, for the log of the operator; empty where the reason says it all
+     * @param why the cause and remedy, for the log; empty if the reason code is sufficient
      */
     record Refused(ReasonCode reason, String why) implements AuthResult {}
 
-    /** The client is nobody that this method knows. */
+    /** Returns the result that passes the client on to the next provider. */
     static AuthResult unknown() {
         return new Unknown();
     }
 
-    /** The client is this user. */
+    /** Returns a successful result for this user. */
     static AuthResult accepted(@Nullable String userName) {
         return new Accepted(userName, Map.of(), AuthenticationStep.FOR_EVER);
     }
 
-    /** The client is this user until the credential is revoked. */
+    /** Returns a successful result that holds until the credential is revoked. */
     static AuthResult accepted(@Nullable String userName, Credential credential) {
         return new Accepted(userName, Map.of(), AuthenticationStep.FOR_EVER, credential);
     }
@@ -52,7 +52,7 @@ sealed interface AuthResult {
         return new Refused(reason, "");
     }
 
-    /** The credentials are wrong, for this reason. */
+    /** Returns a refusal for invalid credentials, with the cause for the log. */
     static AuthResult refused(String why) {
         return new Refused(ReasonCode.BAD_USER_NAME_OR_PASSWORD, why);
     }

@@ -5,17 +5,17 @@ import io.covey.connection.AuthenticationStep;
 import java.security.cert.X509Certificate;
 import org.jspecify.annotations.Nullable;
 
-/** Clients that a service has let in lately, with the same credentials. Keeps no passwords but MACs. Any thread may use it. */
+/** Caches successful results of an external service by credentials. Stores MACs, never passwords. Thread-safe. */
 final class AuthResultCache {
     private final SecretMac mac = new SecretMac();
     private final ResponseCache<String, AuthResult.Accepted> known;
 
-    /** @param keptSeconds how long an answer is used again; 0: never */
+    /** @param keptSeconds the time to live; 0 disables the cache */
     AuthResultCache(int keptSeconds) {
         known = new ResponseCache<>(keptSeconds);
     }
 
-    /** The answer for the same client with the same credentials, or null. */
+    /** Returns the cached result for the same client and credentials, or null. */
     @Nullable
     AuthResult find(AuthRequest client, long nowNanos) {
         return known.areKept() ? known.find(key(client), nowNanos) : null;

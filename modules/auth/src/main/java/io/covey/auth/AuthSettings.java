@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The part {@code auth} of the configuration: which log-in methods there are, and in which order. */
+/** The {@code auth} section of the configuration: the authentication providers and their order. */
 public final class AuthSettings {
     private static final Logger LOG = LoggerFactory.getLogger(AuthSettings.class);
 
@@ -32,7 +32,7 @@ public final class AuthSettings {
     private final boolean allowAnonymous;
     private final Map<String, String> passwords;
 
-    /** The methods in the order in which they are asked by default: the cheap ones first. */
+    /** The providers in their default order, cheapest first. */
     private enum Method {
         CERTIFICATE("listeners.<name>.certificate-identity: user-name"),
         SIGNATURE("auth.signature-file"),
@@ -81,15 +81,15 @@ public final class AuthSettings {
         }
     }
 
-    /** Reads the settings and checks them, except the files of users and keys. */
+    /** Reads and validates the settings, without reading user or key files. */
     public static AuthSettings of(Configuration configuration) {
         return of(configuration, Map.of());
     }
 
     /**
-     * The same for a program that has users of its own.
+     * Reads and validates the settings for a program that embeds the broker and supplies its own users.
      *
-     * @param passwords the password of each of them. They are asked for first
+     * @param passwords the password of each of those users. They are checked first
      */
     public static AuthSettings of(Configuration configuration, Map<String, String> passwords) {
         return new AuthSettings(configuration, passwords);
@@ -212,7 +212,7 @@ public final class AuthSettings {
         return has(key) ? SqlQuery.of(configuration, key) : null;
     }
 
-    /** Reads all files, to find mistakes. Asks nobody over the network. */
+    /** Validates all files. Makes no network calls. */
     public void check() {
         check("auth.password-file", () -> PasswordFile.read(path("auth.password-file")));
         check("auth.signature-file", () -> SignatureKeys.read(path("auth.signature-file")));
@@ -237,12 +237,12 @@ public final class AuthSettings {
         }
     }
 
-    /** Opens all methods for a node that remembers passwords for itself. They stay until the process ends. */
+    /** Starts all providers with a password cache that is local to this node. */
     public AuthenticatorChain open(AccessControl access) {
         return open(access, new VerifiedPasswordCache());
     }
 
-    /** The same for a node that may share with others which passwords it has compared. */
+    /** Starts all providers with a password cache that may be shared with other nodes. */
     public AuthenticatorChain open(AccessControl access, VerifiedPasswordCache verified) {
         AuthThreadPool threads = new AuthThreadPool(passwordThreads(), configuration.integer("auth.password-waiting"));
         if (acceptsAnyAudience()) {

@@ -12,11 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The threads that compare passwords and signatures, since that would block an event loop for too long. Clients wait for their turn. Those whose turn comes too late,
- * and those that come while too many wait, are told that the server is busy.
+ * The threads that verify passwords and signatures, which would block an event loop for too long. A client gets Server
+ * busy if the queue is full or it has waited too long.
  */
 final class AuthThreadPool implements AutoCloseable {
-    /** The broker refuses a client that has no answer after ten seconds, so there is no use in finding one later. */
+    /** The broker refuses a client after ten seconds without a result, so a later one would be useless. */
     private static final long PATIENCE_MILLIS = 9_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(AuthThreadPool.class);
@@ -25,8 +25,8 @@ final class AuthThreadPool implements AutoCloseable {
     private final long patienceNanos;
 
     /**
-     * @param threads how many threads work
-     * @param waitingMax how many clients may wait for them
+     * @param threads the number of threads
+     * @param waitingMax the queue capacity
      */
     AuthThreadPool(int threads, int waitingMax) {
         this(threads, waitingMax, PATIENCE_MILLIS);
@@ -46,7 +46,7 @@ final class AuthThreadPool implements AutoCloseable {
         };
     }
 
-    /** Finds a verdict on one of the threads. A defect refuses the client. */
+    /** Computes a result on the pool. An unexpected exception refuses the client. */
     void find(Supplier<AuthResult> verdict, Consumer<AuthResult> answer) {
         long sinceNanos = System.nanoTime();
         try {
@@ -68,7 +68,7 @@ final class AuthThreadPool implements AutoCloseable {
         }
     }
 
-    /** Ends the threads. Clients that wait get no answer. */
+    /** Stops the threads. Queued clients get no result. */
     @Override
     public void close() {
         workers.shutdownNow();

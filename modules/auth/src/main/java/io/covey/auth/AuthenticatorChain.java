@@ -25,7 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which clients may connect. Asks one log-in method after the other, until one knows the client; then the access control says what the client may do.
+ * Authenticates clients by trying each provider in order until one knows the client, then gets its permissions from the
+ * access control.
  */
 public final class AuthenticatorChain implements Authenticator, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AuthenticatorChain.class);
@@ -40,9 +41,9 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
             Executors.newSingleThreadScheduledExecutor(AuthThreadPool.named("covey-auth-file"));
 
     /**
-     * @param allowAnonymous whether clients without any credentials may connect
+     * @param allowAnonymous whether clients without credentials may connect
      * @param bindsSessions whether a session can only be opened by the user who created it
-     * @param threads the threads of the methods; closed with this
+     * @param threads the providers' thread pool, which {@link #close} shuts down
      */
     AuthenticatorChain(
             List<AuthProvider> methods,
@@ -59,9 +60,9 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
     }
 
     /**
-     * Lets in the users of a password file and nobody else, and lets them do everything.
+     * Creates a chain that accepts only the users of a password file, without ACLs.
      *
-     * @param waitingMax how many passwords may wait to be compared
+     * @param waitingMax how many passwords may be queued for verification
      * @throws UnusableFileException if the file cannot be used
      */
     public static AuthenticatorChain ofUsers(Path passwordFile, int waitingMax) throws UnusableFileException {
@@ -107,12 +108,12 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
         });
     }
 
-    /** What becomes of a client that no method knows. */
+    /** Returns the result for a client that no provider knows. */
     private AuthResult ofNobody(AuthRequest client) {
         if (client.isAnonymous()) {
             return allowAnonymous ? AuthResult.accepted(null) : AuthResult.refused(ReasonCode.NOT_AUTHORIZED);
         }
-        // Without any method nobody compares passwords, and clients that send some are let in like others.
+        // Without providers no password can be checked, so clients that send one are treated as anonymous.
         return allowAnonymous && methods.isEmpty() ? AuthResult.accepted(null) : AuthResult.refused("");
     }
 
@@ -143,14 +144,14 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
         return new ClientIdentity(client.clientId(), accepted.userName(), client.host(), attributes);
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // a refresh tells its own failures
+    @SuppressWarnings("FutureReturnValueIgnored") // the task logs its own failures
     private void refreshLater() {
         refresher.scheduleWithFixedDelay(
                 () -> {
                     try {
                         refresh();
                     } catch (RuntimeException defect) {
-                        LOG.error("files with users could not be looked at", defect); // thrown, it would end the timer
+                        LOG.error("files with users could not be looked at", defect); // an exception would cancel the timer
                     }
                 },
                 REFRESH_SECONDS,
@@ -163,18 +164,18 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
         return methods.stream().mapToInt(AuthProvider::revision).sum();
     }
 
-    /** Reads files again that have changed. Any thread may call this. */
+    /** Reloads changed files. Thread-safe. */
     public void refresh() {
         methods.forEach(AuthProvider::refresh);
         access.refresh();
     }
 
-    /** Takes the access rules from a changed configuration; throws as {@link AccessControl#change} does. */
+    /** Applies the ACL rules of a changed configuration. Throws like {@link AccessControl#change}. */
     public void changeRules(Configuration configuration) {
         access.change(configuration);
     }
 
-    /** Ends the threads. Clients that wait get no answer. */
+    /** Stops all threads. Waiting clients get no result. */
     @Override
     public void close() {
         refresher.shutdownNow();

@@ -5,8 +5,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Lets in clients whose certificate names their user, at listeners that take the user name from it. The listener, or a proxy in front, has verified the
- * certificate, and the listener has put the name into the CONNECT.
+ * Authenticates clients by certificate, on listeners that take the user name from it. The listener or a proxy has
+ * already verified the certificate, and the listener has put the name into the CONNECT.
  */
 final class CertificateAuthProvider implements AuthProvider {
     private final Set<String> listeners;

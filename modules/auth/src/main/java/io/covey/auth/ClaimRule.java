@@ -9,14 +9,15 @@ import org.jose4j.jwt.JwtClaims;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a claim of a token has to be.
+ * A required claim of a JWT.
  *
- * @param claim its name
+ * @param claim the claim's name
  * @param key the configuration key that requires it
- * @param wanted the accepted values: each a text, {@code %c} for the client id or {@code %u} for the user name of the CONNECT
+ * @param wanted the accepted values: each a literal, {@code %c} for the client id, or {@code %u} for the CONNECT's user
+ *     name
  */
 record ClaimRule(String claim, String key, List<String> wanted) {
-    /** @param key the configuration key, for the message about a mistake */
+    /** @param key the configuration key, for error messages */
     static List<ClaimRule> parse(List<String> rules, String key) {
         List<ClaimRule> parsed = new ArrayList<>();
         for (String rule : rules) {
@@ -33,7 +34,7 @@ record ClaimRule(String claim, String key, List<String> wanted) {
         return List.copyOf(parsed);
     }
 
-    /** Why a token does not keep this rule, or null. A claim with several values keeps it when one of them does. */
+    /** Returns why a token violates this rule, or null. For a claim with several values, one match suffices. */
     @Nullable
     String violation(JwtClaims claims, AuthRequest client) {
         List<String> accepted = wanted.stream()

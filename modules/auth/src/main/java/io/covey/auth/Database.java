@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The database of users: a connection pool behind a circuit breaker. Thread-safe. */
 final class Database implements AutoCloseable {
-    /** More rows of a result are not read. */
+    /** Further rows of a result are ignored. */
     static final int ROWS_MAX = 10_000;
 
-    /** A column's character set has not all letters of a value: MariaDB, MySQL. */
+    /** The MariaDB and MySQL error codes for a value that the column's character set cannot represent. */
     private static final Set<Integer> LETTERS_MISSING = Set.of(1267, 3988);
 
     private final JdbcPool pool;
@@ -33,7 +33,7 @@ final class Database implements AutoCloseable {
     /**
      * Runs a query, and blocks for at most the timeout.
      *
-     * @param values of the placeholders
+     * @param values the values of the placeholders
      */
     List<SqlRow> ask(SqlQuery query, List<@Nullable String> values) throws SQLException {
         try {
@@ -68,7 +68,10 @@ final class Database implements AutoCloseable {
         return String.valueOf(failed.getSQLState()).startsWith("22") || isForLetters(failed, values);
     }
 
-    /** Whether a value has letters that its column cannot have. With plain letters it is the query that joins what does not fit. */
+    /**
+     * Returns whether a non-ASCII value caused a character set error. With only ASCII values, the query itself is at
+     * fault.
+     */
     private static boolean isForLetters(SQLException failed, List<@Nullable String> values) {
         return LETTERS_MISSING.contains(failed.getErrorCode())
                 && values.stream()

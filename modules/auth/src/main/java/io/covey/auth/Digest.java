@@ -3,14 +3,14 @@ package io.covey.auth;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 
-/** Digests by algorithms that every Java platform has. */
+/** Message digests with algorithms that every Java platform provides. */
 final class Digest {
     private Digest() {}
 
     /**
-     * The digest of these parts, one after the other.
+     * Returns the digest of the concatenated parts.
      *
-     * @param algorithm Java's name of it, such as SHA-512
+     * @param algorithm the JCA name, such as SHA-512
      */
     static byte[] of(String algorithm, byte[]... parts) {
         try {

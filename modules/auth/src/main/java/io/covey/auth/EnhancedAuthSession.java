@@ -7,7 +7,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Leads one connection through the dialogues of its Authentication Method. Each authentication is a dialogue of its own. */
+/**
+ * Runs the exchanges of one connection's Authentication Method. Each authentication or re-authentication is a new
+ * exchange.
+ */
 final class EnhancedAuthSession implements EnhancedAuthentication {
     private static final byte[] NO_DATA = {};
 
@@ -15,7 +18,7 @@ final class EnhancedAuthSession implements EnhancedAuthentication {
     private final BiConsumer<AuthExchange.Reply, Consumer<AuthenticationStep>> end;
     private AuthExchange dialogue;
 
-    /** @param end turns a reply with a verdict into the answer */
+    /** @param end converts a final reply to an {@link AuthenticationStep} */
     EnhancedAuthSession(
             Supplier<AuthExchange> dialogues, BiConsumer<AuthExchange.Reply, Consumer<AuthenticationStep>> end) {
         this.dialogues = dialogues;

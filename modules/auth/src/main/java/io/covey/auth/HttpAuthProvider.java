@@ -15,9 +15,9 @@ import org.jose4j.lang.JoseException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a service over HTTP who may connect. The request and the answers are those that EMQX's HTTP authentication uses, and a bare status works as with
- * mosquitto-go-auth. Where the operator says so, the request is that of VerneMQ's webhook {@code auth_on_register}, whose answers are always understood. A service
- * that does not answer in time lets nobody in.
+ * Authenticates clients against an HTTP service. Requests and responses follow EMQX's HTTP authentication, and a bare
+ * status code works as in mosquitto-go-auth. The request can be configured to match VerneMQ's {@code auth_on_register}
+ * webhook, whose responses are always understood. Fails closed if the service times out.
  */
 final class HttpAuthProvider implements AuthProvider {
     private static final int OK = 200;
@@ -26,7 +26,7 @@ final class HttpAuthProvider implements AuthProvider {
     private static final int TOO_MANY_REQUESTS = 429;
     private static final int FAILED = 500;
 
-    /** What VerneMQ's services may change of a client, and which would make it somebody else. */
+    /** The VerneMQ modifiers that would change the client's identity. */
     private static final List<String> IDENTITY = List.of("username", "client_id", "subscriber_id", "mountpoint");
 
     private final JsonService service;
@@ -41,8 +41,8 @@ final class HttpAuthProvider implements AuthProvider {
     }
 
     /**
-     * @param dialect the form of the request, and whether a status without a body authenticates
-     * @param cacheSeconds how long an answer that lets a client in is used again
+     * @param dialect the request format, and whether a status without a body authenticates
+     * @param cacheSeconds how long a successful result is cached
      */
     HttpAuthProvider(JsonService service, Dialect dialect, int cacheSeconds) {
         this.service = service;

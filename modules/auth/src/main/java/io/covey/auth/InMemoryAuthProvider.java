@@ -5,7 +5,10 @@ import java.security.MessageDigest;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Lets in the users whom the program around the broker names. Their passwords are in its memory anyway, so nothing is hashed. */
+/**
+ * Authenticates the users that an embedding program supplies. Their passwords are already in its memory, so they are
+ * not hashed.
+ */
 final class InMemoryAuthProvider implements AuthProvider {
     private final Map<String, String> passwords;
 

@@ -20,16 +20,19 @@ import org.jose4j.jwt.consumer.JwtConsumerBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets in clients with a JSON Web Token, as password or as user name. The connection ends when the token does. The user of the access rules is the one that
- * the token names, since a client could send any other user name with the same token.
+ * Authenticates clients by a JSON Web Token, sent as password or user name. The connection closes when the token
+ * expires. ACLs use the user in the token, since a client could send any user name with it.
  */
 final class JwtAuthProvider implements AuthProvider {
-    /** How far the clocks of this node and of whoever signs may differ. */
+    /** The allowed clock skew between this node and the issuer. */
     private static final int CLOCKS_DIFFER_SECONDS = 30;
 
     private static final long MILLIS_PER_SECOND = 1_000;
 
-    /** The form of a signed token; other passwords are for other methods. Its header is a JSON object, which begins so in Base64. */
+    /**
+     * Matches a signed token; other passwords go to the next provider. The header is a JSON object, which starts with
+     * eyJ in Base64.
+     */
     private static final Pattern FORM = Pattern.compile("eyJ[A-Za-z0-9_-]*\\.[A-Za-z0-9_-]+\\.[A-Za-z0-9_-]+");
 
     private static final AlgorithmConstraints SIGNATURES = new AlgorithmConstraints(
@@ -48,7 +51,7 @@ final class JwtAuthProvider implements AuthProvider {
             AlgorithmIdentifiers.ECDSA_USING_P521_CURVE_AND_SHA512,
             AlgorithmIdentifiers.EDDSA);
 
-    /** Names for an enhanced authentication whose data are a token; clients of Azure's brokers use the first. */
+    /** The Authentication Methods whose data is a token. Clients of Azure's brokers use the first. */
     private static final Set<String> METHODS = Set.of("OAUTH2-JWT", "JWT");
 
     private static final AuthResult OTHER_KEY =
@@ -59,11 +62,11 @@ final class JwtAuthProvider implements AuthProvider {
     private final AuthThreadPool threads;
 
     /**
-     * What the operator wants of tokens.
+     * The token validation settings.
      *
-     * @param inUserName whether the token comes as user name instead of password
-     * @param userClaim the claim that names the user
-     * @param claims what other claims have to be
+     * @param inUserName whether the token is sent as user name instead of password
+     * @param userClaim the claim that holds the user
+     * @param claims the required values of other claims
      */
     record Settings(boolean inUserName, String userClaim, List<ClaimRule> claims) {}
 
@@ -136,7 +139,7 @@ final class JwtAuthProvider implements AuthProvider {
         return new JwtConsumerBuilder()
                 .setVerificationKeyResolver((signature, nesting) -> keys.keyOf(signature))
                 .setJwsAlgorithmConstraints(SIGNATURES)
-                .setRelaxVerificationKeyValidation() // secrets of other brokers may have less than 256 bits
+                .setRelaxVerificationKeyValidation() // secrets migrated from other brokers may be shorter than 256 bits
                 .setSkipDefaultAudienceValidation() // a ClaimRule checks the audience
                 .setAllowedClockSkewInSeconds(CLOCKS_DIFFER_SECONDS)
                 .build();

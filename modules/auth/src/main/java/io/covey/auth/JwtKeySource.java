@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Where the keys for tokens come from. Any thread may use it. */
+/** Provides the keys that verify tokens. Thread-safe. */
 interface JwtKeySource {
-    /** The present keys. */
+    /** Returns the current keys. */
     JwtKeys keys();
 
     /** Reloads the keys if they may have changed. Called every second; it may wait for the disk, but not the network. */
@@ -25,12 +25,12 @@ interface JwtKeySource {
     /** Stops background work. */
     default void close() {}
 
-    /** Why there are no keys yet, or null where there are some. */
+    /** Returns why no keys are loaded yet, or null if they are. */
     default @Nullable String missing() {
         return null;
     }
 
-    /** The keys of a file. */
+    /** Creates a source that watches a key file. */
     static JwtKeySource file(Path path) throws UnusableFileException {
         WatchedFile<JwtKeys> file =
                 WatchedFile.open(path, "file of keys for tokens", JwtKeys.BYTES_MAX, JwtKeys::parse);

@@ -32,13 +32,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The keys with which tokens may be signed. Immutable. */
+/** The keys that verify token signatures. Immutable. */
 final class JwtKeys {
     static final int BYTES_MAX = 1 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(JwtKeys.class);
 
-    /** A shorter secret can be found by trying all texts of that length. */
+    /** A shorter secret could be found by brute force. */
     private static final int SECRET_BYTES_MIN = 8;
 
     /**
@@ -64,7 +64,7 @@ final class JwtKeys {
         }
     }
 
-    /** Reads the lines of such a file. */
+    /** Parses the lines of a key file. */
     static JwtKeys parse(List<String> lines, String file) throws UnusableFileException {
         String text = TextFile.strip(String.join("\n", lines));
         try {
@@ -87,7 +87,7 @@ final class JwtKeys {
                 + "; it takes public keys or certificates as PEM, a JSON Web Key Set, or a secret as text");
     }
 
-    /** The keys of a JSON Web Key Set, or of a single JSON Web Key. */
+    /** Parses a JSON Web Key Set or a single JSON Web Key. */
     static JwtKeys ofSet(String json) throws JoseException {
         boolean isSet = json.contains("\"" + JsonWebKeySet.JWK_SET_MEMBER_NAME + "\"");
         List<JsonWebKey> keys =
@@ -183,7 +183,7 @@ final class JwtKeys {
         return new JwtKeys(List.of(JsonWebKey.Factory.newJwk(new HmacKey(secret))));
     }
 
-    /** Finds the key of a signature: by its id, or where there is none by trying. */
+    /** Finds the key for a signature by its key id or, without one, by trying each candidate. */
     Key keyOf(JsonWebSignature signature) throws UnresolvableKeyException {
         String id = signature.getKeyIdHeaderValue();
         List<JsonWebKey> candidates = keys.stream()
@@ -221,7 +221,7 @@ final class JwtKeys {
         }
     }
 
-    /** Without the keys, since this goes to the log. */
+    /** Omits the keys, since the result is logged. */
     @Override
     public String toString() {
         return "keys=" + keys.size();

@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
  * are ignored. Immutable. Methods that read or write files block.
  */
 public final class PasswordFile {
-    /** Larger files are refused. This is enough for some 150,000 users with the longest hashes. */
+    /** Larger files are rejected. This allows about 150,000 users with the longest hashes. */
     static final int BYTES_MAX = 32 << 20;
 
     private static final int USER_BYTES_MAX = 65_535;
 
-    /** Java replaces a byte that is invalid in its encoding by this character. */
+    /** Java decodes an invalid byte as this replacement character. */
     private static final char LOST_LETTER = '\uFFFD';
 
     private final List<String> lines;
@@ -43,12 +43,12 @@ public final class PasswordFile {
         this.places = Map.copyOf(places);
     }
 
-    /** The content of a new file, without users. */
+    /** Returns a file without users. */
     public static PasswordFile empty() {
         return new PasswordFile(List.of(), Map.of(), Map.of());
     }
 
-    /** Reads and checks a file. */
+    /** Reads and validates a file. */
     public static PasswordFile read(Path file) throws PasswordFileException {
         try {
             return parse(TextFile.lines(file, BYTES_MAX), file.toString());
@@ -101,17 +101,20 @@ public final class PasswordFile {
         return hashes.containsKey(user);
     }
 
-    /** The names of all users, sorted. */
+    /** Returns all user names, sorted. */
     public List<String> names() {
         return hashes.keySet().stream().sorted().toList();
     }
 
-    /** The hash of a user's password, or null if there is no such user. */
+    /** Returns a user's password hash, or null for an unknown user. */
     public @Nullable String hashOf(String user) {
         return hashes.get(user);
     }
 
-    /** Refuses a hash for which a node with such a heap is too small. Programs that only change the file need no such heap. */
+    /**
+     * Rejects a hash that needs more memory to verify than this heap allows. Tools that only edit the file skip this
+     * check.
+     */
     void requireRoom(String name, long heapBytes) throws PasswordFileException {
         for (Map.Entry<String, String> user : hashes.entrySet()) {
             if (!PasswordHash.hasRoom(user.getValue(), heapBytes)) {
@@ -123,12 +126,12 @@ public final class PasswordFile {
         }
     }
 
-    /** Whether a user can log in by SCRAM. */
+    /** Returns whether any user can authenticate with SCRAM. */
     boolean hasScram() {
         return hashes.values().stream().anyMatch(ScramHash::isOne);
     }
 
-    /** The hash with which a comparison takes longest, or a new one if there are no users. */
+    /** Returns the hash that is slowest to verify, or a new one if there are no users. */
     String slowestHash() {
         return hashes.values().stream()
                 .max(Comparator.comparingLong(PasswordHash::duration))
@@ -136,7 +139,7 @@ public final class PasswordFile {
     }
 
     /**
-     * A copy in which this user has this password. Takes 50 to 100 ms, since hashing is slow on purpose.
+     * Returns a copy in which the user has this password. Takes 50 to 100 ms, since hashing is deliberately slow.
      *
      * @param password at most 72 bytes
      * @throws PasswordFileException if the file cannot store this user name or password
@@ -145,7 +148,7 @@ public final class PasswordFile {
         return with(user, password, PasswordHash.COST);
     }
 
-    /** The same, with a hash with which the user can also log in by SCRAM-SHA-256. */
+    /** Returns a copy in which the user has this password, hashed so that SCRAM-SHA-256 also works. */
     public PasswordFile withScram(String user, byte[] password) throws PasswordFileException {
         return with(user, password, given -> ScramHash.of(given).text());
     }
@@ -178,7 +181,7 @@ public final class PasswordFile {
         return withHash(user, hash.apply(password));
     }
 
-    /** A copy in which this user has the password with this hash, which another file has made. */
+    /** Returns a copy in which the user has an existing hash. */
     public PasswordFile withHash(String user, String hash) throws PasswordFileException {
         String line = user + ":" + hash;
         List<String> changed = new ArrayList<>(lines);
@@ -191,7 +194,7 @@ public final class PasswordFile {
         return parse(changed, "the password file");
     }
 
-    /** A copy without this user. */
+    /** Returns a copy without this user. */
     public PasswordFile without(String user) throws PasswordFileException {
         Integer at = places.get(user);
         if (at == null) {

@@ -9,11 +9,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets in clients whose user name and password are in the password file. A changed file counts within seconds, also for connected
- * clients: removing a user or changing the hash revokes the credential.
+ * Authenticates clients against the password file. Changes apply within seconds, also to connected clients: removing a
+ * user or changing the hash revokes the credential.
  *
- * <p>Where no other method follows, a CONNECT with an unknown user name takes as long as one with a wrong password, so that nobody can find out which users
- * exist.
+ * <p>If this is the last provider, an unknown user name takes as long to refuse as a wrong password, which prevents
+ * user enumeration.
  */
 final class PasswordFileAuthProvider implements AuthProvider {
     private final WatchedFile<Users> file;
@@ -22,7 +22,7 @@ final class PasswordFileAuthProvider implements AuthProvider {
     private final VerifiedPasswordCache verified;
     private final SecretMac saltsOfUnknown = new SecretMac();
 
-    /** The present users, and the slowest of their hashes, with which passwords of unknown users are compared. */
+    /** The current users, and their slowest hash, against which the passwords of unknown users are verified. */
     private record Users(PasswordFile file, String slowest, boolean hasScram) {
         static Users parse(List<String> lines, String name) throws UnusableFileException {
             PasswordFile file = PasswordFile.parse(lines, name);
@@ -45,9 +45,9 @@ final class PasswordFileAuthProvider implements AuthProvider {
     }
 
     /**
-     * Reads the file and begins to watch it.
+     * Reads the file and starts watching it.
      *
-     * @param isLast whether no other method is asked about clients that this one does not know
+     * @param isLast whether this is the last provider in the chain
      * @throws UnusableFileException if the file cannot be used
      */
     static PasswordFileAuthProvider open(
@@ -75,9 +75,12 @@ final class PasswordFileAuthProvider implements AuthProvider {
         }
     }
 
-    /** Each refusal includes a comparison with the slowest hash, so that its time does not tell whether the user exists. */
+    /**
+     * Verifies a password. Every refusal costs as much as the slowest hash, so its timing does not reveal whether the
+     * user exists.
+     */
     private AuthResult compare(@Nullable String user, byte[] password, @Nullable String hash, String slowest) {
-        // Of many clients with one user name that came together, the first has proved it.
+        // Another client with the same credentials may have been verified while this one was queued.
         if (hash != null && verified.isKnown(password, hash)) {
             return accepted(user, hash);
         }

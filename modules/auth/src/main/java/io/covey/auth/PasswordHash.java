@@ -10,8 +10,8 @@ import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 
 /**
- * Hashes passwords with bcrypt, in the form that {@code htpasswd -B} also writes. Compares passwords with these hashes and with those of
- * {@link MosquittoHash}, {@link Argon2Hash}, {@link PluginHash} and {@link ScramHash}.
+ * Hashes passwords with bcrypt, in the format of {@code htpasswd -B}. Verifies passwords against those hashes and the
+ * formats of {@link MosquittoHash}, {@link Argon2Hash}, {@link PluginHash} and {@link ScramHash}.
  */
 final class PasswordHash {
     /** bcrypt ignores further bytes of a password. */
@@ -20,7 +20,7 @@ final class PasswordHash {
     /** The cost of a new hash. It means 2^10 rounds, which take 50 to 100 ms. */
     static final int COST = 10;
 
-    /** Hashes with a higher cost are refused, since comparing one would keep a thread busy for seconds. */
+    /** Hashes with a higher cost are rejected, since verifying one would tie up a thread for seconds. */
     static final int COST_MAX = 14;
 
     private static final Pattern FORM = Pattern.compile("\\$2[aby]\\$(\\d\\d)\\$[./A-Za-z0-9]{53}");
@@ -30,7 +30,7 @@ final class PasswordHash {
     /** One bcrypt round takes about as long as this many iterations of PBKDF2. */
     private static final int ITERATIONS_PER_ROUND = 50;
 
-    /** The first kind that recognises a text reads it. */
+    /** The first format that recognizes a hash is used. */
     private static final List<Kind> KINDS = List.of(
             new Kind(
                     text -> text.startsWith("$2"),
@@ -47,12 +47,12 @@ final class PasswordHash {
             new Kind(text -> true, MosquittoHash::isHash, MosquittoHash::iterations, MosquittoHash::matches));
 
     /**
-     * A kind of hashes.
+     * A hash format.
      *
-     * @param recognises whether a text can be of this kind only
-     * @param isHash whether such a text is complete and within limits
-     * @param duration how long a comparison takes, in iterations of PBKDF2
-     * @param matches whether a password is the one for a hash
+     * @param recognises whether a text can only be in this format
+     * @param isHash whether such a text is valid and within the cost limits
+     * @param duration the cost of a verification in PBKDF2 iterations
+     * @param matches verifies a password against a hash
      */
     private record Kind(
             Predicate<String> recognises,
@@ -74,22 +74,22 @@ final class PasswordHash {
         return new String(BCrypt.with(BCrypt.Version.VERSION_2B).hash(cost, password), StandardCharsets.US_ASCII);
     }
 
-    /** Whether {@link #matches} accepts this text as a hash. */
+    /** Returns whether the text is a valid hash for {@link #matches}. */
     static boolean isHash(String text) {
         return Kind.of(text).isHash.test(text);
     }
 
-    /** Whether a process with such a heap has memory for a comparison with this hash. */
+    /** Returns whether a heap of this size is large enough to verify the hash. */
     static boolean hasRoom(String hash, long heapBytes) {
         return !Argon2Hash.isOne(hash) || Argon2Hash.hasRoom(hash, heapBytes);
     }
 
-    /** How long a comparison with this hash takes, relative to other hashes. */
+    /** Returns the relative cost of verifying the hash. */
     static long duration(String hash) {
         return Kind.of(hash).duration.applyAsLong(hash);
     }
 
-    /** Whether this is the password for the hash. */
+    /** Verifies a password against the hash. */
     static boolean matches(byte[] password, String hash) {
         return Kind.of(hash).matches.test(password, hash);
     }
@@ -106,7 +106,7 @@ final class PasswordHash {
         return Integer.parseInt(hash.substring(COST_AT, COST_AT + 2));
     }
 
-    /** Takes the same time for all passwords, also for one that is too long. */
+    /** Takes the same time for every password, even one that is too long. */
     private static boolean matchesBcrypt(byte[] password, String hash) {
         boolean possible = password.length <= PASSWORD_BYTES_MAX;
         byte[] compared = possible ? password : new byte[0];

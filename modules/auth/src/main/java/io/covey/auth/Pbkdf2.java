@@ -6,9 +6,9 @@ import java.util.Arrays;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** PBKDF2 (RFC 8018). Java's own takes characters, but an MQTT password may be any bytes. */
+/** PBKDF2 (RFC 8018). The JDK's version takes characters, but an MQTT password may be any bytes. */
 final class Pbkdf2 {
-    /** Hashes with more iterations are refused, since comparing one would keep a thread busy for seconds. */
+    /** Hashes with more iterations are rejected, since verifying one would tie up a thread for seconds. */
     static final int ITERATIONS_MAX = 1_000_000;
 
     private Pbkdf2() {}
@@ -16,13 +16,13 @@ final class Pbkdf2 {
     /**
      * Derives a key from a password.
      *
-     * @param algorithm Java's name of the MAC, such as HmacSHA512
-     * @param length how many bytes the key has
+     * @param algorithm the JCA name of the MAC, such as HmacSHA512
+     * @param length the key length in bytes
      */
     static byte[] key(String algorithm, byte[] password, byte[] salt, int iterations, int length) {
         try {
             Mac mac = Mac.getInstance(algorithm);
-            // Java refuses an empty key. HMAC fills a short key with zeros, so one zero means the same.
+            // Java rejects an empty key. HMAC pads short keys with zeros, so a single zero byte is equivalent.
             mac.init(new SecretKeySpec(password.length == 0 ? new byte[1] : password, algorithm));
             int blocks = (length + mac.getMacLength() - 1) / mac.getMacLength();
             ByteBuffer key = ByteBuffer.allocate(blocks * mac.getMacLength());

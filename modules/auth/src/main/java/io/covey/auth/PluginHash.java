@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Compares passwords with the PBKDF2 hashes of Mosquitto's plugins for databases, mosquitto-go-auth and mosquitto-auth-plug:
+ * Verifies passwords against the PBKDF2 hashes of the Mosquitto plugins mosquitto-go-auth and mosquitto-auth-plug:
  * {@code PBKDF2$sha512$iterations$salt$hash}.
  */
 final class PluginHash {
@@ -23,7 +23,7 @@ final class PluginHash {
         return hash.startsWith(PREFIX);
     }
 
-    /** Whether {@link #matches} accepts this text as a hash. */
+    /** Returns whether the text is a valid hash for {@link #matches}. */
     static boolean isHash(String text) {
         Matcher parts = FORM.matcher(text);
         return parts.matches() && iterations(text) <= Pbkdf2.ITERATIONS_MAX && decoded(parts.group("hash")).length > 0;
@@ -33,7 +33,7 @@ final class PluginHash {
         return Integer.parseInt(hash.split("\\$", -1)[2]);
     }
 
-    /** Whether this is the password for the hash. The one plugin decodes the salt, and the other takes its letters. */
+    /** Verifies a password. One plugin Base64-decodes the salt and the other uses it as text, so both are tried. */
     static boolean matches(byte[] password, String hash) {
         Matcher parts = FORM.matcher(hash);
         if (!parts.matches()) {
@@ -50,7 +50,7 @@ final class PluginHash {
                 || MessageDigest.isEqual(expected, Pbkdf2.key(mac, password, letters, iterations, expected.length));
     }
 
-    /** The bytes of a text in Base64; none where it is not, or too long. */
+    /** Decodes Base64. Returns an empty array if the text is invalid or too long. */
     private static byte[] decoded(String text) {
         try {
             byte[] bytes = Base64.getDecoder().decode(text);

@@ -12,7 +12,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** SCRAM-SHA-256 [RFC 5802, RFC 7677]: client and broker show each other that they know the password, and neither sends it. */
+/**
+ * SCRAM-SHA-256 [RFC 5802, RFC 7677]: client and broker prove to each other that they know the password, without
+ * sending it.
+ */
 final class ScramExchange implements AuthExchange {
     static final String METHOD = "SCRAM-SHA-256";
 
@@ -24,14 +27,14 @@ final class ScramExchange implements AuthExchange {
     private @Nullable Challenge challenge;
 
     /**
-     * What the client has to answer.
+     * The pending challenge.
      *
-     * @param header what the client said of channel binding, in Base64
-     * @param firstMessages the client's first message without its header, and the broker's
+     * @param header the client's GS2 header, in Base64
+     * @param firstMessages the client's first message without that header, followed by the broker's
      */
     private record Challenge(String user, ScramHash hash, String nonce, String header, String firstMessages) {}
 
-    /** @param hashes finds the hash of a user; for an unknown one a hash that no password has */
+    /** @param hashes returns a user's hash or, for an unknown user, one that matches no password */
     ScramExchange(Function<String, ScramHash> hashes) {
         this(hashes, () -> ScramFunctions.nonce(NONCE_CHARACTERS, RANDOM));
     }

@@ -13,15 +13,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server keeps of a password for SCRAM-SHA-256, in the form of PostgreSQL: {@code SCRAM-SHA-256$<iterations>:<salt>$<StoredKey>:<ServerKey>}.
+ * The stored credentials for SCRAM-SHA-256, in PostgreSQL's format:
+ * {@code SCRAM-SHA-256$<iterations>:<salt>$<StoredKey>:<ServerKey>}.
  *
- * @param storedKey shows whether a client knows the password
- * @param serverKey shows the client that the server knows the user
+ * @param storedKey verifies the client's proof
+ * @param serverKey proves the server to the client
  */
 record ScramHash(int iterations, byte[] salt, byte[] storedKey, byte[] serverKey) {
     static final ScramMechanism MECHANISM = ScramMechanism.SCRAM_SHA_256;
 
-    /** More would keep a thread busy for seconds. */
+    /** More iterations would tie up a thread for seconds. */
     static final int ITERATIONS_MAX = 1_000_000;
 
     private static final String PREFIX = "SCRAM-SHA-256$";
@@ -36,7 +37,7 @@ record ScramHash(int iterations, byte[] salt, byte[] storedKey, byte[] serverKey
         return hash.startsWith(PREFIX);
     }
 
-    /** Reads a hash; null where the text is none. */
+    /** Parses a hash, or returns null if the text is not one. */
     static @Nullable ScramHash parse(String text) {
         Matcher parts = FORM.matcher(text);
         if (!parts.matches()) {
@@ -79,7 +80,7 @@ record ScramHash(int iterations, byte[] salt, byte[] storedKey, byte[] serverKey
                 ScramFunctions.serverKey(MECHANISM, salted));
     }
 
-    /** A hash that no password has, always with the same salt for a user, so that nobody finds out which users exist. */
+    /** Returns a hash that matches no password. The salt is stable per user name, which prevents user enumeration. */
     static ScramHash ofNobody(String user, SecretMac mac) {
         byte[] drawn = mac.of(user.getBytes(StandardCharsets.UTF_8), "salt");
         byte[] salt = Arrays.copyOf(drawn, SALT_BYTES);

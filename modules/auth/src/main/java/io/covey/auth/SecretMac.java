@@ -7,13 +7,13 @@ import java.util.Base64;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Stands for a secret in memory: a MAC with a key that never leaves the process. Any thread may use it. */
+/** Computes MACs that represent secrets in memory, so that the secrets themselves need not be stored. Thread-safe. */
 final class SecretMac {
     private static final String ALGORITHM = "HmacSHA256";
 
     private final SecretKeySpec key;
 
-    /** Draws a key of its own. */
+    /** Uses a random key. */
     SecretMac() {
         this(drawn());
     }
@@ -29,9 +29,9 @@ final class SecretMac {
     }
 
     /**
-     * The MAC of a secret together with some names.
+     * Returns the MAC of a secret and some names.
      *
-     * @param names texts without the character 0, which separates them
+     * @param names must not contain U+0000, which separates them
      */
     byte[] of(byte[] secret, String... names) {
         try {
@@ -47,7 +47,7 @@ final class SecretMac {
         }
     }
 
-    /** The same as text. */
+    /** Returns the MAC of a secret and some names, in Base64. */
     String text(byte[] secret, String... names) {
         return Base64.getEncoder().encodeToString(of(secret, names));
     }

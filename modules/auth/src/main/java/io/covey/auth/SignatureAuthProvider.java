@@ -12,8 +12,9 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Lets in clients that sign with an access key, as those of Aliyun's MQ for IoT do. The user name is the access key, or
- * {@code Signature|<access key>|<instance>}. The password is the HMAC-SHA1 of the client id, or of its group id, which ends at {@code @@@}.
+ * Authenticates clients that sign with an access key, as with Aliyun's MQ for IoT. The user name is the access key, or
+ * {@code Signature|<access key>|<instance>}. The password is the HMAC-SHA1 of the client id, or of its group id, which
+ * ends at {@code @@@}.
  */
 final class SignatureAuthProvider implements AuthProvider {
     private static final String ALGORITHM = "HmacSHA1";

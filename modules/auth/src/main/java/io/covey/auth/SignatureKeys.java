@@ -28,7 +28,7 @@ final class SignatureKeys {
         return WatchedFile.read(file, KIND, BYTES_MAX, SignatureKeys::parse);
     }
 
-    /** Reads a file, and later its changes. */
+    /** Reads a file and watches it for changes. */
     static WatchedFile<SignatureKeys> watch(Path file) throws UnusableFileException {
         return WatchedFile.open(file, KIND, BYTES_MAX, SignatureKeys::parse);
     }
@@ -59,7 +59,7 @@ final class SignatureKeys {
         return secrets.get(accessKey);
     }
 
-    /** Without the keys, since this goes to the log. */
+    /** Omits the keys, since the result is logged. */
     @Override
     public String toString() {
         return "access-keys=" + secrets.size();

@@ -18,16 +18,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets in the users of a database. Clients wait for their turn, so that the database is never asked for more of them at once than there are connections.
- * While it does not answer, nobody gets in.
+ * Authenticates clients against a SQL database. Concurrent lookups are limited to the size of the connection pool, and
+ * further clients are queued. Fails closed while the database is unavailable.
  */
 final class SqlAuthProvider implements AuthProvider {
     private static final Logger LOG = LoggerFactory.getLogger(SqlAuthProvider.class);
 
-    /** How many clients may wait. */
+    /** The queue capacity. */
     private static final int WAITING_MAX = 100_000;
 
-    /** How many users of one query are looked at, such as one for the client id and one for all. */
+    /** How many rows of the user query are checked, for example one for the client id and one for a wildcard. */
     private static final int USERS_MAX = 16;
 
     /** The column in which a query with {@code %P} can return the result of its comparison. */
@@ -46,14 +46,14 @@ final class SqlAuthProvider implements AuthProvider {
     private volatile @Nullable StoredPassword slowest;
 
     /**
-     * How the database is asked.
+     * The query settings.
      *
      * @param query finds the user
-     * @param rulesQuery finds the user's access rules; null where there is none
-     * @param connections how many clients are looked up at once
-     * @param comparisons how many passwords are compared at once, where that takes long
-     * @param cacheSeconds how long an answer that lets a client in is used again
-     * @param isLast whether no other method is asked about clients that this one does not know
+     * @param rulesQuery finds the user's ACL rules, or null
+     * @param connections the maximum number of concurrent lookups
+     * @param comparisons the maximum number of concurrent verifications of slow hashes
+     * @param cacheSeconds how long a successful result is cached
+     * @param isLast whether this is the last provider in the chain
      */
     record Settings(
             SqlQuery query,
@@ -76,7 +76,7 @@ final class SqlAuthProvider implements AuthProvider {
         threads.find(this::tried, ignored -> {});
     }
 
-    /** Asks about a client without a name, so that the operator learns of mistakes before the first one comes. */
+    /** Runs the queries with empty values at startup, so that errors are logged before the first client connects. */
     private AuthResult tried() {
         try {
             probe(query);
@@ -218,7 +218,10 @@ final class SqlAuthProvider implements AuthProvider {
                 : unreadable(kind);
     }
 
-    /** Each refusal takes as long as a comparison with the slowest hash, so that its time does not tell whether the user exists. */
+    /**
+     * Returns a refusal after as much work as the slowest hash, so that its timing does not reveal whether the user
+     * exists.
+     */
     private AuthResult refused(AuthRequest client, long compared, String why) {
         StoredPassword longest = slowest;
         if (longest != null && compared < longest.duration()) {
@@ -250,7 +253,7 @@ final class SqlAuthProvider implements AuthProvider {
         comparisons.acquireUninterruptibly();
         try {
             if (verified.isKnown(given, stored.name())) {
-                return true; // another client with the same user name has proved it meanwhile
+                return true; // another client with the same credentials was verified meanwhile
             }
             boolean matches = stored.matches(given);
             if (matches) {
@@ -262,7 +265,7 @@ final class SqlAuthProvider implements AuthProvider {
         }
     }
 
-    /** The user is the one that the database has: it may know a name in capital letters as the same. */
+    /** Accepts the client under the name stored in the database, which may have matched case-insensitively. */
     private AuthResult accepted(AuthRequest client, SqlRow user) throws SQLException {
         String name = user.text("username");
         Map<String, String> attributes = new HashMap<>();
@@ -294,7 +297,7 @@ final class SqlAuthProvider implements AuthProvider {
         if (!canonical.equals(sent)) {
             rows.addAll(database.ask(rulesQuery, sent));
         }
-        if (rows.size() >= Database.ROWS_MAX) { // a denial may be among those that are missing
+        if (rows.size() >= Database.ROWS_MAX) { // a deny rule may be among the truncated rows
             throw new SQLException("auth.sql.rules-query finds too many rules, " + rows.size() + " or more");
         }
         return SqlRules.ofRows(rows);

@@ -13,31 +13,31 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A query of the operator's, with placeholders for what is known of a client. Their values go to the database as parameters and never become a part of the
- * text.
+ * A configured query with placeholders for client properties. The values are bound as parameters and never concatenated
+ * into the SQL.
  *
- * @param text with {@code ?} for each placeholder
- * @param placeholders their names in the order of the text; parts of the certificate are in braces
+ * @param text the SQL with {@code ?} for each placeholder
+ * @param placeholders their names in order; certificate fields are in braces
  */
 record SqlQuery(String text, List<String> placeholders) {
     private static final String PASSWORD = "P";
 
-    /** The names of {@code %u} and others, as EMQX writes them in {@code ${}}. */
+    /** Maps EMQX's {@code ${}} placeholder names to Covey's. */
     private static final Map<String, String> FOREIGN =
             Map.of("username", "u", "clientid", "c", "password", PASSWORD, "peerhost", "a", "cert_common_name", "{cn}");
 
     private static final String PLACEHOLDER = "%([ucaP])(?![A-Za-z0-9_])|%\\{([^{}]+)}|\\$\\{([^{}]+)}";
     private static final Pattern ONE = Pattern.compile(PLACEHOLDER);
 
-    /** What counts in a query: a text in quotes, a comment, a placeholder, or a parameter as other programs write it. */
+    /** Matches the relevant tokens: quoted text, a comment, a placeholder, or another program's parameter syntax. */
     private static final Pattern TOKEN = Pattern.compile(
             "'(?:[^']|'')*+'|\"[^\"]*+\"|`[^`]*+`|--[^\\n]*+|/\\*.*?\\*/|" + PLACEHOLDER + "|\\?|\\$\\d",
             Pattern.DOTALL);
 
     /**
-     * Reads the query of a key.
+     * Parses the query of a configuration key.
      *
-     * @throws ConfigurationException if there is a mistake in it
+     * @throws ConfigurationException if it is invalid
      */
     static SqlQuery of(Configuration configuration, String key) {
         String written = configuration.text(key);
@@ -88,7 +88,7 @@ record SqlQuery(String text, List<String> placeholders) {
         return name;
     }
 
-    /** Whether the database itself compares the password. */
+    /** Returns whether the database compares the password itself. */
     boolean hasPassword() {
         return placeholders.contains(PASSWORD);
     }
@@ -105,7 +105,7 @@ record SqlQuery(String text, List<String> placeholders) {
         return placeholders.stream().allMatch("u"::equals);
     }
 
-    /** The values of the placeholders for a client, in their order; null where the client has none. */
+    /** Returns the placeholder values for a client, in order. A missing value is null. */
     List<@Nullable String> values(AuthRequest client) {
         return values(client, client.userName());
     }

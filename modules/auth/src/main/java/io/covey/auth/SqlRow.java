@@ -14,18 +14,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A row of a query's result.
+ * A row of a query result.
  *
- * @param names of all columns, in small letters
- * @param values by name: a text or, from a binary column, bytes; columns that are null are left out
+ * @param names all column names, in lower case
+ * @param values by column name: a string, or bytes for a binary column. Null columns are omitted
  */
 record SqlRow(List<String> names, Map<String, Object> values) {
-    /** How databases and their drivers write that something is so. */
+    /** The spellings of true that databases and drivers use. */
     private static final Set<String> TRUE = Set.of("true", "t", "1", "yes", "y", "on");
 
     private static final Set<String> FALSE = Set.of("false", "f", "0", "\0", "no", "n", "off");
 
-    /** Reads the row at which a result stands. */
+    /** Reads the current row of a result. */
     static SqlRow of(ResultSet result) throws SQLException {
         ResultSetMetaData meta = result.getMetaData();
         List<String> names = new ArrayList<>();
@@ -47,7 +47,7 @@ record SqlRow(List<String> names, Map<String, Object> values) {
                 return result.getBytes(column);
             }
             case Types.CHAR -> {
-                String padded = result.getString(column); // with blanks, by PostgreSQL
+                String padded = result.getString(column); // PostgreSQL pads with spaces
                 return padded == null ? null : padded.stripTrailing();
             }
             default -> {
@@ -56,14 +56,14 @@ record SqlRow(List<String> names, Map<String, Object> values) {
         }
     }
 
-    /** The text of a column, or null. */
+    /** Returns a column as text, or null. */
     @Nullable
     String text(String column) {
         Object value = values.get(column);
         return value instanceof byte[] bytes ? new String(bytes, StandardCharsets.UTF_8) : (String) value;
     }
 
-    /** The bytes of a column, with texts in UTF-8; none where it is null. */
+    /** Returns a column as bytes, with text encoded in UTF-8. Empty for null. */
     byte[] bytes(String column) {
         Object value = values.getOrDefault(column, "");
         return value instanceof byte[] bytes ? bytes : value.toString().getBytes(StandardCharsets.UTF_8);
@@ -73,7 +73,10 @@ record SqlRow(List<String> names, Map<String, Object> values) {
         return values.get(column) instanceof byte[];
     }
 
-    /** Whether the row says only no, as a count or a comparison does. Access rules in a single column say nothing about the password. */
+    /**
+     * Returns whether the row is a single false or zero, as from a count or comparison. A single ACL column does not
+     * count.
+     */
     boolean saysNo() {
         return names.size() == 1 && !SqlRules.COLUMNS.contains(names.get(0)) && isFalse(names.get(0));
     }
@@ -84,7 +87,7 @@ record SqlRow(List<String> names, Map<String, Object> values) {
         return text == null || FALSE.contains(text.toLowerCase(Locale.ROOT));
     }
 
-    /** Whether a column says that something is so, as a boolean, a number or a word. */
+    /** Returns whether a column is true, as a boolean, number or word. */
     boolean isTrue(String column) {
         Object value = values.getOrDefault(column, "");
         return value instanceof byte[] bits

@@ -14,11 +14,11 @@ import org.jose4j.lang.JoseException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Access rules that a database has for one user, as the JSON object in which a token brings its own. What cannot be read stays in there as it is: then the
- * access control allows nothing, and tells why.
+ * Converts a user's ACL rules from the database to the JSON format that tokens use. Invalid values are passed through
+ * unchanged, so that the access control denies everything and logs the reason.
  */
 final class SqlRules {
-    /** The columns of a user that this reads. */
+    /** The columns of the user row that this class reads. */
     static final Set<String> COLUMNS = Set.of("is_superuser", "acl", "publish_acl", "subscribe_acl");
 
     /** The ACL of a superuser. */
@@ -31,7 +31,7 @@ final class SqlRules {
 
     private SqlRules() {}
 
-    /** The rules in the columns of a user; null where there are none. */
+    /** Returns the rules in a user's row, or null if there are none. */
     static @Nullable String ofUser(SqlRow user) {
         if (user.isTrue("is_superuser")) {
             return ALL;
@@ -44,7 +44,7 @@ final class SqlRules {
         return hasTopics ? ofTopics(user) : null;
     }
 
-    /** The form of VerneMQ: what is allowed, for publish and for subscribe; a list of objects with a pattern each. */
+    /** Converts VerneMQ's format: one list of allowed patterns each for publish and subscribe. */
     private static String ofTopics(SqlRow user) {
         List<Object> rules = new ArrayList<>();
         for (String action : List.of("publish", "subscribe")) {
@@ -87,7 +87,7 @@ final class SqlRules {
         return rule;
     }
 
-    /** The form of EMQX: a row for each rule. */
+    /** Converts EMQX's format: one row per rule. */
     static String ofRows(List<SqlRow> rows) {
         List<Object> rules = new ArrayList<>();
         for (SqlRow row : rows) {

@@ -12,24 +12,24 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The password of a user as a table has it. What there is tells how it is compared: a text that names its own form, as in password files; a digest, alone or
- * with a salt in another column; and with a number of iterations, PBKDF2.
+ * A password as stored in a database. The columns determine how it is verified: a self-describing hash as in password
+ * files, a plain digest with an optional salt column, or PBKDF2 if there is an iteration count.
  */
 final class StoredPassword {
-    /** The columns that are read here. */
+    /** The columns that this class reads. */
     static final Set<String> COLUMNS =
             Set.of("password_hash", "password", "plain_password", "salt", "iterations", "algorithm");
 
     private static final String PLAIN = "plain_password";
     private static final Pattern HEX = Pattern.compile("([0-9A-Fa-f]{2})+");
 
-    /** What MySQL's function PASSWORD makes: the digest of a digest. */
+    /** The output of MySQL's PASSWORD function, a double SHA-1. */
     private static final Pattern OF_MYSQL = Pattern.compile("\\*[0-9A-Fa-f]{40}");
 
     private static final Pattern ITERATIONS = Pattern.compile("[1-9]\\d{0,6}");
     private static final Pattern BEGINNING = Pattern.compile("(\\$[A-Za-z0-9-]{1,20}\\$|\\{[A-Za-z0-9-]{1,20}}).*");
 
-    /** The algorithms of digests by how many bytes these have. */
+    /** Digest algorithms by output length in bytes. */
     private static final Map<Integer, String> DIGESTS =
             Map.of(16, "MD5", 20, "SHA-1", 32, "SHA-256", 48, "SHA-384", 64, "SHA-512");
 
@@ -42,8 +42,8 @@ final class StoredPassword {
     }
 
     /**
-     * @param name stands for it in memory; has no character 0
-     * @param duration how long a comparison takes, relative to others
+     * @param name identifies it in the password cache; must not contain U+0000
+     * @param duration the relative cost of a verification
      */
     private StoredPassword(String name, long duration, Comparison comparison) {
         this.name = name;
@@ -51,7 +51,7 @@ final class StoredPassword {
         this.comparison = comparison;
     }
 
-    /** The column with the password or its hash, or null. A result's only column may have any name. */
+    /** Returns the column with the password or its hash, or null. A result's only column may have any name. */
     static @Nullable String column(List<String> names) {
         for (String name : List.of(PLAIN, "password_hash", "password")) {
             if (names.contains(name)) {
@@ -61,7 +61,7 @@ final class StoredPassword {
         return names.size() == 1 ? names.get(0) : null;
     }
 
-    /** Reads the password in a column that is not null; returns null where its form is not known. */
+    /** Parses a non-null password column. Returns null if its format is unknown. */
     static @Nullable StoredPassword of(SqlRow row, String column) {
         byte[] value = row.bytes(column);
         if (column.equals(PLAIN)) {
@@ -118,13 +118,13 @@ final class StoredPassword {
                 password -> MessageDigest.isEqual(key, Pbkdf2.key(mac, password, salt, count, key.length)));
     }
 
-    /** Java's name of an algorithm: SHA-256 for sha256, SHA-1 for sha. */
+    /** Returns the JCA name of an algorithm, such as SHA-256 for sha256 and SHA-1 for sha. */
     private static String javaName(String algorithm) {
         String name = algorithm.toUpperCase(Locale.ROOT).replace("-", "").replace("SHA", "SHA-");
         return name.equals("SHA-") ? "SHA-1" : name;
     }
 
-    /** What tells a form that is not known from others, without anything secret. */
+    /** Describes an unknown hash format for the log, without revealing the hash. */
     static String kind(String hash) {
         if (PasswordHash.isHash(hash.strip())) {
             return "a hash whose comparison takes more than a quarter of this node's heap";
@@ -133,12 +133,12 @@ final class StoredPassword {
         return beginning.matches() ? "a hash that begins with " + beginning.group(1) : "a text that is no hash";
     }
 
-    /** Stands for the password in memory. */
+    /** Returns the identifier for the password cache. */
     String name() {
         return name;
     }
 
-    /** How long a comparison takes, relative to others; 0 for microseconds. */
+    /** Returns the relative cost of a verification, or 0 if it takes only microseconds. */
     long duration() {
         return duration;
     }

@@ -9,17 +9,17 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Remembers which passwords matched which hashes. So a client that reconnects takes microseconds instead of 65 ms for bcrypt, which matters when a node fails and
- * thousands reconnect at once. It keeps no passwords but MACs, each of a password together with its hash: a changed password is compared again. Nodes with the
- * same keys make the same MACs, and tell each other those that are new. Any thread may use it.
+ * Caches which passwords matched which hashes. A reconnect then takes microseconds instead of 65 ms for bcrypt, which
+ * matters in a reconnect storm. Entries are MACs of a password and its hash, so no password is stored and a changed
+ * hash is verified again. Nodes with the same keys compute the same MACs and exchange new entries. Thread-safe.
  */
 public final class VerifiedPasswordCache {
-    /** How many MACs go to other nodes at a time. They do not hear of what comes beyond that before the next time. */
+    /** The maximum number of new entries sent to other nodes per round. Further ones are not shared. */
     static final int TOLD_MAX = 4_096;
 
     private static final int MAC_BYTES = 2 * Long.BYTES;
 
-    /** What an entry takes in memory. All together take a 32nd of the heap at most. */
+    /** The memory used by one entry. The cache uses at most 1/32 of the heap. */
     private static final int ENTRY_BYTES = 80;
 
     private static final int HEAP_SHARE = 32;
@@ -31,7 +31,7 @@ public final class VerifiedPasswordCache {
     private final long youngMax;
     private final BlockingQueue<Entry> untold = new ArrayBlockingQueue<>(TOLD_MAX);
 
-    /** What was used since the last time that this was full. Then it takes the place of the old ones, which are forgotten. */
+    /** The generation of recently used entries. When it is full, it replaces the old generation, which is evicted. */
     private volatile Set<Entry> young = ConcurrentHashMap.newKeySet();
 
     private volatile Set<Entry> old = Set.of();
@@ -39,7 +39,7 @@ public final class VerifiedPasswordCache {
     /** The first half of a MAC. */
     private record Entry(long first, long second) {}
 
-    /** What only this node remembers. */
+    /** Creates a cache that is local to this node. */
     VerifiedPasswordCache() {
         this(List.of(), ENTRIES_MAX);
     }
@@ -53,9 +53,9 @@ public final class VerifiedPasswordCache {
     }
 
     /**
-     * What the nodes of a cluster remember together.
+     * Creates a cache that the nodes of a cluster share.
      *
-     * @param keys what only they know: the present key, then a former one that some nodes still have alone. Without any, each node remembers for itself
+     * @param keys the current MAC key, then the previous one during a secret rotation. Without keys, the cache is local
      */
     public static VerifiedPasswordCache of(List<byte[]> keys) {
         return of(keys, ENTRIES_MAX);
@@ -65,24 +65,24 @@ public final class VerifiedPasswordCache {
         return new VerifiedPasswordCache(keys, entriesMax);
     }
 
-    /** Whether other nodes can use what this one remembers. */
+    /** Returns whether other nodes can use this cache's entries. */
     public boolean areShared() {
         return isShared;
     }
 
-    /** Whether this password has matched this hash. */
+    /** Returns whether this password is cached as matching this hash. */
     boolean isKnown(byte[] password, String hash) {
         if (isRemembered(entry(macs.get(0), password, hash))) {
             return true;
         }
         boolean byFormerKey = macs.size() > 1 && isRemembered(entry(macs.get(1), password, hash));
         if (byFormerKey) {
-            add(password, hash); // nodes that come later do not have the former key
+            add(password, hash); // nodes that join later do not have the previous key
         }
         return byFormerKey;
     }
 
-    /** Remembers a password that has matched this hash. */
+    /** Caches a password that matched this hash. */
     void add(byte[] password, String hash) {
         for (SecretMac mac : macs) {
             Entry entry = entry(mac, password, hash);
@@ -118,20 +118,20 @@ public final class VerifiedPasswordCache {
     }
 
     private synchronized void makeOld(Set<Entry> full) {
-        if (young == full) { // otherwise another thread has done it
+        if (young == full) { // otherwise another thread has rotated it
             old = full;
             young = ConcurrentHashMap.newKeySet();
         }
     }
 
-    /** What this node has compared since the last call, for the others; empty for nothing. */
+    /** Removes and returns the entries added since the last call, for the other nodes. Empty if there are none. */
     public byte[] takeNews() {
         List<Entry> news = new ArrayList<>();
         untold.drainTo(news);
         return written(news);
     }
 
-    /** All that this node remembers, for one that comes, in parts of the size of news. */
+    /** Returns the whole cache in message-sized chunks, for a joining node. */
     public List<byte[]> all() {
         List<Entry> entries = new ArrayList<>(old);
         entries.addAll(young);
@@ -148,7 +148,7 @@ public final class VerifiedPasswordCache {
         return out.array();
     }
 
-    /** Takes what another node has told. */
+    /** Adds entries from another node. */
     public void learn(byte[] told) {
         ByteBuffer in = ByteBuffer.wrap(told);
         while (in.remaining() >= MAC_BYTES) {
