@@ -3,7 +3,7 @@ name: covey
 description: A clustered MQTT broker whose sessions survive the loss of any node.
 type: application
 version: 0.1.0
-appVersion: 0.1.0-SNAPSHOT
+appVersion: 0.1.0
 kubeVersion: ">=1.20.0-0"
 keywords:
   - mqtt
