@@ -31,11 +31,13 @@
     <module>modules/access</module>
     <module>modules/auth</module>
     <module>modules/observability</module>
+    <module>modules/rpc</module>
     <module>modules/management</module>
     <module>modules/config</module>
     <module>modules/tls</module>
     <module>modules/bridge</module>
     <module>modules/server</module>
+    <module>modules/cli</module>
     <module>modules/embedded</module>
     <module>modules/integration-tests</module>
     <module>modules/helm-tests</module>
@@ -366,6 +368,11 @@
       </dependency>
       <dependency>
         <groupId>io.covey</groupId>
+        <artifactId>covey-rpc</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.covey</groupId>
         <artifactId>covey-management</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -377,6 +384,11 @@
       <dependency>
         <groupId>io.covey</groupId>
         <artifactId>covey-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.covey</groupId>
+        <artifactId>covey-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
     </dependencies>
