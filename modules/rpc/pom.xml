@@ -10,4 +10,15 @@
   <artifactId>covey-rpc</artifactId>
   <name>Covey :: rpc</name>
 
+  <dependencies>
+    <dependency>
+      <groupId>io.covey</groupId>
+      <artifactId>covey-broker</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-core</artifactId>
+    </dependency>
+  </dependencies>
+
 </project>

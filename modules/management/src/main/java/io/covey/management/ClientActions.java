@@ -8,6 +8,7 @@ import io.covey.bucket.MaintenanceCommand;
 import io.covey.bucket.Result;
 import io.covey.bucket.SessionSelection;
 import io.covey.routing.ShardAddress;
+import io.covey.rpc.ClusterRpc;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;

@@ -2,9 +2,10 @@ package io.covey.management;
 
 import io.covey.broker.Node;
 import io.covey.bucket.SessionSelection;
-import io.covey.management.ClusterRpc.Answers;
 import io.covey.observability.ClientHistory;
 import io.covey.observability.Health;
+import io.covey.rpc.ClusterRpc;
+import io.covey.rpc.ClusterRpc.Answers;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;

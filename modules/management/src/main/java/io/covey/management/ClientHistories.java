@@ -1,10 +1,11 @@
 package io.covey.management;
 
-import io.covey.management.ClusterRpc.Answers;
 import io.covey.observability.ClientEndpoint;
 import io.covey.observability.ClientHistory;
 import io.covey.observability.Health;
 import io.covey.protocol.ProtocolVersion;
+import io.covey.rpc.ClusterRpc;
+import io.covey.rpc.ClusterRpc.Answers;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

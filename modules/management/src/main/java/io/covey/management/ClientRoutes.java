@@ -2,6 +2,7 @@ package io.covey.management;
 
 import io.covey.observability.ClientHistory;
 import io.covey.observability.Health;
+import io.covey.rpc.ClusterRpc;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

@@ -7,6 +7,7 @@ import io.covey.observability.BuildInfo;
 import io.covey.observability.Health;
 import io.covey.observability.Meters;
 import io.covey.observability.Metric;
+import io.covey.rpc.ClusterRpc;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

@@ -4,6 +4,7 @@ import io.covey.control.EventLoop;
 import io.covey.observability.BrokerMetrics;
 import io.covey.observability.Health;
 import io.covey.observability.Sessions;
+import io.covey.rpc.ClusterRpc;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

@@ -1,6 +1,6 @@
 package io.covey.management;
 
-import io.covey.management.ClusterRpc.Answers;
+import io.covey.rpc.ClusterRpc.Answers;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

@@ -2,7 +2,9 @@ package io.covey.management;
 
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
-import io.covey.management.ClusterRpc.Answers;
+import io.covey.rpc.ClusterRpc;
+import io.covey.rpc.ClusterRpc.Answers;
+import io.covey.rpc.Roster;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

@@ -7,6 +7,7 @@ import io.covey.bucket.SessionSelection;
 import io.covey.config.Spelling;
 import io.covey.observability.ClientHistory;
 import io.covey.observability.Sessions;
+import io.covey.rpc.ClusterRpc;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;

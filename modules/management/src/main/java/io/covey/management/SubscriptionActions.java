@@ -6,6 +6,7 @@ import io.covey.broker.SessionReport;
 import io.covey.connection.SubscriptionChange;
 import io.covey.protocol.ReasonCode;
 import io.covey.routing.ShardAddress;
+import io.covey.rpc.ClusterRpc;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;

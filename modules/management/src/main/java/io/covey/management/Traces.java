@@ -1,6 +1,7 @@
 package io.covey.management;
 
 import io.covey.protocol.TopicFilters;
+import io.covey.rpc.ClusterRpc;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.util.HashMap;

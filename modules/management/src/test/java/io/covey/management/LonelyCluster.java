@@ -2,6 +2,7 @@ package io.covey.management;
 
 import io.covey.broker.RpcHandler;
 import io.covey.broker.ScatterGatherResult;
+import io.covey.rpc.ClusterRpc;
 import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.Map;

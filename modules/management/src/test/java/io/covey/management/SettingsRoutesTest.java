@@ -6,6 +6,8 @@ import io.covey.broker.ScatterGatherResult;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.ConfigurationLoader;
+import io.covey.rpc.ClusterRpc;
+import io.covey.rpc.Roster;
 import io.vertx.core.json.JsonObject;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;

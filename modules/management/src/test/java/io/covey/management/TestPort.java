@@ -9,6 +9,7 @@ import io.covey.management.ManagementAccess.LocalTrust;
 import io.covey.observability.BrokerMetrics;
 import io.covey.observability.Health;
 import io.covey.observability.Sessions;
+import io.covey.rpc.ClusterRpc;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.json.JsonObject;

@@ -3,7 +3,7 @@ package io.covey.server;
 import io.covey.auth.VerifiedPasswordCache;
 import io.covey.cluster.ClusterSettings;
 import io.covey.grid.ClusterSecret;
-import io.covey.management.ClusterRpc;
+import io.covey.rpc.ClusterRpc;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;

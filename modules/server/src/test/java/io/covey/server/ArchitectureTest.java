@@ -80,6 +80,14 @@ class ArchitectureTest {
             .resideInAnyPackage("io.vertx.mqtt..", "io.netty.handler.codec.mqtt..");
 
     @ArchTest
+    static final ArchRule rpcDoesNotDependOnHttp = noClasses()
+            .that()
+            .resideInAPackage("io.covey.rpc..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("io.vertx.core.http..", "io.vertx.ext.web..", "io.covey.management..");
+
+    @ArchTest
     static final ArchRule hazelcastIsKnownToTheClusterOnly = noClasses()
             .that()
             .resideOutsideOfPackages("io.covey.cluster..", "io.covey.grid..")
@@ -146,6 +154,7 @@ class ArchitectureTest {
                     "io.covey.bridge",
                     "io.covey.storage",
                     "io.covey.observability",
+                    "io.covey.rpc",
                     "io.covey.management",
                     "io.covey.config",
                     "io.covey.tls",

@@ -1,8 +1,8 @@
-package io.covey.management;
+package io.covey.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.covey.management.ClusterRpc.Answers;
+import io.covey.rpc.ClusterRpc.Answers;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import org.junit.jupiter.api.Test;

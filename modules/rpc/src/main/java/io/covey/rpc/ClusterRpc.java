@@ -1,4 +1,4 @@
-package io.covey.management;
+package io.covey.rpc;
 
 import io.covey.broker.RpcHandler;
 import io.covey.broker.ScatterGatherResult;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterRpc implements RpcHandler {
     /** How long a node may take to answer. */
-    static final int MILLIS_MAX = 2_000;
+    public static final int MILLIS_MAX = 2_000;
 
     /** A cluster with more nodes that come and go than this forgets the names of all, and learns them again. */
     private static final int NAMES_MAX = 10_000;
@@ -86,7 +86,7 @@ public final class ClusterRpc implements RpcHandler {
     }
 
     /** Asks every node. The answers come on the event loop of the management port. */
-    void ask(String kind, JsonObject question, Consumer<Answers> done) {
+    public void ask(String kind, JsonObject question, Consumer<Answers> done) {
         ask(null, kind, question, done);
     }
 
@@ -116,7 +116,7 @@ public final class ClusterRpc implements RpcHandler {
     }
 
     /** The name of the node with this incarnation, or the incarnation if the node has never answered. */
-    String name(long node) {
+    public String name(long node) {
         return names.getOrDefault(node, Long.toString(node));
     }
 

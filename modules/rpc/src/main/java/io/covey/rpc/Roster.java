@@ -1,6 +1,6 @@
-package io.covey.management;
+package io.covey.rpc;
 
-import io.covey.management.ClusterRpc.Answers;
+import io.covey.rpc.ClusterRpc.Answers;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  */
 public final class Roster {
     /** Stands for a node that no running node has seen and that {@code cluster.members} does not identify. */
-    static final String UNKNOWN = "(name unknown)";
+    public static final String UNKNOWN = "(name unknown)";
 
     private static final int POLL_MILLIS = 500;
     private static final String ADDRESS = "clusterAddress";
@@ -51,7 +51,8 @@ public final class Roster {
                         .toList()));
     }
 
-    void update(List<String> members) {
+    /** Records the names of the current members. */
+    public void update(List<String> members) {
         if (members.size() >= expected.getAsInt()) {
             peers.clear(); // forgets drained nodes
         }
@@ -59,12 +60,12 @@ public final class Roster {
     }
 
     /** Adds to a reply what {@link #down} needs, since the requesting node may have started after a peer went down. */
-    JsonObject describe(JsonObject reply) {
+    public JsonObject describe(JsonObject reply) {
         return reply.put(ADDRESS, address).put(PEERS, new JsonArray(List.copyOf(peers)));
     }
 
     /** Returns the nodes that a broadcast has left out: by name, else by address, else as {@link #UNKNOWN}. */
-    List<String> down(Answers answers) {
+    public List<String> down(Answers answers) {
         int count =
                 expected.getAsInt() - answers.all().size() - answers.silent().size();
         if (count <= 0) {
