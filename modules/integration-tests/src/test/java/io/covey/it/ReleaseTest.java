@@ -106,6 +106,32 @@ class ReleaseTest {
     }
 
     @Test
+    void lintianReportsNoErrors() throws Exception {
+        ExternalTools.require("lintian");
+
+        assertThat(run("lintian", "--allow-root", "--fail-on", "error", file("covey_.*_all\\.deb")))
+                .doesNotContain("E: ");
+    }
+
+    @Test
+    void noPackageCarriesTheClassArchiveOfTheBuilder(@TempDir Path work) throws Exception {
+        Path dist = work.resolve("dist");
+        Files.createDirectories(dist.resolve("lib"));
+        Files.createDirectories(dist.resolve("bin"));
+        for (String name : List.of("bin/covey", "lib/covey-server.jar", "lib/classes.jsa")) {
+            Files.writeString(dist.resolve(name), name);
+        }
+
+        run(ROOT.resolve("scripts/release").toString(), "--dist", dist.toString(), work.toString());
+
+        for (String list : List.of("tar -tzf \"$0\"/covey-*.tar.gz", "dpkg-deb --contents \"$0\"/covey_*.deb")) {
+            assertThat(run("sh", "-c", list, work.toString()))
+                    .contains("lib/covey-server.jar")
+                    .doesNotContain("classes.jsa");
+        }
+    }
+
+    @Test
     void everyLibraryIsNamedInTheNotice() throws Exception {
         List<String> named = Files.readString(ROOT.resolve("NOTICE"))
                 .lines()
