@@ -1,0 +1,22 @@
+version: 2
+updates:
+  - package-ecosystem: maven
+    directory: /
+    schedule:
+      interval: weekly
+    groups:
+      libraries:
+        # Covey uses Hazelcast internals, so each Hazelcast upgrade needs its own review: see the module `grid`.
+        exclude-patterns: ["com.hazelcast:*"]
+        update-types: [minor, patch]
+  - package-ecosystem: github-actions
+    directory: /
+    schedule:
+      interval: monthly
+  - package-ecosystem: npm
+    directory: /.ci/lint
+    schedule:
+      interval: monthly
+    groups:
+      linters:
+        patterns: ["*"]
