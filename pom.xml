@@ -61,6 +61,7 @@
     <nullaway.version>0.12.10</nullaway.version>
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
+    <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.4.1</archunit.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <bcrypt.version>0.10.2</bcrypt.version>
@@ -85,6 +86,10 @@
     <palantir.version>2.74.0</palantir.version>
     <!-- A module's tests run for seconds: the optimising compiler would take more time than its code saves. -->
     <test.jvm.args>-XX:TieredStopAtLevel=1</test.jvm.args>
+    <!-- `mvn verify` leaves out slow tests and runs few simulation seeds; the profile `full` overrides both. -->
+    <test.excluded.tags>slow</test.excluded.tags>
+    <covey.sim.seeds>30</covey.sim.seeds>
+    <errorprone.args>-XepDisableWarningsInGeneratedCode -Xep:MissingSummary:OFF -Xep:EqualsGetClass:OFF -Xep:StringSplitter:OFF -Xep:InvalidBlockTag:OFF -Xep:EmptyBlockTag:OFF -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:DoNotCallSuggester:OFF -Xep:OperatorPrecedence:OFF -Xep:InlineMeSuggester:OFF -Xep:LongDoubleConversion:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:UnusedVariable:WARN</errorprone.args>
   </properties>
 
   <dependencyManagement>
@@ -260,6 +265,11 @@
         <groupId>org.assertj</groupId>
         <artifactId>assertj-core</artifactId>
         <version>${assertj.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.awaitility</groupId>
+        <artifactId>awaitility</artifactId>
+        <version>${awaitility.version}</version>
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
@@ -448,6 +458,25 @@
     </pluginManagement>
     <plugins>
       <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>properties-maven-plugin</artifactId>
+        <version>1.2.1</version>
+        <executions>
+          <execution>
+            <id>lint-exempt</id>
+            <goals>
+              <goal>read-project-properties</goal>
+            </goals>
+            <phase>generate-test-sources</phase>
+            <configuration>
+              <files>
+                <file>${maven.multiModuleProjectDirectory}/.mvn/lint-exempt.properties</file>
+              </files>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.14.0</version>
@@ -460,7 +489,7 @@
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:EqualsGetClass:OFF -Xep:StringSplitter:OFF -Xep:InvalidBlockTag:OFF -Xep:EmptyBlockTag:OFF -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:DoNotCallSuggester:OFF -Xep:OperatorPrecedence:OFF -Xep:InlineMeSuggester:OFF -Xep:LongDoubleConversion:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:UnusedVariable:WARN</arg>
+            <arg>-Xplugin:ErrorProne ${errorprone.args} -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
           </compilerArgs>
           <annotationProcessorPaths>
             <path>
@@ -477,12 +506,16 @@
         </configuration>
         <executions>
           <execution>
-            <!-- Tests keep the warnings; null checking guards what ships. -->
+            <!-- Error Prone checks all tests but those in .mvn/lint-exempt.properties. NullAway checks only main code. -->
             <id>default-testCompile</id>
             <configuration>
               <compilerArgs combine.self="override">
                 <arg>-Xlint:all,-processing,-serial,-classfile</arg>
                 <arg>-Werror</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <arg>-Xplugin:ErrorProne ${errorprone.args} -XepExcludedPaths:.*/(${lint.exempt}) -Xep:NullAway:OFF</arg>
               </compilerArgs>
             </configuration>
           </execution>
@@ -495,6 +528,10 @@
         <configuration>
           <argLine>-ea -Djava.util.concurrent.ForkJoinPool.common.parallelism=4 ${test.jvm.args}</argLine>
           <trimStackTrace>false</trimStackTrace>
+          <excludedGroups>${test.excluded.tags}</excludedGroups>
+          <systemPropertyVariables>
+            <covey.sim.seeds>${covey.sim.seeds}</covey.sim.seeds>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>
@@ -520,4 +557,60 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- All tests. The modules integration-tests and helm-tests add theirs in profiles of the same name. -->
+      <id>full</id>
+      <properties>
+        <test.excluded.tags />
+        <covey.sim.seeds>300</covey.sim.seeds>
+      </properties>
+    </profile>
+    <profile>
+      <!-- No static checks, and no download of their tools: for scripts/covey and the edit loop. -->
+      <id>fast</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <proc>none</proc>
+              <compilerArgs combine.self="override" />
+              <annotationProcessorPaths combine.self="override" />
+            </configuration>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.self="override" />
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>properties-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>lint-exempt</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

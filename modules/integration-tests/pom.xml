@@ -52,6 +52,11 @@
       <artifactId>covey-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -69,7 +74,7 @@
             <phase>process-test-classes</phase>
             <configuration>
               <includeScope>test</includeScope>
-              <includeArtifactIds>assertj-core,byte-buddy,jspecify,picocli</includeArtifactIds>
+              <includeArtifactIds>assertj-core,awaitility,byte-buddy,hamcrest,jspecify,picocli</includeArtifactIds>
               <outputDirectory>${project.build.directory}/chaos-lib</outputDirectory>
             </configuration>
           </execution>
@@ -101,25 +106,46 @@
         </configuration>
         <executions>
           <execution>
-            <!-- What mostly waits: two classes at a time. -->
             <id>default-test</id>
             <configuration>
-              <groups>beside-others</groups>
-              <forkCount>2</forkCount>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- What measures has the machine for itself. -->
-            <id>alone</id>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <excludedGroups>beside-others</excludedGroups>
+              <groups>smoke</groups>
             </configuration>
           </execution>
         </executions>
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <id>full</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- Classes that mostly wait run two at a time. -->
+                <id>default-test</id>
+                <configuration>
+                  <groups>beside-others</groups>
+                  <forkCount>2</forkCount>
+                </configuration>
+              </execution>
+              <execution>
+                <!-- Classes that measure time run alone. -->
+                <id>alone</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <excludedGroups>beside-others</excludedGroups>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -14,11 +14,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Nodes belong to a cluster only if they know its secret. */
 @Timeout(180)
+@Tag("slow")
 class ClusterSecretTest {
     private static final String NAME = "test";
     private static final byte[] FRAME = "frame".getBytes(StandardCharsets.UTF_8);

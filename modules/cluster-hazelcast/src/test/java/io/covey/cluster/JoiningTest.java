@@ -14,11 +14,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What holds for a member that comes to a cluster that is there already. */
 @Timeout(180)
+@Tag("slow")
 class JoiningTest {
     @Test
     void aMemberThatDiffersInWhatMustBeTheSameDoesNotStart() {

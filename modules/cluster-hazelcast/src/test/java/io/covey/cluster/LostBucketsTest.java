@@ -21,12 +21,14 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Partitions all of whose holders were down, while other members stayed up. */
 @Timeout(180)
+@Tag("slow")
 class LostBucketsTest {
     @TempDir
     Path disks;

@@ -15,11 +15,13 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A split that leaves some partitions with none of their copies on the larger side, in memory. */
 @Timeout(180)
+@Tag("slow")
 class SplitTest {
     @Test // [acknowledged means kept]
     void whatOnlyTheSmallerSideHadComesBackOnceAllButTheBackupsAreThere() {

@@ -14,6 +14,7 @@ import io.covey.testkit.Answers;
 import io.covey.testkit.LoopbackPorts;
 import io.covey.testkit.TestLoop;
 import io.vertx.core.VertxOptions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -31,6 +32,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 
 /** A cluster node in this process, with one shard that sends batches as a lane would. */
 final class TestMember implements ClusterListener, AutoCloseable {
@@ -310,12 +313,16 @@ final class TestMember implements ClusterListener, AutoCloseable {
     }
 
     void await(Supplier<Boolean> condition) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS);
-        while (!condition.get()) {
-            if (System.nanoTime() > deadline) {
-                throw new AssertionError("waited in vain; " + standing());
-            }
-            pause();
+        try {
+            Awaitility.await()
+                    .pollInSameThread()
+                    .dontCatchUncaughtExceptions()
+                    .pollDelay(Duration.ZERO)
+                    .pollInterval(Duration.ofMillis(10))
+                    .atMost(Duration.ofSeconds(WAIT_SECONDS))
+                    .until(condition::get);
+        } catch (ConditionTimeoutException timeout) {
+            throw new AssertionError("waited in vain; " + standing(), timeout);
         }
     }
 

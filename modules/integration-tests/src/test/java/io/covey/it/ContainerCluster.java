@@ -1,5 +1,7 @@
 package io.covey.it;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.Network.Ipam;
 import io.covey.testkit.LoopbackPorts;
@@ -165,13 +167,15 @@ final class ContainerCluster implements AutoCloseable {
     long awaitReady(int secondsMax) throws InterruptedException {
         long begun = System.nanoTime();
         for (int i = 0; i < size(); i++) {
-            while (!isReady(i)) {
-                if (System.nanoTime() - begun > TimeUnit.SECONDS.toNanos(secondsMax)) {
-                    throw new AssertionError(name(i) + " is not ready after " + secondsMax + " s");
-                }
-                TimeUnit.MILLISECONDS.sleep(100);
-            }
+            int node = i;
+            Waiting.atMost(Duration.ofSeconds(secondsMax))
+                    .alias(name(node) + " is ready")
+                    .pollInterval(Duration.ofMillis(100))
+                    .until(() -> isReady(node));
         }
+        assertThat(Duration.ofNanos(System.nanoTime() - begun))
+                .as("time until all nodes are ready")
+                .isLessThanOrEqualTo(Duration.ofSeconds(secondsMax));
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
     }
 

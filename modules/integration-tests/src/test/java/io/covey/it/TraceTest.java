@@ -18,9 +18,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** An operator follows a client and a topic through three nodes. */
 @Timeout(180)
+@ExtendWith(HealthyCluster.class)
 class TraceTest {
     private static final int NODES = 3;
     private static final int SECONDS = 8;
@@ -52,9 +54,9 @@ class TraceTest {
     }
 
     @Test
-    void wayOfMessagesAcrossNodes() throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.start(NODES)) {
-            List<Probe> probes = new ArrayList<>();
+    void wayOfMessagesAcrossNodes(ClusterProcesses cluster) throws Exception {
+        List<Probe> probes = new ArrayList<>();
+        try {
             for (int i = 0; i < NODES; i++) {
                 probes.add(cluster.probe(i, Mqtt.V5));
             }
@@ -90,6 +92,7 @@ class TraceTest {
             List<Step> all = ofTopic.get();
             assertSteps(all);
             assertThat(all).as("an operator's publish").anyMatch(step -> step.what.equals("received "));
+        } finally {
             for (Probe probe : probes) {
                 probe.close();
             }

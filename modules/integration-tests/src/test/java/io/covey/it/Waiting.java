@@ -1,10 +1,13 @@
 package io.covey.it;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 
 /** Waits for conditions, with patience for a busy machine. */
 final class Waiting {
@@ -13,13 +16,17 @@ final class Waiting {
     private Waiting() {}
 
     static void until(String what, BooleanSupplier condition) throws InterruptedException {
-        long limit = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() > limit) {
-                throw new AssertionError("not within " + PATIENCE_SECONDS + " s: " + what);
-            }
-            TimeUnit.MILLISECONDS.sleep(20);
-        }
+        atMost(Duration.ofSeconds(PATIENCE_SECONDS)).alias(what).until(condition::getAsBoolean);
+    }
+
+    /** Polls on the calling thread, because probes and browsers are not thread-safe. */
+    static ConditionFactory atMost(Duration timeout) {
+        return Awaitility.await()
+                .pollInSameThread()
+                .dontCatchUncaughtExceptions()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(20))
+                .atMost(timeout);
     }
 
     /** What may fail while a library has not noticed yet that it is connected. */
@@ -29,18 +36,18 @@ final class Waiting {
 
     /** Tries until it succeeds: throws neither an exception nor what a failed assertion throws. */
     static void untilDone(String what, Attempt attempt) throws InterruptedException {
-        long limit = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-        while (true) {
-            try {
-                attempt.run();
-                return;
-            } catch (Exception | AssertionError notYet) {
-                if (System.nanoTime() > limit) {
-                    throw new AssertionError("not within " + PATIENCE_SECONDS + " s: " + what, notYet);
-                }
-                TimeUnit.MILLISECONDS.sleep(50);
-            }
-        }
+        atMost(Duration.ofSeconds(PATIENCE_SECONDS))
+                .alias(what)
+                .pollInterval(Duration.ofMillis(50))
+                .untilAsserted(() -> {
+                    try {
+                        attempt.run();
+                    } catch (InterruptedException interrupted) {
+                        throw interrupted;
+                    } catch (Exception notYet) {
+                        throw new AssertionError(notYet); // Awaitility reports the last assertion error on timeout
+                    }
+                });
     }
 
     /** The next so many elements; fewer when they do not come. */
