@@ -1,5 +1,6 @@
 package io.covey.access;
 
+import io.covey.config.AccessKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.TextFile;
@@ -39,7 +40,7 @@ public final class AccessRules implements AccessControl {
         /** Reads the rules. Blocks. */
         static Source of(Configuration configuration) {
             List<Rule> configured = AccessRules.configured(configuration);
-            String path = configuration.text("access.file");
+            String path = configuration.get(AccessKeys.FILE);
             if (path.isEmpty()) {
                 return new Source(configured.isEmpty() ? Rules.NOT_CONFIGURED : new Rules(configured), null);
             }
@@ -49,7 +50,7 @@ public final class AccessRules implements AccessControl {
                         WatchedFile.open(
                                 Path.of(path), FILE_KIND, BYTES_MAX, (lines, file) -> read(configured, lines, file)));
             } catch (UnusableFileException mistake) {
-                throw configuration.unusable("access.file", mistake);
+                throw configuration.unusable(AccessKeys.FILE, mistake);
             }
         }
 
@@ -60,8 +61,8 @@ public final class AccessRules implements AccessControl {
 
     private AccessRules(Source source, Configuration configuration, DenialListener refusals) {
         this.source = source;
-        this.service = configuration.text("access.http.url").isEmpty() ? null : new HttpAclService(configuration);
-        this.endsRefusedPublisher = configuration.text("access.refused-publish").equals("disconnect");
+        this.service = configuration.get(AccessKeys.HTTP_URL).isEmpty() ? null : new HttpAclService(configuration);
+        this.endsRefusedPublisher = configuration.get(AccessKeys.REFUSED_PUBLISH).equals("disconnect");
         this.refusals = refusals;
     }
 
@@ -112,25 +113,25 @@ public final class AccessRules implements AccessControl {
 
     private static Rules rulesOf(Configuration configuration) {
         List<Rule> configured = configured(configuration);
-        if (!configuration.text("access.http.url").isEmpty()) {
-            HttpSettings.read(configuration, "access.http.url");
+        if (!configuration.get(AccessKeys.HTTP_URL).isEmpty()) {
+            HttpSettings.read(configuration, AccessKeys.HTTP);
         }
-        String path = configuration.text("access.file");
+        String path = configuration.get(AccessKeys.FILE);
         try {
             return path.isEmpty()
                     ? new Rules(configured)
                     : WatchedFile.read(
                             Path.of(path), FILE_KIND, BYTES_MAX, (lines, file) -> read(configured, lines, file));
         } catch (UnusableFileException mistake) {
-            throw configuration.unusable("access.file", mistake);
+            throw configuration.unusable(AccessKeys.FILE, mistake);
         }
     }
 
     private static List<Rule> configured(Configuration configuration) {
         List<Rule> rules = new ArrayList<>();
         RuleLocation begin =
-                new RuleLocation("rule ", 0, " of access.rules (" + configuration.source("access.rules") + ")");
-        for (String text : configuration.lines("access.rules")) {
+                new RuleLocation("rule ", 0, " of access.rules (" + configuration.source(AccessKeys.RULES) + ")");
+        for (String text : configuration.get(AccessKeys.RULES)) {
             rules.add(RuleParser.parse(text, begin.at(rules.size() + 1)));
         }
         return rules;

@@ -1,5 +1,6 @@
 package io.covey.access;
 
+import io.covey.config.AccessKeys;
 import io.covey.config.Configuration;
 import io.covey.outbound.HttpSettings;
 import java.io.IOException;
@@ -35,10 +36,10 @@ final class HttpAclService {
     HttpAclService(Configuration configuration) {
         service = new JsonService(
                 "access.http",
-                HttpSettings.read(configuration, "access.http.url"),
-                configuration.integer("access.http.connections"),
+                HttpSettings.read(configuration, AccessKeys.HTTP),
+                configuration.get(AccessKeys.HTTP_CONNECTIONS),
                 Map.of());
-        known = new ResponseCache<>(configuration.number("access.http.cache"));
+        known = new ResponseCache<>(configuration.get(AccessKeys.HTTP_CACHE).toSeconds());
     }
 
     /**

@@ -1,5 +1,8 @@
 package io.covey.auth;
 
+import io.covey.config.AuthKeys;
+import io.covey.config.ListenerKeys;
+import io.covey.config.Key;
 import io.covey.access.AccessControl;
 import io.covey.access.JsonService;
 import io.covey.config.Configuration;
@@ -22,10 +25,6 @@ import org.slf4j.LoggerFactory;
 /** The {@code auth} section of the configuration: the authentication providers and their order. */
 public final class AuthSettings {
     private static final Logger LOG = LoggerFactory.getLogger(AuthSettings.class);
-
-    private static final String CHAIN = "auth.chain";
-    private static final String BIND_SESSIONS = "auth.bind-sessions";
-    private static final String DATABASE = "auth.sql.url";
 
     private final Configuration configuration;
     private final List<Method> chain;
@@ -56,27 +55,27 @@ public final class AuthSettings {
         this.configuration = configuration;
         this.passwords = Map.copyOf(passwords);
         this.chain = chain();
-        boolean isDefault = "default".equals(configuration.source("auth.allow-anonymous"));
-        this.allowAnonymous = configuration.isOn("auth.allow-anonymous") && (passwords.isEmpty() || !isDefault);
+        boolean isDefault = "default".equals(configuration.source(AuthKeys.ALLOW_ANONYMOUS));
+        this.allowAnonymous = configuration.get(AuthKeys.ALLOW_ANONYMOUS) && (passwords.isEmpty() || !isDefault);
         if (chain.isEmpty() && passwords.isEmpty() && !allowAnonymous) {
             throw new ConfigurationException("auth.allow-anonymous: 'false' (from "
-                    + configuration.source("auth.allow-anonymous")
+                    + configuration.source(AuthKeys.ALLOW_ANONYMOUS)
                     + ") is not allowed without auth.password-file or another way to log in, since no client could"
                     + " connect; set auth.password-file");
         }
-        if (chain.isEmpty() && passwords.isEmpty() && configuration.isOn(BIND_SESSIONS)) {
+        if (chain.isEmpty() && passwords.isEmpty() && configuration.get(AuthKeys.BIND_SESSIONS)) {
             throw configuration.notAllowed(
-                    BIND_SESSIONS,
+                    AuthKeys.BIND_SESSIONS,
                     "true",
                     "false, unless an authentication method such as auth.password-file identifies users");
         }
         tokenSettings();
-        if (has("auth.http.url")) {
-            HttpSettings.read(configuration, "auth.http.url");
+        if (has(AuthKeys.HTTP_URL)) {
+            HttpSettings.read(configuration, AuthKeys.HTTP);
         }
-        if (has(DATABASE)) {
-            JdbcSettings.read(configuration, "auth.sql");
-            SqlQuery.of(configuration, "auth.sql.query");
+        if (has(AuthKeys.SQL_URL)) {
+            JdbcSettings.read(configuration);
+            SqlQuery.of(configuration, AuthKeys.SQL_QUERY);
             rulesQuery();
         }
     }
@@ -102,7 +101,7 @@ public final class AuthSettings {
                 there.add(method);
             }
         }
-        List<String> asked = configuration.list(CHAIN);
+        List<String> asked = configuration.get(AuthKeys.CHAIN);
         if (asked.isEmpty()) {
             return List.copyOf(there);
         }
@@ -132,28 +131,28 @@ public final class AuthSettings {
     }
 
     private ConfigurationException mistake(String what) {
-        return new ConfigurationException(CHAIN + ": " + what + " (from " + configuration.source(CHAIN) + ")");
+        return new ConfigurationException(AuthKeys.CHAIN + ": " + what + " (from " + configuration.source(AuthKeys.CHAIN) + ")");
     }
 
     private boolean isSet(Method method) {
         return switch (method) {
             case CERTIFICATE -> !listenersThatNameUsers().isEmpty();
-            case SIGNATURE -> has("auth.signature-file");
-            case JWT -> has("auth.jwt.key-file") || has("auth.jwt.jwks-url");
-            case PASSWORD_FILE -> has("auth.password-file");
-            case SQL -> has(DATABASE);
-            case HTTP -> has("auth.http.url");
+            case SIGNATURE -> has(AuthKeys.SIGNATURE_FILE);
+            case JWT -> has(AuthKeys.JWT_KEY_FILE) || has(AuthKeys.JWT_JWKS_URL);
+            case PASSWORD_FILE -> has(AuthKeys.PASSWORD_FILE);
+            case SQL -> has(AuthKeys.SQL_URL);
+            case HTTP -> has(AuthKeys.HTTP_URL);
         };
     }
 
-    private boolean has(String key) {
+    private boolean has(Key<String> key) {
         return !configuration.text(key).isEmpty();
     }
 
     private Set<String> listenersThatNameUsers() {
         return configuration.listeners().stream()
                 .map(Configuration.Listener::name)
-                .filter(name -> namesUsers(configuration.text("listeners." + name + ".certificate-identity")))
+                .filter(name -> namesUsers(configuration.get(ListenerKeys.CERTIFICATE_IDENTITY.named(name))))
                 .collect(Collectors.toSet());
     }
 
@@ -162,64 +161,64 @@ public final class AuthSettings {
     }
 
     private JwtAuthProvider.Settings tokenSettings() {
-        if (has("auth.jwt.key-file") && has("auth.jwt.jwks-url")) {
+        if (has(AuthKeys.JWT_KEY_FILE) && has(AuthKeys.JWT_JWKS_URL)) {
             throw new ConfigurationException(
                     "auth.jwt.jwks-url: not allowed beside auth.jwt.key-file; set one of them");
         }
-        if (has("auth.jwt.jwks-url")) {
-            HttpSettings.read(configuration, "auth.jwt.jwks-url");
+        if (has(AuthKeys.JWT_JWKS_URL)) {
+            HttpSettings.read(configuration, AuthKeys.JWKS);
         }
         return new JwtAuthProvider.Settings(
-                configuration.text("auth.jwt.from").equals("user-name"),
-                configuration.text("auth.jwt.user-claim"),
+                configuration.get(AuthKeys.JWT_FROM).equals("user-name"),
+                configuration.get(AuthKeys.JWT_USER_CLAIM),
                 claimRules());
     }
 
     private List<ClaimRule> claimRules() {
         List<ClaimRule> rules = new ArrayList<>();
-        requireClaim("iss", "auth.jwt.issuer", rules);
-        requireClaim("aud", "auth.jwt.audience", rules);
-        rules.addAll(ClaimRule.parse(configuration.list("auth.jwt.claims"), "auth.jwt.claims"));
+        requireClaim("iss", AuthKeys.JWT_ISSUER, rules);
+        requireClaim("aud", AuthKeys.JWT_AUDIENCE, rules);
+        rules.addAll(ClaimRule.parse(configuration.get(AuthKeys.JWT_CLAIMS), AuthKeys.JWT_CLAIMS.name()));
         return List.copyOf(rules);
     }
 
-    private void requireClaim(String claim, String key, List<ClaimRule> rules) {
-        List<String> accepted = configuration.list(key);
+    private void requireClaim(String claim, Key<List<String>> key, List<ClaimRule> rules) {
+        List<String> accepted = configuration.get(key);
         if (!accepted.isEmpty()) {
-            rules.add(new ClaimRule(claim, key, accepted));
+            rules.add(new ClaimRule(claim, key.name(), accepted));
         }
     }
 
     /** Returns whether tokens that an identity provider issued for other applications are accepted. */
     boolean acceptsAnyAudience() {
-        return has("auth.jwt.jwks-url") && claimRules().stream().noneMatch(ClaimRule::checksAudience);
+        return has(AuthKeys.JWT_JWKS_URL) && claimRules().stream().noneMatch(ClaimRule::checksAudience);
     }
 
     private HttpAuthProvider service() {
         HttpAuthProvider.Dialect dialect = HttpAuthProvider.Dialect.valueOf(
-                configuration.text("auth.http.request").toUpperCase(Locale.ROOT));
+                configuration.get(AuthKeys.HTTP_REQUEST).toUpperCase(Locale.ROOT));
         boolean isWebhook = dialect == HttpAuthProvider.Dialect.VERNEMQ;
         JsonService service = new JsonService(
                 "auth.http",
-                HttpSettings.read(configuration, "auth.http.url"),
-                configuration.integer("auth.http.connections"),
+                HttpSettings.read(configuration, AuthKeys.HTTP),
+                configuration.get(AuthKeys.HTTP_CONNECTIONS),
                 isWebhook ? Map.of("vernemq-hook", "auth_on_register") : Map.of());
-        return new HttpAuthProvider(service, dialect, configuration.integer("auth.http.cache"));
+        return new HttpAuthProvider(service, dialect, configuration.seconds(AuthKeys.HTTP_CACHE));
     }
 
     private @Nullable SqlQuery rulesQuery() {
-        String key = "auth.sql.rules-query";
+        Key<String> key = AuthKeys.SQL_RULES_QUERY;
         return has(key) ? SqlQuery.of(configuration, key) : null;
     }
 
     /** Validates all files. Makes no network calls. */
     public void check() {
-        check("auth.password-file", () -> PasswordFile.read(path("auth.password-file")));
-        check("auth.signature-file", () -> SignatureKeys.read(path("auth.signature-file")));
-        check("auth.jwt.key-file", () -> JwtKeys.read(path("auth.jwt.key-file")));
+        check(AuthKeys.PASSWORD_FILE, () -> PasswordFile.read(path(AuthKeys.PASSWORD_FILE)));
+        check(AuthKeys.SIGNATURE_FILE, () -> SignatureKeys.read(path(AuthKeys.SIGNATURE_FILE)));
+        check(AuthKeys.JWT_KEY_FILE, () -> JwtKeys.read(path(AuthKeys.JWT_KEY_FILE)));
     }
 
-    private void check(String key, Reading<?> reading) {
+    private void check(Key<String> key, Reading<?> reading) {
         if (has(key)) {
             opened(key, reading);
         }
@@ -229,7 +228,7 @@ public final class AuthSettings {
         T read() throws UnusableFileException;
     }
 
-    private <T> T opened(String key, Reading<T> reading) {
+    private <T> T opened(Key<String> key, Reading<T> reading) {
         try {
             return reading.read();
         } catch (UnusableFileException mistake) {
@@ -244,7 +243,7 @@ public final class AuthSettings {
 
     /** Starts all providers with a password cache that may be shared with other nodes. */
     public AuthenticatorChain open(AccessControl access, VerifiedPasswordCache verified) {
-        AuthThreadPool threads = new AuthThreadPool(passwordThreads(), configuration.integer("auth.password-waiting"));
+        AuthThreadPool threads = new AuthThreadPool(passwordThreads(), configuration.get(AuthKeys.PASSWORD_WAITING));
         if (acceptsAnyAudience()) {
             LOG.warn(
                     "auth.jwt.jwks-url is set without an audience check: any token that the identity provider signs, even for another application or tenant, authenticates a client; set auth.jwt.audience and auth.jwt.issuer");
@@ -262,11 +261,11 @@ public final class AuthSettings {
             access.close();
             throw invalid;
         }
-        return new AuthenticatorChain(methods, allowAnonymous, configuration.isOn(BIND_SESSIONS), access, threads);
+        return new AuthenticatorChain(methods, allowAnonymous, configuration.get(AuthKeys.BIND_SESSIONS), access, threads);
     }
 
     private int passwordThreads() {
-        int asked = configuration.integer("auth.password-threads");
+        int asked = configuration.get(AuthKeys.PASSWORD_THREADS);
         return asked > 0 ? asked : Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
     }
 
@@ -274,34 +273,34 @@ public final class AuthSettings {
         return switch (method) {
             case CERTIFICATE -> new CertificateAuthProvider(listenersThatNameUsers());
             case SIGNATURE ->
-                opened("auth.signature-file", () -> SignatureAuthProvider.open(path("auth.signature-file")));
+                opened(AuthKeys.SIGNATURE_FILE, () -> SignatureAuthProvider.open(path(AuthKeys.SIGNATURE_FILE)));
             case JWT -> new JwtAuthProvider(keys(), tokenSettings(), threads);
             case PASSWORD_FILE ->
                 opened(
-                        "auth.password-file",
-                        () -> PasswordFileAuthProvider.open(path("auth.password-file"), threads, verified, isLast));
+                        AuthKeys.PASSWORD_FILE,
+                        () -> PasswordFileAuthProvider.open(path(AuthKeys.PASSWORD_FILE), threads, verified, isLast));
             case SQL ->
                 new SqlAuthProvider(
-                        new Database(JdbcSettings.read(configuration, "auth.sql")),
+                        new Database(JdbcSettings.read(configuration)),
                         verified,
                         new SqlAuthProvider.Settings(
-                                SqlQuery.of(configuration, "auth.sql.query"),
+                                SqlQuery.of(configuration, AuthKeys.SQL_QUERY),
                                 rulesQuery(),
-                                configuration.integer("auth.sql.connections"),
+                                configuration.get(AuthKeys.SQL_CONNECTIONS),
                                 passwordThreads(),
-                                configuration.integer("auth.sql.cache"),
+                                configuration.seconds(AuthKeys.SQL_CACHE),
                                 isLast));
             case HTTP -> service();
         };
     }
 
     private JwtKeySource keys() {
-        return has("auth.jwt.jwks-url")
-                ? new JwksKeySource(HttpSettings.read(configuration, "auth.jwt.jwks-url"))
-                : opened("auth.jwt.key-file", () -> JwtKeySource.file(path("auth.jwt.key-file")));
+        return has(AuthKeys.JWT_JWKS_URL)
+                ? new JwksKeySource(HttpSettings.read(configuration, AuthKeys.JWKS))
+                : opened(AuthKeys.JWT_KEY_FILE, () -> JwtKeySource.file(path(AuthKeys.JWT_KEY_FILE)));
     }
 
-    private Path path(String key) {
+    private Path path(Key<String> key) {
         return Path.of(configuration.text(key));
     }
 }

@@ -1,5 +1,6 @@
 package io.covey.auth;
 
+import io.covey.config.Key;
 import io.covey.access.CertificateAttributes;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
@@ -39,7 +40,7 @@ record SqlQuery(String text, List<String> placeholders) {
      *
      * @throws ConfigurationException if it is invalid
      */
-    static SqlQuery of(Configuration configuration, String key) {
+    static SqlQuery of(Configuration configuration, Key<String> key) {
         String written = configuration.text(key);
         StringBuilder text = new StringBuilder();
         List<String> placeholders = new ArrayList<>();
@@ -71,7 +72,7 @@ record SqlQuery(String text, List<String> placeholders) {
         return new SqlQuery(text.toString(), List.copyOf(placeholders));
     }
 
-    private static String name(Matcher placeholder, Configuration configuration, String key) {
+    private static String name(Matcher placeholder, Configuration configuration, Key<String> key) {
         if (placeholder.group(1) != null) {
             return placeholder.group(1);
         }

@@ -1,5 +1,6 @@
 package io.covey.auth;
 
+import io.covey.config.AuthKeys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
@@ -82,7 +83,7 @@ class PublishedKeysTest {
 
     private void open() {
         HttpSettings settings =
-                HttpSettings.read(ConfigurationLoader.load(null, Map.of(), List.of(url())), "auth.jwt.jwks-url");
+                HttpSettings.read(ConfigurationLoader.load(null, Map.of(), List.of(url())), AuthKeys.JWKS);
         tokens = new JwtAuthProvider(
                 new JwksKeySource(settings, 0), new JwtAuthProvider.Settings(false, "sub", List.of()), threads);
     }

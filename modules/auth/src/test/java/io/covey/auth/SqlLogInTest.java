@@ -1,5 +1,6 @@
 package io.covey.auth;
 
+import io.covey.config.AuthKeys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.config.Configuration;
@@ -70,13 +71,13 @@ class SqlLogInTest {
         Configuration configuration = ConfigurationLoader.load(null, Map.of(), List.of(assignments));
         SqlAuthProvider logIn = new SqlAuthProvider(
                 new Database(new JdbcSettings(
-                        url + ";IFEXISTS=TRUE", "", configuration.secret("auth.sql.password"), 2, 9_000)),
+                        url + ";IFEXISTS=TRUE", "", configuration.get(AuthKeys.SQL_PASSWORD), 2, 9_000)),
                 verified,
                 new SqlAuthProvider.Settings(
-                        SqlQuery.of(configuration, "auth.sql.query"),
+                        SqlQuery.of(configuration, AuthKeys.SQL_QUERY),
                         configuration.text("auth.sql.rules-query").isEmpty()
                                 ? null
-                                : SqlQuery.of(configuration, "auth.sql.rules-query"),
+                                : SqlQuery.of(configuration, AuthKeys.SQL_RULES_QUERY),
                         2,
                         1,
                         cacheSeconds,

@@ -1,5 +1,6 @@
 package io.covey.auth;
 
+import io.covey.config.AuthKeys;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,7 +16,7 @@ class SqlQueryTest {
     private static final String KEY = "auth.sql.query";
 
     private static SqlQuery read(String query) {
-        return SqlQuery.of(ConfigurationLoader.load(null, Map.of(), List.of(KEY + "=" + query)), KEY);
+        return SqlQuery.of(ConfigurationLoader.load(null, Map.of(), List.of(KEY + "=" + query)), AuthKeys.SQL_QUERY);
     }
 
     @ParameterizedTest

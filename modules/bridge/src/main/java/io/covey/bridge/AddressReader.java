@@ -1,5 +1,7 @@
 package io.covey.bridge;
 
+import io.covey.config.BridgeKeys;
+import io.covey.config.Key;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.tls.CertificateException;
@@ -36,17 +38,17 @@ final class AddressReader {
     private static final int SECURE_PORT = 8883;
 
     private final Configuration configuration;
-    private final String prefix;
+    private final String name;
 
-    /** @param prefix of the bridge's keys, with a dot at its end */
-    AddressReader(Configuration configuration, String prefix) {
-        this.configuration = configuration;
-        this.prefix = prefix;
+    /** @param name the name of the bridge */
+AddressReader(Configuration configuration, String name) {
+this.configuration = configuration;
+this.name = name;
     }
 
     /** @param given a key that the operator has set */
     List<RemoteAddress> read(String given) {
-        String key = prefix + "address";
+        Key<List<String>> key = BridgeKeys.ADDRESS.named(name);
         List<String> written = Pattern.compile("[,;\\s]+")
                 .splitAsStream(configuration.text(key))
                 .filter(address -> !address.isEmpty())
@@ -73,29 +75,29 @@ final class AddressReader {
 
     private boolean isSecure(String address) {
         String scheme = scheme(address);
-        return scheme.isEmpty() ? configuration.isOn(prefix + "tls") : SECURE.contains(scheme);
+        return scheme.isEmpty() ? configuration.get(BridgeKeys.TLS.named(name)) : SECURE.contains(scheme);
     }
 
-    private RemoteAddress address(String key, String written, @Nullable RemoteTls tls) {
+    private RemoteAddress address(Key<?> key, String written, @Nullable RemoteTls tls) {
         int at = written.lastIndexOf('@');
         if (at >= 0) {
             throw configuration.notAllowed(
                     key,
                     "****" + written.substring(at),
-                    "it without user and password; " + prefix + "user-name and " + prefix + "password take those");
+                    "it without user and password; " + BridgeKeys.USER_NAME.named(name) + " and " + BridgeKeys.PASSWORD.named(name) + " take those");
         }
         Matcher parts = ADDRESS.matcher(written);
         String scheme = scheme(written);
         if (!parts.matches() || !scheme.isEmpty() && !PLAIN.contains(scheme) && !SECURE.contains(scheme)) {
             throw configuration.notAllowed(key, written, ALLOWED);
         }
-        if (PLAIN.contains(scheme) && configuration.isOn(prefix + "tls")) {
+        if (PLAIN.contains(scheme) && configuration.get(BridgeKeys.TLS.named(name))) {
             // Somebody who turns TLS on must not get a connection that anybody can read.
             throw configuration.notAllowed(
                     key,
                     written,
-                    "mqtts:// or no scheme while " + prefix + "tls is true (from "
-                            + configuration.source(prefix + "tls") + ")");
+                    "mqtts:// or no scheme while " + BridgeKeys.TLS.named(name) + " is true (from "
+                            + configuration.source(BridgeKeys.TLS.named(name)) + ")");
         }
         String digits = parts.group("port");
         int port = digits != null ? Integer.parseInt(digits) : tls != null ? SECURE_PORT : PLAIN_PORT;
@@ -107,37 +109,36 @@ final class AddressReader {
     }
 
     private void refuseFilesWithoutTls() {
-        for (String property : List.of("ca-file", "certificate-file", "key-file")) {
-            String file = configuration.text(prefix + property);
-            if (!file.isEmpty()) {
-                throw new ConfigurationException(prefix + property + ": '" + file + "' (from "
-                        + configuration.source(prefix + property) + ") is not allowed without TLS; set " + prefix
-                        + "tls to true");
+        for (Key<String> template : List.of(BridgeKeys.CA_FILE, BridgeKeys.CERTIFICATE_FILE, BridgeKeys.KEY_FILE)) {
+Key<String> key = template.named(name);
+String file = configuration.get(key);
+if (!file.isEmpty()) {
+throw new ConfigurationException(key + ": '" + file + "' (from " + configuration.source(key) + ") is not allowed without TLS; set " + BridgeKeys.TLS.named(name) + " to true");
             }
         }
     }
 
     private RemoteTls tls() {
-        return new RemoteTls(authorities(), certificate(), configuration.isOn(prefix + "verify-host"));
+        return new RemoteTls(authorities(), certificate(), configuration.get(BridgeKeys.VERIFY_HOST.named(name)));
     }
 
     private @Nullable RemoteTrustManager authorities() {
-        String file = configuration.text(prefix + "ca-file");
+        String file = configuration.get(BridgeKeys.CA_FILE.named(name));
         try {
             return file.isEmpty() ? null : RemoteTrustManager.read(Path.of(file));
         } catch (CertificateException mistake) {
-            throw configuration.unusable(prefix + "ca-file", mistake);
+            throw configuration.unusable(BridgeKeys.CA_FILE.named(name), mistake);
         }
     }
 
     private @Nullable ClientCertificate certificate() {
-        String certificate = configuration.text(prefix + "certificate-file");
-        String key = configuration.text(prefix + "key-file");
+        String certificate = configuration.get(BridgeKeys.CERTIFICATE_FILE.named(name));
+        String key = configuration.get(BridgeKeys.KEY_FILE.named(name));
         if (certificate.isEmpty()) {
             if (!key.isEmpty()) {
                 throw new ConfigurationException(
-                        prefix + "key-file: '" + key + "' (from " + configuration.source(prefix + "key-file")
-                                + ") is not allowed without " + prefix + "certificate-file");
+                        BridgeKeys.KEY_FILE.named(name) + ": '" + key + "' (from " + configuration.source(BridgeKeys.KEY_FILE.named(name))
+                                + ") is not allowed without " + BridgeKeys.CERTIFICATE_FILE.named(name));
             }
             return null;
         }
@@ -145,10 +146,10 @@ final class AddressReader {
             return ClientCertificate.read(new CertificateFiles(
                     Path.of(certificate),
                     key.isEmpty() ? null : Path.of(key),
-                    configuration.text(prefix + "key-password")));
+                    configuration.text(BridgeKeys.KEY_PASSWORD.named(name))));
         } catch (CertificateException mistake) {
             boolean ofKey = mistake.isOfKeyFile() && !key.isEmpty();
-            throw configuration.unusable(prefix + (ofKey ? "key-file" : "certificate-file"), mistake);
+            throw configuration.unusable((ofKey ? BridgeKeys.KEY_FILE : BridgeKeys.CERTIFICATE_FILE).named(name), mistake);
         }
     }
 }

@@ -1,5 +1,9 @@
 package io.covey.bridge;
 
+import io.covey.config.BridgeKeys;
+import io.covey.config.MqttKeys;
+import io.covey.config.ClusterKeys;
+import io.covey.config.Key;
 import io.covey.bucket.QueueLimits;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
@@ -8,6 +12,7 @@ import io.covey.protocol.QoS;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the settings of one bridge from the configuration. */
@@ -28,87 +33,83 @@ final class BridgeReader {
         this.formation = formation;
     }
 
-    private String key(String property) {
-        return "bridges." + name + "." + property;
-    }
+    private <T> Key<T> key(Key<T> template) { return template.named(name); }
 
-    private String text(String property) {
-        return configuration.text(key(property));
-    }
+private <T> T get(Key<T> template) { return configuration.get(key(template)); }
 
-    private int integer(String property) {
-        return configuration.integer(key(property));
-    }
+private String text(Key<?> template) { return configuration.text(key(template)); }
 
-    BridgeSettings read() {
+private int seconds(Key<Duration> template) { return configuration.seconds(key(template)); }
+
+BridgeSettings read() {
         ProtocolVersion version = version();
-        int retryMin = integer("retry-min");
-        if (integer("retry-max") < retryMin) {
+        int retryMin = seconds(BridgeKeys.RETRY_MIN);
+        if (seconds(BridgeKeys.RETRY_MAX) < retryMin) {
             throw configuration.notAllowed(
-                    key("retry-max"),
-                    text("retry-max"),
-                    "at least the " + retryMin + " seconds of " + key("retry-min"));
+                    key(BridgeKeys.RETRY_MAX),
+                    text(BridgeKeys.RETRY_MAX),
+                    "at least the " + retryMin + " seconds of " + key(BridgeKeys.RETRY_MIN));
         }
         return new BridgeSettings(
                 name,
                 new BridgeSettings.Remote(
-                        new AddressReader(configuration, "bridges." + name + ".").read(given()),
-                        text("address-order").equals("round-robin"),
+                        new AddressReader(configuration, name).read(given()),
+                        get(BridgeKeys.ADDRESS_ORDER).equals("round-robin"),
                         version,
                         retryMin,
-                        integer("retry-max")),
+                        seconds(BridgeKeys.RETRY_MAX)),
                 session(version),
-                new TopicRuleReader(configuration, key("topics")).read(given()),
+                new TopicRuleReader(configuration, key(BridgeKeys.TOPICS)).read(given()),
                 new BridgeSettings.Retained(
-                        !text("retained-conflict").equals("not-compared"),
-                        text("retained-conflict").equals("remote"),
-                        configuration.isOn(key("send-retain"))),
+                        !get(BridgeKeys.RETAINED_CONFLICT).equals("not-compared"),
+                        get(BridgeKeys.RETAINED_CONFLICT).equals("remote"),
+                        get(BridgeKeys.SEND_RETAIN)),
                 queue(),
                 new BridgeSettings.Limits(
-                        integer("max-packet-size"),
-                        QoS.of(integer("max-qos")),
-                        integer("message-rate"),
-                        integer("ack-timeout")));
+                        get(BridgeKeys.MAX_PACKET_SIZE),
+                        QoS.of(get(BridgeKeys.MAX_QOS)),
+                        get(BridgeKeys.MESSAGE_RATE),
+                        seconds(BridgeKeys.ACK_TIMEOUT)));
     }
 
     private QueueLimits queue() {
-        long bytes = configuration.number(key("queue-bytes"));
-        long bucketBytes = configuration.number("mqtt.bucket.bytes");
+        long bytes = get(BridgeKeys.QUEUE_BYTES);
+        long bucketBytes = configuration.get(MqttKeys.BUCKET_BYTES);
         if (bytes > bucketBytes) {
             throw configuration.notAllowed(
-                    key("queue-bytes"),
-                    text("queue-bytes"),
+                    key(BridgeKeys.QUEUE_BYTES),
+                    text(BridgeKeys.QUEUE_BYTES),
                     "at most the " + bucketBytes + " bytes of mqtt.bucket.bytes, of which the queue is a part");
         }
-        return new QueueLimits(integer("queue-messages"), bytes, configuration.number(key("queue-expiry")));
+        return new QueueLimits(get(BridgeKeys.QUEUE_MESSAGES), bytes, get(BridgeKeys.QUEUE_EXPIRY).toSeconds());
     }
 
     private @Nullable ProtocolVersion version() {
-        return switch (text("protocol")) {
+        return switch (get(BridgeKeys.PROTOCOL)) {
             case "auto" -> null;
             case "5", "5.0", "mqttv50" -> ProtocolVersion.V5;
             case "3.1.1", "mqttv311" -> ProtocolVersion.V3_1_1;
             case "3.1", "mqttv31" -> ProtocolVersion.V3_1;
-            default -> throw new IllegalStateException("no version is known as " + text("protocol"));
+            default -> throw new IllegalStateException("no version is known as " + get(BridgeKeys.PROTOCOL));
         };
     }
 
     private BridgeSettings.Session session(@Nullable ProtocolVersion version) {
-        if (!text("password").isEmpty() && text("user-name").isEmpty() && version != ProtocolVersion.V5) {
-            throw new ConfigurationException(key("password") + ": a password (from "
-                    + configuration.source(key("password")) + ") is not allowed without " + key("user-name")
-                    + " before MQTT 5.0; set that, or " + key("protocol") + " to 5"); // [MQTT311-3.1.2-22]
+        if (!text(BridgeKeys.PASSWORD).isEmpty() && get(BridgeKeys.USER_NAME).isEmpty() && version != ProtocolVersion.V5) {
+            throw new ConfigurationException(key(BridgeKeys.PASSWORD) + ": a password (from "
+                    + configuration.source(key(BridgeKeys.PASSWORD)) + ") is not allowed without " + key(BridgeKeys.USER_NAME)
+                    + " before MQTT 5.0; set that, or " + key(BridgeKeys.PROTOCOL) + " to 5"); // [MQTT311-3.1.2-22]
         }
-        String clientId = text("client-id");
+        String clientId = get(BridgeKeys.CLIENT_ID);
         return new BridgeSettings.Session(
                 clientId.isEmpty() ? defaultClientId() : clientId,
-                text("user-name"),
-                new Password(configuration.secret(key("password"))),
-                integer("keep-alive"),
-                configuration.isOn(key("clean-start")),
-                configuration.number(key("session-expiry")),
-                integer("receive-maximum"),
-                integer("max-inflight"));
+                get(BridgeKeys.USER_NAME),
+                new Password(get(BridgeKeys.PASSWORD)),
+                seconds(BridgeKeys.KEEP_ALIVE),
+                get(BridgeKeys.CLEAN_START),
+                get(BridgeKeys.SESSION_EXPIRY).toSeconds(),
+                get(BridgeKeys.RECEIVE_MAXIMUM),
+                get(BridgeKeys.MAX_INFLIGHT));
     }
 
     /**
@@ -116,11 +117,11 @@ final class BridgeReader {
      * operators with several sites have the same configuration everywhere.
      */
     private String defaultClientId() {
-        String cluster = configuration.text("cluster.name");
+        String cluster = configuration.get(ClusterKeys.NAME);
         if (!formation.isEmpty()) {
             return cluster + "-" + name + "-" + formation.substring(0, Math.min(FORMATION_LENGTH, formation.length()));
         }
-        return (configuration.isOn("cluster.enabled") ? cluster : hostName(cluster)) + "-" + name;
+        return (configuration.get(ClusterKeys.ENABLED) ? cluster : hostName(cluster)) + "-" + name;
     }
 
     private static String hostName(String otherwise) {

@@ -1,5 +1,6 @@
 package io.covey.bridge;
 
+import io.covey.config.BridgeKeys;
 import io.covey.bucket.QueueLimits;
 import io.covey.config.Configuration;
 import io.covey.protocol.ProtocolVersion;
@@ -107,7 +108,7 @@ public record BridgeSettings(
     public static List<BridgeSettings> all(Configuration configuration, String formation) {
         List<BridgeSettings> bridges = new ArrayList<>();
         for (String name : configuration.names("bridges")) {
-            if (configuration.isOn("bridges." + name + ".enabled")) {
+            if (configuration.get(BridgeKeys.ENABLED.named(name))) {
                 BridgeSettings bridge = new BridgeReader(configuration, name, formation).read();
                 for (BridgeSettings other : bridges) {
                     refuseSameSession(configuration, bridge, other);
@@ -123,7 +124,7 @@ public record BridgeSettings(
         boolean sameBroker = bridge.remote.addresses.stream().anyMatch(other.remote.addresses::contains);
         if (sameBroker && bridge.session.clientId.equals(other.session.clientId)) {
             throw configuration.notAllowed(
-                    "bridges." + bridge.name + ".client-id",
+                    BridgeKeys.CLIENT_ID.named(bridge.name),
                     bridge.session.clientId,
                     "another one than bridges." + other.name + " has at the same broker");
         }

@@ -1,5 +1,6 @@
 package io.covey.bridge;
 
+import io.covey.config.Key;
 import io.covey.bridge.TopicRule.Direction;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
@@ -33,9 +34,9 @@ final class TopicRuleReader {
     private static final String ANY = "\u0001";
 
     private final Configuration configuration;
-    private final String key;
+    private final Key<List<String>> key;
 
-    TopicRuleReader(Configuration configuration, String key) {
+    TopicRuleReader(Configuration configuration, Key<List<String>> key) {
         this.configuration = configuration;
         this.key = key;
     }
@@ -43,7 +44,7 @@ final class TopicRuleReader {
     /** @param given a key that the operator has set */
     List<TopicRule> read(String given) {
         List<TopicRule> rules = new ArrayList<>();
-        List<String> lines = configuration.lines(key);
+        List<String> lines = configuration.get(key);
         for (String line : lines) {
             TopicRule rule = rule(line);
             for (int earlier = 0; earlier < rules.size(); earlier++) {

@@ -1,5 +1,6 @@
 package io.covey.bridge;
 
+import io.covey.config.BridgeKeys;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -29,7 +30,7 @@ class TopicRuleReaderTest {
     }
 
     private static List<TopicRule> read(Configuration configuration) {
-        return new TopicRuleReader(configuration, KEY).read("");
+        return new TopicRuleReader(configuration, BridgeKeys.TOPICS.named("plant")).read("");
     }
 
     private Configuration file(String topics) throws Exception {

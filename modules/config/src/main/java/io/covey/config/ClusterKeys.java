@@ -1,146 +1,119 @@
 package io.covey.config;
 
+import java.time.Duration;
 import java.util.List;
 
-/** Cluster and storage. */
-final class ClusterKeys {
-    static final List<Setting> ALL = List.of(
-            Setting.onOff("cluster.enabled", false, "whether this node belongs to a cluster")
-                    .knownAs("", "cluster/enabled", ""),
-            Setting.text("cluster.name", "covey", "nodes with the same name form a cluster")
-                    .knownAs("cluster.name", "", ""),
-            Setting.secret(
-                            "cluster.secret",
-                            "",
-                            "what all nodes of the cluster know and nobody else, 16 characters or more; empty: whoever reaches the"
-                                    + " cluster's ports and knows its name belongs to it")
-                    .knownAs("node.cookie", "", "")
-                    .inVerneMq("distributed_cookie"),
-            Setting.secret(
-                    "cluster.former-secret",
-                    "",
-                    "the secret before cluster.secret, which is accepted as well while nodes change over one by one"),
-            Setting.onOff(
-                    "cluster.secret-required",
-                    true,
-                    "with cluster.secret: whether nodes without it are refused; false only while a running cluster changes over to a"
-                            + " secret"),
-            Setting.host("cluster.host", "127.0.0.1", "address at which the other nodes reach this node")
-                    .knownAs("node.name", "cluster/transport/tcp/bind-address", "")
-                    .inVerneMq("listener.vmq.clustering"),
-            Setting.port("cluster.port", 5701L, "Hazelcast's port").knownAs("", "cluster/transport/tcp/bind-port", ""),
-            Setting.port("cluster.event-bus-port", 5702L, "the event bus's port"),
-            Setting.path(
-                    "cluster.event-bus.certificate-file",
-                    "",
-                    "certificate by which the nodes know each other on the event bus, which then speaks TLS: PEM, with the certificates"
-                            + " that lead to the authority, or PKCS#12; all nodes need one; empty: no TLS"),
-            Setting.path(
-                    "cluster.event-bus.key-file",
-                    "",
-                    "private key for that certificate, as PEM; empty: the key is in the file of the certificate"),
-            Setting.secret("cluster.event-bus.key-password", "", "password of that key or PKCS#12 file"),
-            Setting.path(
-                    "cluster.event-bus.ca-file",
-                    "",
-                    "authorities of the nodes' certificates, as PEM; whoever has a certificate of theirs can send to the event bus, so"
-                            + " they should be the cluster's own"),
-            Setting.list(
-                            "cluster.members",
-                            "",
-                            "host:port of every node, this one included; host names are looked up anew at each use")
-                    .knownAs("cluster.static.seeds", "cluster/discovery/static/node", ""),
-            Setting.list(
-                            "cluster.dns",
-                            "",
-                            "DNS names whose addresses are all nodes, such as that of a headless service; with :port if that is"
-                                    + " not cluster.port; in addition to cluster.members or instead of them")
-                    .knownAs("cluster.dns.name", "cluster/discovery/dns/service", ""),
-            Setting.number("cluster.backup-count", 1L, 0, 6, "", "copies of each session in addition to the owner's")
-                    .knownAs("durable_storage.messages.replication_factor", "cluster/replication/replica-count", ""),
-            Setting.number(
-                    "cluster.minimum-members",
-                    0L,
-                    0,
-                    100,
-                    "",
-                    "how many nodes must be connected to serve clients; 0: more than half of cluster.members; with cluster.dns it"
-                            + " must be set, to more than half of the nodes"),
-            Setting.number(
-                    "cluster.recovery-members",
-                    0L,
-                    0,
-                    100,
-                    "",
-                    "after all nodes were down: how many must be back before they continue from their disks; 0: all."
-                            + " Loses data if more than cluster.backup-count nodes are missing"),
-            Setting.number(
-                            "cluster.partitions",
-                            0L,
-                            0,
-                            4096,
-                            "",
-                            "into how many parts the cluster divides its data; never changes; 0: the default")
-                    .knownAs("durable_storage.messages.n_shards", "", ""),
-            Setting.number(
-                    "cluster.lease",
-                    5000L,
-                    2000,
-                    8000,
-                    "milliseconds",
-                    "how long a node that is cut off still serves clients; the same on all nodes"),
-            Setting.number(
-                    "cluster.drain-on-stop",
-                    0L,
-                    0,
-                    86_400,
-                    "seconds",
-                    "how long a node that is told to stop (SIGTERM) may take to be drained first, so that the cluster counts without it;"
-                            + " 0: it stops and is expected back"),
-            Setting.number(
-                    "batch.linger",
-                    4_000L,
-                    0,
-                    100_000,
-                    "microseconds",
-                    "with many connections: how long a change waits at most for others to share its batch"),
-            Setting.number(
-                    "batch.turn-interval",
-                    1_000L,
-                    0,
-                    10_000,
-                    "microseconds",
-                    "with many connections: least time between two turns of an event loop, so that each does more at once; only"
-                            + " in a cluster"),
-            Setting.number(
-                    "batch.lazy-linger",
-                    30_000L,
-                    0,
-                    1_000_000,
-                    "microseconds",
-                    "how long a client's acknowledgement waits at most for other changes to share their batch"),
-            Setting.path("storage.directory", "./data", "where this node keeps its files")
-                    .knownAs("node.data_dir", "", "persistence_location"),
-            Setting.choice(
-                            "storage.durability",
-                            "os",
-                            List.of("memory", "os", "fsync"),
-                            "what acknowledged messages survive; memory: while one replica runs; os: also when all processes are"
-                                    + " killed; fsync: also when all machines lose power; see docs/guarantees.md")
-                    .knownAs("durable_sessions.enable", "persistence/mode", "persistence"),
-            Setting.number(
-                    "storage.reserve",
-                    64L << 20,
-                    0,
-                    1L << 40,
-                    "bytes",
-                    "with less free space, messages of QoS 1 and 2 are refused; a file of half this size keeps space for what the"
-                            + " node must still write then"),
-            Setting.choice(
-                    "storage.recovery",
-                    "strict",
-                    List.of("strict", "salvage"),
-                    "salvage: start although files are corrupt and no other copy is intact, with the data before the damage"));
+/** The configuration keys for cluster membership, replication and batching. */
+public final class ClusterKeys {
+    static final KeyGroup KEYS = new KeyGroup();
+
+    public static final Key<Boolean> ENABLED = KEYS.define("cluster.enabled")
+.describe("whether this node is part of a cluster")
+.knownAs("", "cluster/enabled", "")
+.bool(false);
+
+    public static final Key<String> NAME = KEYS.define("cluster.name")
+.describe("name of the cluster; only nodes with the same name join each other")
+.knownAs("cluster.name", "", "")
+.text("covey");
+
+    public static final Key<Secret> SECRET = KEYS.define("cluster.secret")
+.describe("shared secret that authenticates the nodes to each other, at least 16 characters; empty: any host that can reach the cluster ports and knows the cluster name can join")
+.knownAs("node.cookie", "", "")
+.inVerneMq("distributed_cookie")
+.secret();
+
+    public static final Key<Secret> FORMER_SECRET = KEYS.define("cluster.former-secret")
+.describe("previous cluster secret, which is also accepted during a rolling secret rotation")
+.secret();
+
+    public static final Key<Boolean> SECRET_REQUIRED = KEYS.define("cluster.secret-required")
+.describe("whether nodes without cluster.secret are refused; set it to false only while introducing a secret in a running cluster")
+.bool(true);
+
+    public static final Key<String> HOST = KEYS.define("cluster.host")
+.describe("address at which the other nodes reach this node")
+.knownAs("node.name", "cluster/transport/tcp/bind-address", "")
+.inVerneMq("listener.vmq.clustering")
+.host("127.0.0.1");
+
+    public static final Key<Integer> PORT = KEYS.define("cluster.port")
+.describe("port for membership and replication (Hazelcast)")
+.knownAs("", "cluster/transport/tcp/bind-port", "")
+.port(5701);
+
+    public static final Key<Integer> EVENT_BUS_PORT = KEYS.define("cluster.event-bus-port")
+.describe("port for messages between nodes (Vert.x event bus)")
+.port(5702);
+
+    public static final Key<String> EVENT_BUS_CERTIFICATE_FILE = KEYS.define("cluster.event-bus.certificate-file")
+.describe("certificate that enables mutual TLS on the event bus, as PEM with its intermediate certificates, or as PKCS#12; every node needs one; empty: no TLS")
+.path("");
+
+    public static final Key<String> EVENT_BUS_KEY_FILE = KEYS.define("cluster.event-bus.key-file")
+.describe("private key of the event bus certificate, as PEM; empty: the key is in the certificate file")
+.path("");
+
+    public static final Key<Secret> EVENT_BUS_KEY_PASSWORD = KEYS.define("cluster.event-bus.key-password")
+.describe("password of an encrypted private key or a PKCS#12 file")
+.secret();
+
+    public static final Key<String> EVENT_BUS_CA_FILE = KEYS.define("cluster.event-bus.ca-file")
+.describe("CA certificates, as PEM, that verify the other nodes; use a dedicated CA, because any certificate it has issued gives access to the event bus")
+.path("");
+
+    public static final Key<List<String>> MEMBERS = KEYS.define("cluster.members")
+.describe("host:port of every node, including this one; host names are resolved again on each use")
+.knownAs("cluster.static.seeds", "cluster/discovery/static/node", "")
+.list("");
+
+    public static final Key<List<String>> DNS = KEYS.define("cluster.dns")
+.describe("DNS names that resolve to the addresses of all nodes, such as a Kubernetes headless service; append :port if it differs from cluster.port; can be combined with cluster.members")
+.knownAs("cluster.dns.name", "cluster/discovery/dns/service", "")
+.list("");
+
+    public static final Key<Integer> BACKUP_COUNT = KEYS.define("cluster.backup-count")
+.describe("number of backup replicas of each partition; the replication factor is this number plus one")
+.knownAs("durable_storage.messages.replication_factor", "cluster/replication/replica-count", "")
+.integer(1, 0, 6);
+
+    public static final Key<Integer> MINIMUM_MEMBERS = KEYS.define("cluster.minimum-members")
+.describe("quorum: the number of nodes that must be connected to serve clients; 0: a majority of cluster.members; required with cluster.dns, and must then be a majority of the nodes")
+.integer(0, 0, 100);
+
+    public static final Key<Integer> RECOVERY_MEMBERS = KEYS.define("cluster.recovery-members")
+.describe("after a full cluster outage, the number of nodes that must be back before recovery from disk starts; 0: all. Data is lost if more than cluster.backup-count nodes are missing")
+.integer(0, 0, 100);
+
+    public static final Key<Integer> PARTITIONS = KEYS.define("cluster.partitions")
+.describe("number of partitions that the data is divided into; cannot be changed later; 0: the default of 31")
+.knownAs("durable_storage.messages.n_shards", "", "")
+.tuning()
+.integer(0, 0, 4096);
+
+    public static final Key<Duration> LEASE = KEYS.define("cluster.lease")
+.describe("how long an isolated node continues to serve clients; must be equal on all nodes")
+.tuning()
+.duration(Unit.MILLISECONDS, 5000, 2000, 8000);
+
+    public static final Key<Duration> DRAIN_ON_STOP = KEYS.define("cluster.drain-on-stop")
+.describe("time allowed to drain the node on SIGTERM, which removes it from the cluster size; 0: the node stops without draining and is expected to return")
+.duration(Unit.SECONDS, 0, 0, 86_400);
+
+    public static final Key<Duration> BATCH_LINGER = KEYS.define("batch.linger")
+.describe("with many connections, the maximum time that a change waits to be batched with others")
+.tuning()
+.duration(Unit.MICROSECONDS, 4000, 0, 100_000);
+
+    public static final Key<Duration> BATCH_TURN_INTERVAL = KEYS.define("batch.turn-interval")
+.describe("with many connections, the minimum time between two iterations of an event loop, so that each iteration batches more work; used only in a cluster")
+.tuning()
+.duration(Unit.MICROSECONDS, 1000, 0, 10_000);
+
+    public static final Key<Duration> BATCH_LAZY_LINGER = KEYS.define("batch.lazy-linger")
+.describe("maximum time that a client's acknowledgement waits to be batched with other changes")
+.tuning()
+.duration(Unit.MICROSECONDS, 30_000, 0, 1_000_000);
 
     private ClusterKeys() {}
 }

@@ -1,7 +1,9 @@
 package io.covey.config;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +53,22 @@ public final class Configuration {
         return warnings;
     }
 
-    /** The text of a key, or the empty string if the key is set to nothing. */
+    /** Returns the value of a key. */
+public <T> T get(Key<T> key) { return key.read(this); }
+
+/** Returns a duration in whole seconds. The key's range must fit into an int. */
+public int seconds(Key<Duration> key) { return Math.toIntExact(get(key).toSeconds()); }
+
+/** Returns a duration in whole milliseconds. The key's range must fit into an int. */
+public int millis(Key<Duration> key) { return Math.toIntExact(get(key).toMillis()); }
+
+/** Returns a duration in whole microseconds. The key's range must fit into an int. */
+public int micros(Key<Duration> key) { return Math.toIntExact(TimeUnit.MICROSECONDS.convert(get(key))); }
+
+/** Returns the value in its normalized text form. Secrets are not masked. */
+public String text(Key<?> key) { return text(key.name()); }
+
+/** The text of a key, or the empty string if the key is set to nothing. */
     public String text(String key) {
         Value value = values.get(key);
         if (value == null) {
@@ -61,7 +78,7 @@ public final class Configuration {
     }
 
     /** The secret of a key. */
-    public Secret secret(String key) {
+    Secret secret(String key) {
         Value value = values.get(key);
         return new Secret(text(key), value == null ? null : value.secretFile());
     }
@@ -72,17 +89,17 @@ public final class Configuration {
     }
 
     /** The number of a key whose allowed values fit into an int. */
-    public int integer(String key) {
+    int integer(String key) {
         return Math.toIntExact(number(key));
     }
 
     /** Whether a switch is on. */
-    public boolean isOn(String key) {
+    boolean isOn(String key) {
         return text(key).equals("true");
     }
 
     /** The items of a list, without empty ones. */
-    public List<String> list(String key) {
+    List<String> list(String key) {
         List<String> items = new ArrayList<>();
         for (String item : text(key).split(",", -1)) {
             if (!item.isBlank()) {
@@ -93,7 +110,7 @@ public final class Configuration {
     }
 
     /** The items of a list whose items may have commas, without empty ones. */
-    public List<String> lines(String key) {
+    List<String> lines(String key) {
         return Pattern.compile("[;\\n\\r]")
                 .splitAsStream(text(key))
                 .map(TextFile::strip)
@@ -105,14 +122,8 @@ public final class Configuration {
     public List<Listener> listeners() {
         List<Listener> listeners = new ArrayList<>();
         for (String name : names("listeners")) {
-            String prefix = "listeners." + name + ".";
-            if (isOn(prefix + "enabled")) {
-                listeners.add(new Listener(
-                        name,
-                        text(prefix + "type"),
-                        text(prefix + "host"),
-                        integer(prefix + "port"),
-                        list(prefix + "paths")));
+            if (get(ListenerKeys.ENABLED.named(name))) {
+listeners.add(new Listener(name, get(ListenerKeys.TYPE.named(name)), get(ListenerKeys.HOST.named(name)), get(ListenerKeys.PORT.named(name)), get(ListenerKeys.PATHS.named(name))));
             }
         }
         return List.copyOf(listeners);
@@ -138,7 +149,10 @@ public final class Configuration {
         return Collections.unmodifiableSet(values.keySet());
     }
 
-    /** The source of a key's value, or null for an unknown key. */
+    /** Returns where the value of a key comes from, for messages. */
+public String source(Key<?> key) { return String.valueOf(source(key.name())); }
+
+/** The source of a key's value, or null for an unknown key. */
     public @Nullable String source(String key) {
         Value value = values.get(key);
         return value == null ? null : value.source();
@@ -149,13 +163,13 @@ public final class Configuration {
      *
      * @param takes what the key takes
      */
-    public ConfigurationException notAllowed(String key, String value, String takes) {
-        return new ConfigurationException(key + ": '" + withoutCredentials(key, value) + "' (from " + source(key)
+    public ConfigurationException notAllowed(Key<?> key, String value, String takes) {
+        return new ConfigurationException(key + ": '" + withoutCredentials(key.name(), value) + "' (from " + source(key)
                 + ") is not allowed; it takes " + takes);
     }
 
     /** The mistake that the file of this key cannot be used. */
-    public ConfigurationException unusable(String key, UnusableFileException mistake) {
+    public ConfigurationException unusable(Key<?> key, UnusableFileException mistake) {
         return new ConfigurationException(
                 key + ": '" + text(key) + "' (from " + source(key) + ") cannot be used: " + mistake.getMessage());
     }

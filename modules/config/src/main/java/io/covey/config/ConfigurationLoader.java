@@ -228,7 +228,7 @@ public final class ConfigurationLoader {
                     + ") came without some of its letters: the locale is not"
                     + " one of UTF-8; name one in LC_ALL, such as C.UTF-8");
         }
-        if (setting.key().equals("bridges.*.topics") && STAR.matcher(checked).find()) {
+        if (setting.key().equals(BridgeKeys.TOPICS.name()) && STAR.matcher(checked).find()) {
             warnings.add(key + ": * (from " + source
                     + ") is a level of that name; all topics below are #, for which VerneMQ's" + " file has *");
         }

@@ -1,5 +1,6 @@
 package io.covey.config;
 
+import java.math.BigInteger;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
@@ -10,37 +11,23 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One configuration key with its type, default and meaning. Parsing, error messages and docs/configuration.md all use it.
+ * The definition of one configuration key. Parsing, error messages and docs/configuration.md are all derived from it.
  *
- * @param key kebab-case levels joined by dots; {@code *} stands for a name that the operator chooses
- * @param defaultValue the default as the operator would write it, or null if the key has none
- * @param allowed the values of a {@link Type#CHOICE}; the parts of an item of {@link Type#LINES} that may also be written as keys, in their order;
- *     else empty
- * @param min the lowest number allowed
- * @param max the highest number allowed
- * @param unit the unit of a number, or the empty string
- * @param description one line for the operator
- * @param peers the names of this setting in other brokers
+ * @param key kebab-case levels joined by dots; {@code *} stands for the name of a listener or bridge
+ * @param defaultValue the default as an operator would write it, or null if the key has none
+ * @param allowed the values of a {@link Type#CHOICE}, or the field names of a {@link Type#LINES} item; otherwise empty
+ * @param range the bounds and base unit of a {@link Type#NUMBER}
+ * @param peers the names of the equivalent settings in other brokers
+ * @param tuning whether the reference lists the key among the tuning keys
+ * @param reloadable whether a running node applies changes; new limits apply to new connections
  */
-record Setting(
-        String key,
-        Type type,
-        @Nullable String defaultValue,
-        List<String> allowed,
-        long min,
-        long max,
-        String unit,
-        String description,
-        Peers peers) {
+record Setting(String key, Type type, @Nullable String defaultValue, List<String> allowed, Range range, String description, Peers peers, boolean tuning, boolean reloadable) {
 
     private static final Pattern HOST = Pattern.compile("[A-Za-z0-9._-]+");
 
     /** An IPv6 address has at least two colons, while a host name with a port has one. */
     private static final Pattern IPV6 =
             Pattern.compile("\\[?(?<address>[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f:.]*(%[A-Za-z0-9._-]+)?)]?");
-
-    /** A decimal number. It may begin with zeros, and group its digits as in 1_000_000. */
-    private static final Pattern NUMBER = Pattern.compile("[+-]?[0-9]+(_[0-9]+)*");
 
     private static final Pattern QUOTED = Pattern.compile("[“”„‟«»‘’‚].*[“”‟«»‘’]", Pattern.DOTALL);
     private static final Pattern PLAINLY_QUOTED = Pattern.compile("\".*\"|'.*'", Pattern.DOTALL);
@@ -96,73 +83,16 @@ record Setting(
         }
     }
 
-    static Setting text(String key, @Nullable String defaultValue, String description) {
-        return of(key, Type.TEXT, defaultValue, List.of(), description);
-    }
+    /** The inclusive bounds of a number, in its base unit. */
+record Range(long min, long max, Unit unit) {
+static final Range NONE = new Range(0, 0, Unit.NONE);
+}
 
-    static Setting secret(String key, String defaultValue, String description) {
-        return of(key, Type.SECRET, defaultValue, List.of(), description);
-    }
+long min() { return range.min(); }
 
-    static Setting host(String key, String defaultValue, String description) {
-        return of(key, Type.HOST, defaultValue, List.of(), description);
-    }
+long max() { return range.max(); }
 
-    static Setting path(String key, String defaultValue, String description) {
-        return of(key, Type.PATH, defaultValue, List.of(), description);
-    }
-
-    static Setting list(String key, String defaultValue, String description) {
-        return of(key, Type.LIST, defaultValue, List.of(), description);
-    }
-
-    static Setting lines(String key, String description) {
-        return lines(key, List.of(), description);
-    }
-
-    /** A list whose items have parts: words with blanks between them, or keys with values. */
-    static Setting lines(String key, List<String> parts, String description) {
-        return of(key, Type.LINES, "", parts, description);
-    }
-
-    static Setting onOff(String key, boolean defaultValue, String description) {
-        return of(key, Type.SWITCH, Boolean.toString(defaultValue), List.of(), description);
-    }
-
-    static Setting choice(String key, String defaultValue, List<String> allowed, String description) {
-        return of(key, Type.CHOICE, defaultValue, allowed, description);
-    }
-
-    static Setting number(
-            String key, @Nullable Long defaultValue, long min, long max, String unit, String description) {
-        String written = defaultValue == null ? null : Long.toString(defaultValue);
-        return new Setting(key, Type.NUMBER, written, List.of(), min, max, unit, description, Peers.NONE);
-    }
-
-    static Setting port(String key, @Nullable Long defaultValue, String description) {
-        return number(key, defaultValue, 0, 65535, "", description);
-    }
-
-    private static Setting of(
-            String key, Type type, @Nullable String defaultValue, List<String> allowed, String description) {
-        return new Setting(key, type, defaultValue, allowed, 0, 0, "", description, Peers.NONE);
-    }
-
-    /** This setting with its names in other brokers. */
-    Setting knownAs(String emqx, String hivemq, String mosquitto) {
-        return with(new Peers(emqx, hivemq, mosquitto, peers.verneMq()));
-    }
-
-    /** This setting with its name in VerneMQ. */
-    Setting inVerneMq(String name) {
-        return with(new Peers(peers.emqx(), peers.hivemq(), peers.mosquitto(), name));
-    }
-
-    private Setting with(Peers names) {
-        return new Setting(key, type, defaultValue, allowed, min, max, unit, description, names);
-    }
-
-    boolean isList() {
+boolean isList() {
         return type == Type.LIST || type == Type.LINES;
     }
 
@@ -245,15 +175,9 @@ record Setting(
     }
 
     private @Nullable String numberInRange(String value) {
-        if (!NUMBER.matcher(value).matches()) {
-            return null;
-        }
-        try {
-            long number = Long.parseLong(value.replace("_", ""));
-            return number >= min && number <= max ? Long.toString(number) : null;
-        } catch (NumberFormatException tooLong) {
-            return null;
-        }
+        BigInteger number = range.unit().parse(value);
+boolean inRange = number != null && number.compareTo(BigInteger.valueOf(min())) >= 0 && number.compareTo(BigInteger.valueOf(max())) <= 0;
+return inRange ? String.valueOf(number) : null;
     }
 
     /** The allowed values in words, for error messages and the documentation. */
@@ -266,7 +190,7 @@ record Setting(
             case CHOICE -> "one of " + String.join(", ", allowed);
             case HOST -> "a host name or address, without a port";
             case PATH -> "a path";
-            case NUMBER -> "a whole number from " + min + " to " + max + (unit.isEmpty() ? "" : " (" + unit + ")");
+            case NUMBER -> "a whole number from " + min() + " to " + max() + (range.unit() == Unit.NONE ? "" : " (" + range.unit().label() + ")") + range.unit().suffixHint();
         };
     }
 }

@@ -12,16 +12,10 @@ final class Settings {
 
     /** The keys that each give clients a way to log in. */
     static final Set<String> LOG_IN = Set.of(
-            "auth.password-file",
-            "auth.signature-file",
-            "auth.jwt.key-file",
-            "auth.jwt.jwks-url",
-            "auth.sql.url",
-            "auth.http.url");
+            AuthKeys.PASSWORD_FILE.name(), AuthKeys.SIGNATURE_FILE.name(), AuthKeys.JWT_KEY_FILE.name(), AuthKeys.JWT_JWKS_URL.name(), AuthKeys.SQL_URL.name(), AuthKeys.HTTP_URL.name());
 
     static final List<Setting> ALL = Stream.of(
-                    NodeKeys.ALL, ClusterKeys.ALL, AccessKeys.ALL, MqttKeys.ALL, BridgeKeys.ALL)
-            .flatMap(List::stream)
+                    NodeKeys.KEYS, ListenerKeys.KEYS, ManagementKeys.KEYS, ClusterKeys.KEYS, StorageKeys.KEYS, AuthKeys.KEYS, AccessKeys.KEYS, MqttKeys.KEYS, BridgeKeys.KEYS).flatMap(group -> group.settings().stream())
             .toList();
 
     /** The sections whose entries the operator names, such as {@code listeners}. */
@@ -31,29 +25,10 @@ final class Settings {
             .map(key -> key.substring(0, key.indexOf('.')))
             .collect(Collectors.toUnmodifiableSet());
 
-    /** The keys that a running node takes changes of. Limits hold for connections that begin after the change. */
-    private static final Set<String> CHANGEABLE = Set.of(
-            "log.level",
-            "access.rules",
-            "access.file",
-            "mqtt.connections",
-            "mqtt.connection-rate",
-            "mqtt.half-open-connections",
-            "mqtt.client.message-rate",
-            "mqtt.client.byte-rate",
-            "mqtt.client.too-fast",
-            "mqtt.keep-alive-max",
-            "mqtt.receive-maximum",
-            "mqtt.max-inflight",
-            "mqtt.subscriptions-per-client",
-            "mqtt.message-expiry.max",
-            "mqtt.topic-length",
-            "mqtt.topic-levels",
-            "mqtt.auto-subscribe");
-
     /** Whether a running node takes changes of this key, at SIGHUP and by the management port. */
     static boolean isChangeable(String key) {
-        return CHANGEABLE.contains(key) || key.startsWith("bridges.");
+        Setting setting = find(key);
+return setting != null && setting.reloadable();
     }
 
     /** The setting that defines this key, or null if the key is unknown. */

@@ -13,6 +13,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigurationLoaderTest {
+private static Setting secretSetting() {
+KeyGroup group = new KeyGroup();
+group.define("a.b").describe("a secret").secret();
+return group.settings().get(0);
+}
+
     private static final List<String> PATHS = List.of("/mqtt", "/ws", "/");
 
     @TempDir
@@ -416,7 +422,7 @@ class ConfigurationLoaderTest {
 
     @Test
     void secretsAreMaskedInMessagesToo() {
-        Setting secret = Setting.secret("a.b", "", "a secret");
+        Setting secret = secretSetting();
 
         assertThat(secret.check("a.b", "hidden", "--set")).isEqualTo("hidden");
         assertThat(secret.isSecret()).isTrue();

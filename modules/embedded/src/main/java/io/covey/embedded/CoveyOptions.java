@@ -1,5 +1,7 @@
 package io.covey.embedded;
 
+import java.math.BigDecimal;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -27,9 +29,14 @@ public final class CoveyOptions {
      * @return these options
      */
     public CoveyOptions set(String key, Object value) {
-        values.put(key, value.toString());
-        return this;
-    }
+        values.put(key, value instanceof Duration duration ? withUnit(duration) : value.toString());
+return this;
+}
+
+private static String withUnit(Duration duration) {
+BigDecimal seconds = BigDecimal.valueOf(duration.toSeconds()).add(BigDecimal.valueOf(duration.toNanosPart(), 9));
+return seconds.stripTrailingZeros().toPlainString() + "s";
+}
 
     /**
      * Adds a user. A broker with users refuses everybody else, unless {@code auth.allow-anonymous} is set to true.

@@ -1,5 +1,7 @@
 package io.covey.outbound;
 
+import io.covey.config.HttpKeys;
+import io.covey.config.Key;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.tls.CertificateException;
@@ -24,13 +26,12 @@ public final class HttpSettings {
 
     private final @Nullable HttpUrl proxy;
 
-    private HttpSettings(Configuration configuration, String urlKey) {
-        String prefix = urlKey.substring(0, urlKey.lastIndexOf('.') + 1);
-        url = url(configuration, urlKey);
-        timeoutMillis = configuration.integer(prefix + "timeout");
-        trusted = trusted(configuration, prefix + "ca-file");
-        authorization = authorization(configuration, prefix + "authorization", url);
-        proxy = proxy(configuration, prefix + "proxy");
+    private HttpSettings(Configuration configuration, HttpKeys keys) {
+url = url(configuration, keys.url());
+timeoutMillis = configuration.millis(keys.timeout());
+trusted = trusted(configuration, keys.caFile());
+authorization = authorization(configuration, keys.authorization(), url);
+proxy = proxy(configuration, keys.proxy());
     }
 
     /**
@@ -39,11 +40,10 @@ public final class HttpSettings {
      *
      * @throws ConfigurationException if a value is invalid or the CA file is unusable
      */
-    public static HttpSettings read(Configuration configuration, String urlKey) {
-        return new HttpSettings(configuration, urlKey);
+    public static HttpSettings read(Configuration configuration, HttpKeys keys) { return new HttpSettings(configuration, keys);
     }
 
-    private static HttpUrl url(Configuration configuration, String key) {
+    private static HttpUrl url(Configuration configuration, Key<String> key) {
         HttpUrl url = HttpUrl.parse(configuration.text(key));
         if (url == null) {
             throw configuration.notAllowed(
@@ -52,8 +52,8 @@ public final class HttpSettings {
         return url;
     }
 
-    private static @Nullable HttpUrl proxy(Configuration configuration, String key) {
-        String text = configuration.text(key);
+    private static @Nullable HttpUrl proxy(Configuration configuration, Key<String> key) {
+        String text = configuration.get(key);
         HttpUrl proxy = HttpUrl.parse(text);
         if (!text.isEmpty() && (proxy == null || proxy.tls() || !proxy.target().equals("/"))) {
             throw configuration.notAllowed(key, text, "http://HOST:PORT or http://USER:PASSWORD@HOST:PORT");
@@ -61,8 +61,8 @@ public final class HttpSettings {
         return proxy;
     }
 
-    private static @Nullable RemoteTrustManager trusted(Configuration configuration, String key) {
-        String file = configuration.text(key);
+    private static @Nullable RemoteTrustManager trusted(Configuration configuration, Key<String> key) {
+        String file = configuration.get(key);
         try {
             return file.isEmpty() ? null : RemoteTrustManager.read(Path.of(file));
         } catch (CertificateException unusable) {
@@ -70,10 +70,9 @@ public final class HttpSettings {
         }
     }
 
-    private static String authorization(Configuration configuration, String key, HttpUrl url) {
-        String header =
-                configuration.keys().contains(key) ? configuration.text(key).strip() : "";
-        if (header.chars().anyMatch(Character::isISOControl)) { // the HTTP library's error would quote the value
+    private static String authorization(Configuration configuration, @Nullable Key<?> key, HttpUrl url) {
+String header = key == null ? "" : configuration.text(key).strip();
+if (key != null && header.chars().anyMatch(Character::isISOControl)) { // the HTTP library's error would quote the value
             throw configuration.notAllowed(key, "****", "a header value without control characters");
         }
         if (!header.isEmpty() || url.userInfo().isEmpty()) {

@@ -1,5 +1,6 @@
 package io.covey.outbound;
 
+import io.covey.config.AuthKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.Secret;
@@ -28,24 +29,24 @@ public record JdbcSettings(String url, String user, Secret password, int connect
      *
      * @throws ConfigurationException if no driver accepts the URL
      */
-    public static JdbcSettings read(Configuration configuration, String section) {
-        String given = configuration.text(section + ".url");
+    public static JdbcSettings read(Configuration configuration) {
+        String given = configuration.get(AuthKeys.SQL_URL);
         // MariaDB's driver also serves MySQL, but only under its own scheme.
         String url = given.startsWith(MYSQL) ? "jdbc:mariadb:" + given.substring(MYSQL.length()) : given;
         if (!SUPPORTED.matcher(url).matches() || !hasDriver(url)) {
             throw configuration.notAllowed(
-                    section + ".url",
+                    AuthKeys.SQL_URL,
                     given,
                     "jdbc:postgresql://HOST:PORT/DATABASE, jdbc:mariadb://HOST:PORT/DATABASE or"
                             + " jdbc:mysql://HOST:PORT/DATABASE, and a driver for it among the libraries; credentials go into "
-                            + section + ".user and " + section + ".password");
+                            + AuthKeys.SQL_USER + " and " + AuthKeys.SQL_PASSWORD);
         }
         return new JdbcSettings(
                 url,
-                configuration.text(section + ".user"),
-                configuration.secret(section + ".password"),
-                configuration.integer(section + ".connections"),
-                configuration.integer(section + ".timeout"));
+                configuration.get(AuthKeys.SQL_USER),
+                configuration.get(AuthKeys.SQL_PASSWORD),
+                configuration.get(AuthKeys.SQL_CONNECTIONS),
+                configuration.millis(AuthKeys.SQL_TIMEOUT));
     }
 
     private static synchronized boolean hasDriver(String url) {

@@ -1,5 +1,6 @@
 package io.covey.outbound;
 
+import io.covey.config.AuthKeys;
 import static io.covey.outbound.ScriptedServer.ok;
 import static io.covey.outbound.ScriptedServer.redirect;
 import static io.covey.outbound.ScriptedServer.responding;
@@ -123,7 +124,7 @@ class HttpEndpointTest {
         List<String> assignments = Stream.concat(
                         Stream.of("auth.http.timeout=9000", "auth.http.url=" + url), Stream.of(more))
                 .toList();
-        return HttpSettings.read(ConfigurationLoader.load(null, Map.of(), assignments), "auth.http.url");
+        return HttpSettings.read(ConfigurationLoader.load(null, Map.of(), assignments), AuthKeys.HTTP);
     }
 
     /** Returns an endpoint with one connection and a queue of two. */

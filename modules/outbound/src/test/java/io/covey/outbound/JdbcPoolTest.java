@@ -1,5 +1,6 @@
 package io.covey.outbound;
 
+import io.covey.config.AuthKeys;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class JdbcPoolTest {
     private static final Secret NO_PASSWORD =
-            ConfigurationLoader.load(null, Map.of(), List.of()).secret("auth.sql.password");
+            ConfigurationLoader.load(null, Map.of(), List.of()).get(AuthKeys.SQL_PASSWORD);
 
     private final String url = "jdbc:h2:mem:" + UUID.randomUUID();
 

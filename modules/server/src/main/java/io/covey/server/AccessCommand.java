@@ -1,5 +1,6 @@
 package io.covey.server;
 
+import io.covey.config.AccessKeys;
 import io.covey.access.AccessRules;
 import io.covey.access.AccessRules.Answer;
 import io.covey.access.ClientIdentity;
@@ -83,13 +84,13 @@ final class AccessCommand implements Callable<Integer> {
     }
 
     private static boolean isOpen(Configuration configuration) {
-        return configuration.text("access.rules").isEmpty()
-                && configuration.text("access.file").isEmpty()
+        return configuration.text(AccessKeys.RULES).isEmpty()
+                && configuration.get(AccessKeys.FILE).isEmpty()
                 && !asksService(configuration);
     }
 
     private static boolean asksService(Configuration configuration) {
-        return !configuration.text("access.http.url").isEmpty();
+        return !configuration.get(AccessKeys.HTTP_URL).isEmpty();
     }
 
     private static String told(Configuration configuration, Answer answer) {

@@ -1,5 +1,7 @@
 package io.covey.server;
 
+import io.covey.config.ClusterKeys;
+import io.covey.config.Key;
 import io.covey.bucket.BucketLimits;
 import io.covey.cluster.ClusterSettings;
 import io.covey.config.Configuration;
@@ -23,32 +25,32 @@ final class ClusterReader {
     private ClusterReader() {}
 
     static ClusterSettings read(Configuration configuration, int partitions, BucketLimits buckets) {
-        List<String> members = members(configuration, "cluster.members");
-        members.addAll(members(configuration, "cluster.dns"));
+        List<String> members = members(configuration, ClusterKeys.MEMBERS);
+        members.addAll(members(configuration, ClusterKeys.DNS));
         if (members.isEmpty()) {
             throw new ConfigurationException("cluster.members: missing while cluster.enabled is true (from "
-                    + configuration.source("cluster.enabled") + "); it takes "
+                    + configuration.source(ClusterKeys.ENABLED) + "); it takes "
                     + "host:port of every node, this one included, separated by commas; or give cluster.dns");
         }
-        for (String key : List.of("cluster.port", "cluster.event-bus-port", "cluster.name")) {
+        for (Key<?> key : List.<Key<?>>of(ClusterKeys.PORT, ClusterKeys.EVENT_BUS_PORT, ClusterKeys.NAME)) {
             String value = configuration.text(key);
-            if (value.isEmpty() || value.equals("0") && !key.endsWith("name")) { // other nodes must know the port
+            if (value.isEmpty() || value.equals("0") && !key.name().endsWith("name")) { // other nodes must know the port
                 throw new ConfigurationException(key + ": '" + value + "' (from " + configuration.source(key)
                         + ") is not allowed in a cluster; it takes " + (value.isEmpty() ? "a name" : "1 to 65535"));
             }
         }
-        int backups = configuration.integer("cluster.backup-count");
+        int backups = configuration.get(ClusterKeys.BACKUP_COUNT);
         try {
             return new ClusterSettings(
-                    configuration.text("cluster.name"),
+                    configuration.get(ClusterKeys.NAME),
                     new ClusterSettings.Address(
-                            configuration.text("cluster.host"),
-                            configuration.integer("cluster.port"),
-                            configuration.integer("cluster.event-bus-port")),
+                            configuration.get(ClusterKeys.HOST),
+                            configuration.get(ClusterKeys.PORT),
+                            configuration.get(ClusterKeys.EVENT_BUS_PORT)),
                     new ClusterSettings.Members(
-                            members, expectedMembers(configuration), configuration.integer("cluster.minimum-members")),
+                            members, expectedMembers(configuration), configuration.get(ClusterKeys.MINIMUM_MEMBERS)),
                     new ClusterSettings.Buckets(partitions, backups, backups, buckets),
-                    ClusterSettings.Timing.DEFAULT.withLease(configuration.integer("cluster.lease")),
+                    ClusterSettings.Timing.DEFAULT.withLease(configuration.millis(ClusterKeys.LEASE)),
                     secret(configuration),
                     EventBusCertificate.of(configuration));
         } catch (IllegalArgumentException notAllowed) {
@@ -57,20 +59,20 @@ final class ClusterReader {
     }
 
     private static ClusterSettings.@Nullable Secret secret(Configuration configuration) {
-        String secret = secret(configuration, "cluster.secret");
-        String former = secret(configuration, "cluster.former-secret");
+        String secret = secret(configuration, ClusterKeys.SECRET);
+        String former = secret(configuration, ClusterKeys.FORMER_SECRET);
         if (secret == null) {
             if (former != null) {
                 throw new ConfigurationException("cluster.former-secret: the value (from "
-                        + configuration.source("cluster.former-secret")
+                        + configuration.source(ClusterKeys.FORMER_SECRET)
                         + ") is not allowed without cluster.secret, which takes its place");
             }
             return null;
         }
-        return new ClusterSettings.Secret(secret, configuration.isOn("cluster.secret-required"), former);
+        return new ClusterSettings.Secret(secret, configuration.get(ClusterKeys.SECRET_REQUIRED), former);
     }
 
-    private static @Nullable String secret(Configuration configuration, String key) {
+    private static @Nullable String secret(Configuration configuration, Key<?> key) {
         String secret = configuration.text(key);
         if (!secret.isEmpty() && secret.length() < SECRET_LENGTH_MIN) {
             throw new ConfigurationException(key + ": the value (from " + configuration.source(key)
@@ -81,9 +83,9 @@ final class ClusterReader {
     }
 
     /** The nodes that a key lists. Refuses one that is listed twice, since it would count as two nodes. */
-    private static List<String> members(Configuration configuration, String key) {
+    private static List<String> members(Configuration configuration, Key<List<String>> key) {
         List<String> members = new ArrayList<>();
-        for (String member : configuration.list(key)) {
+        for (String member : configuration.get(key)) {
             Matcher parts = MEMBER.matcher(member);
             boolean isAddress = parts.matches() && (parts.group("port") == null || isPort(parts.group("port")));
             if (!isAddress || members.contains(member)) {
@@ -106,14 +108,14 @@ final class ClusterReader {
      * {@code cluster.dns} the number of nodes is unknown, since addresses come and go, so the operator must set {@code cluster.minimum-members}.
      */
     static int expectedMembers(Configuration configuration) {
-        int listed = configuration.list("cluster.members").size();
-        int minimum = configuration.integer("cluster.minimum-members");
-        if (configuration.list("cluster.dns").isEmpty()) {
+        int listed = configuration.get(ClusterKeys.MEMBERS).size();
+        int minimum = configuration.get(ClusterKeys.MINIMUM_MEMBERS);
+        if (configuration.get(ClusterKeys.DNS).isEmpty()) {
             return Math.max(1, listed);
         }
         if (minimum == 0 && listed == 0) {
             throw new ConfigurationException("cluster.minimum-members: missing while cluster.dns is set (from "
-                    + configuration.source("cluster.dns") + "); it takes more"
+                    + configuration.source(ClusterKeys.DNS) + "); it takes more"
                     + " than half of the number of nodes, such as 2 for three of them");
         }
         return Math.max(listed, minimum);

@@ -1,5 +1,7 @@
 package io.covey.server;
 
+import io.covey.config.MqttKeys;
+import io.covey.config.NodeKeys;
 import io.covey.access.AccessRules;
 import io.covey.auth.AuthenticatorChain;
 import io.covey.auth.VerifiedPasswordCache;
@@ -98,7 +100,7 @@ final class CoveyServer implements Drain, Reload.Target {
                 metrics::countExpiredSessions,
                 settings.sessionUpkeep(metrics::reportAbsentLosses));
         load.logDropsTo(metrics::logDrop);
-        metrics.hideUserNames(settings.configuration().isOn("log.hide-user-names"));
+        metrics.hideUserNames(settings.configuration().get(NodeKeys.LOG_HIDE_USER_NAMES));
         metrics.lookUpLimitsIn(this::activeLimit);
         this.gate = new ConnectionGate(
                 settings.connections(), settings.clients(), new ConnectionReport(metrics, this::descriptorsUsedUp));
@@ -213,7 +215,7 @@ final class CoveyServer implements Drain, Reload.Target {
     }
 
     private Authenticator slowed(Authenticator authenticator) {
-        int takeovers = settings.configuration().integer("mqtt.takeover-rate");
+        int takeovers = settings.configuration().get(MqttKeys.TAKEOVER_RATE);
         return takeovers == 0
                 ? authenticator
                 : new FlappingThrottle(

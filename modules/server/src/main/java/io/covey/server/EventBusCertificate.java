@@ -1,5 +1,7 @@
 package io.covey.server;
 
+import io.covey.config.ClusterKeys;
+import io.covey.config.Key;
 import io.covey.cluster.ClusterSettings;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
@@ -27,9 +29,8 @@ final class EventBusCertificate {
     /** In the place of a listener's name, which has no dot. */
     private static final String METRIC_LABEL = "cluster.event-bus";
 
-    private static final String PREFIX = "cluster.event-bus.";
-    private static final String CERTIFICATE = PREFIX + "certificate-file";
-    private static final String AUTHORITIES = PREFIX + "ca-file";
+    private static final Key<String> CERTIFICATE = ClusterKeys.EVENT_BUS_CERTIFICATE_FILE;
+private static final Key<String> AUTHORITIES = ClusterKeys.EVENT_BUS_CA_FILE;
 
     /** The purpose of a certificate for servers; connections between nodes begin on either side. */
     private static final String SERVER_AUTHENTICATION = "1.3.6.1.5.5.7.3.1";
@@ -39,9 +40,9 @@ final class EventBusCertificate {
     /** How the event bus speaks TLS; null where the operator names no certificate. */
     static ClusterSettings.@Nullable EventBusTls of(Configuration configuration) {
         if (configuration.text(CERTIFICATE).isEmpty()) {
-            for (String key : List.of("key-file", "ca-file")) {
-                if (!configuration.text(PREFIX + key).isEmpty()) {
-                    throw missing(configuration, CERTIFICATE, PREFIX + key, "the path of a certificate");
+            for (Key<String> key : List.of(ClusterKeys.EVENT_BUS_KEY_FILE, AUTHORITIES)) {
+                if (!configuration.text(key).isEmpty()) {
+                    throw missing(configuration, CERTIFICATE, key, "the path of a certificate");
                 }
             }
             return null;
@@ -75,21 +76,21 @@ final class EventBusCertificate {
     }
 
     private static ConfigurationException missing(
-            Configuration configuration, String key, String because, String takes) {
+            Configuration configuration, Key<?> key, Key<?> because, String takes) {
         return new ConfigurationException(key + ": missing, since " + because + " is set (from "
                 + configuration.source(because) + "); it takes " + takes);
     }
 
     private static ServerCertificate certificate(Configuration configuration) {
-        String key = configuration.text(PREFIX + "key-file");
+        String key = configuration.get(ClusterKeys.EVENT_BUS_KEY_FILE);
         try {
             return ServerCertificate.read(new CertificateFiles(
                     Path.of(configuration.text(CERTIFICATE)),
                     key.isEmpty() ? null : Path.of(key),
-                    configuration.text(PREFIX + "key-password")));
+                    configuration.text(ClusterKeys.EVENT_BUS_KEY_PASSWORD)));
         } catch (CertificateException mistake) {
             throw configuration.unusable(
-                    mistake.isOfKeyFile() && !key.isEmpty() ? PREFIX + "key-file" : CERTIFICATE, mistake);
+                    mistake.isOfKeyFile() && !key.isEmpty() ? ClusterKeys.EVENT_BUS_KEY_FILE : CERTIFICATE, mistake);
         }
     }
 

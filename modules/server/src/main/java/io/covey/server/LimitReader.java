@@ -1,5 +1,7 @@
 package io.covey.server;
 
+import io.covey.config.MqttKeys;
+import io.covey.config.Key;
 import io.covey.bucket.BucketLimits;
 import io.covey.bucket.QueueOverflow;
 import io.covey.config.Configuration;
@@ -19,8 +21,8 @@ final class LimitReader {
     private LimitReader() {}
 
     private static List<String> automaticFilters(Configuration configuration) {
-        String key = "mqtt.auto-subscribe";
-        List<String> filters = configuration.list(key);
+        Key<List<String>> key = MqttKeys.AUTO_SUBSCRIBE;
+        List<String> filters = configuration.get(key);
         for (String filter : filters) {
             if (!TopicFilters.isValid(filter)) {
                 throw new ConfigurationException(key + ": '" + filter + "' (from " + configuration.source(key)
@@ -33,96 +35,96 @@ final class LimitReader {
     static SessionSettings session(Configuration configuration) {
         return new SessionSettings(
                 new SessionSettings.Times(
-                        configuration.integer("mqtt.connect-timeout"), configuration.integer("mqtt.keep-alive-max")),
+                        configuration.seconds(MqttKeys.CONNECT_TIMEOUT), configuration.seconds(MqttKeys.KEEP_ALIVE_MAX)),
                 new SessionSettings.Expiry(
-                        configuration.number("mqtt.session.expiry.max"),
-                        configuration.number("mqtt.session.expiry.default-when-absent"),
-                        configuration.number("mqtt.message-expiry.max")),
+                        configuration.get(MqttKeys.SESSION_EXPIRY_MAX).toSeconds(),
+                        configuration.get(MqttKeys.SESSION_EXPIRY_DEFAULT_WHEN_ABSENT).toSeconds(),
+                        configuration.get(MqttKeys.MESSAGE_EXPIRY_MAX).toSeconds()),
                 new SessionSettings.Packets(
-                        configuration.integer("mqtt.max-packet-size"),
-                        configuration.integer("mqtt.client-id-length"),
-                        configuration.integer("mqtt.topic-length"),
-                        configuration.integer("mqtt.topic-levels"),
-                        configuration.isOn("mqtt.check-payload-format")),
+                        configuration.get(MqttKeys.MAX_PACKET_SIZE),
+                        configuration.get(MqttKeys.CLIENT_ID_LENGTH),
+                        configuration.get(MqttKeys.TOPIC_LENGTH),
+                        configuration.get(MqttKeys.TOPIC_LEVELS),
+                        configuration.get(MqttKeys.CHECK_PAYLOAD_FORMAT)),
                 new SessionSettings.TopicAliases(
-                        configuration.integer("mqtt.topic-alias-maximum"),
-                        configuration.integer("mqtt.topic-aliases-out"),
-                        configuration.integer("mqtt.topic-alias-length")),
+                        configuration.get(MqttKeys.TOPIC_ALIAS_MAXIMUM),
+                        configuration.get(MqttKeys.TOPIC_ALIASES_OUT),
+                        configuration.get(MqttKeys.TOPIC_ALIAS_LENGTH)),
                 new SessionSettings.InFlight(
-                        configuration.integer("mqtt.receive-maximum"),
-                        configuration.integer("mqtt.max-inflight"),
-                        configuration.integer("mqtt.pending-publishes"),
-                        configuration.number("mqtt.pending-publish-bytes")),
+                        configuration.get(MqttKeys.RECEIVE_MAXIMUM),
+                        configuration.get(MqttKeys.MAX_INFLIGHT),
+                        configuration.get(MqttKeys.PENDING_PUBLISHES),
+                        configuration.get(MqttKeys.PENDING_PUBLISH_BYTES)),
                 refusedBeyond(configuration),
                 new SessionSettings.Queue(
-                        configuration.integer("mqtt.queue.transient-messages"),
-                        queueBytes(configuration, "mqtt.queue.transient-bytes"),
-                        queueBytes(configuration, "mqtt.queue.unread-bytes"),
-                        overflow(configuration.text("mqtt.queue.overflow"))),
-                configuration.integer("mqtt.subscriptions-per-client"),
-                new ClientIdPatterns(configuration.list("mqtt.retain-as-published-clients")),
+                        configuration.get(MqttKeys.QUEUE_TRANSIENT_MESSAGES),
+                        queueBytes(configuration, MqttKeys.QUEUE_TRANSIENT_BYTES),
+                        queueBytes(configuration, MqttKeys.QUEUE_UNREAD_BYTES),
+                        overflow(configuration.get(MqttKeys.QUEUE_OVERFLOW))),
+                configuration.get(MqttKeys.SUBSCRIPTIONS_PER_CLIENT),
+                new ClientIdPatterns(configuration.get(MqttKeys.RETAIN_AS_PUBLISHED_CLIENTS)),
                 automaticFilters(configuration),
                 new SessionSettings.Information(
-                        configuration.text("mqtt.response-information"), configuration.text("mqtt.server-reference")));
+                        configuration.get(MqttKeys.RESPONSE_INFORMATION), configuration.get(MqttKeys.SERVER_REFERENCE)));
     }
 
     /** Returns the limit of a connection's queue. The default grows with the packet size, so that it holds the same number of the largest messages. */
-    private static long queueBytes(Configuration configuration, String key) {
-        long packetMib = (configuration.number("mqtt.max-packet-size") + MIB - 1) / MIB;
-        return configuration.number(key) * ("default".equals(configuration.source(key)) ? packetMib : 1);
+    private static long queueBytes(Configuration configuration, Key<Long> key) {
+        long packetMib = (configuration.get(MqttKeys.MAX_PACKET_SIZE) + MIB - 1) / MIB;
+        return configuration.get(key) * ("default".equals(configuration.source(key)) ? packetMib : 1);
     }
 
     static ConnectionGate.Limits connections(Configuration configuration) {
         return new ConnectionGate.Limits(
-                orUnlimited(configuration.integer("mqtt.connections")),
-                orUnlimited(configuration.integer("mqtt.connection-rate")),
-                configuration.integer("mqtt.half-open-connections"),
+                orUnlimited(configuration.get(MqttKeys.CONNECTIONS)),
+                orUnlimited(configuration.get(MqttKeys.CONNECTION_RATE)),
+                configuration.get(MqttKeys.HALF_OPEN_CONNECTIONS),
                 outputLimit(configuration),
                 inputLimit(configuration),
-                configuration.integer("mqtt.send-timeout"),
+                configuration.seconds(MqttKeys.SEND_TIMEOUT),
                 largePublishLimit(configuration));
     }
 
     static ClientLimits clients(Configuration configuration) {
         return new ClientLimits(
-                orUnlimited(configuration.integer("mqtt.address.connections")),
-                orUnlimited(configuration.integer("mqtt.address.connection-rate")),
-                orUnlimited(configuration.integer("mqtt.address.failed-log-ins")),
-                configuration.integer("mqtt.address.wait"),
-                orUnlimited(configuration.integer("mqtt.client.message-rate")),
-                orUnlimited(configuration.integer("mqtt.client.byte-rate")),
+                orUnlimited(configuration.get(MqttKeys.ADDRESS_CONNECTIONS)),
+                orUnlimited(configuration.get(MqttKeys.ADDRESS_CONNECTION_RATE)),
+                orUnlimited(configuration.get(MqttKeys.ADDRESS_FAILED_AUTHENTICATIONS)),
+                configuration.seconds(MqttKeys.ADDRESS_WAIT),
+                orUnlimited(configuration.get(MqttKeys.CLIENT_MESSAGE_RATE)),
+                orUnlimited(configuration.get(MqttKeys.CLIENT_BYTE_RATE)),
                 tooFast(configuration));
     }
 
     private static ClientLimits.TooFast tooFast(Configuration configuration) {
         return ClientLimits.TooFast.valueOf(
-                configuration.text("mqtt.client.too-fast").toUpperCase(Locale.ROOT));
+                configuration.get(MqttKeys.CLIENT_TOO_FAST).toUpperCase(Locale.ROOT));
     }
 
     /** What the broker refuses by itself; the wire holds clients to the same limits in other ways. */
     private static SessionSettings.Rate refusedBeyond(Configuration configuration) {
         return tooFast(configuration) == ClientLimits.TooFast.REFUSE
                 ? new SessionSettings.Rate(
-                        configuration.integer("mqtt.client.message-rate"),
-                        configuration.integer("mqtt.client.byte-rate"))
+                        configuration.get(MqttKeys.CLIENT_MESSAGE_RATE),
+                        configuration.get(MqttKeys.CLIENT_BYTE_RATE))
                 : SessionSettings.Rate.UNLIMITED;
     }
 
     /** The bound for output, which is in direct memory, beside what clients send. */
     static long outputLimit(Configuration configuration) {
-        long configured = configuration.number("mqtt.output-bytes");
+        long configured = configuration.get(MqttKeys.OUTPUT_BYTES);
         return configured > 0
                 ? configured
                 : Math.min(Runtime.getRuntime().maxMemory() / 4, MemoryLayout.buffersBytesMax() / 2);
     }
 
     private static long inputLimit(Configuration configuration) {
-        long configured = configuration.number("mqtt.input-bytes");
+        long configured = configuration.get(MqttKeys.INPUT_BYTES);
         return configured > 0 ? configured : MemoryLayout.buffersBytesMax() / 4;
     }
 
     private static long largePublishLimit(Configuration configuration) {
-        long configured = configuration.number("mqtt.large-publish-bytes");
+        long configured = configuration.get(MqttKeys.LARGE_PUBLISH_BYTES);
         return configured > 0 ? configured : Runtime.getRuntime().maxMemory() / 16;
     }
 
@@ -132,13 +134,13 @@ final class LimitReader {
 
     static BucketLimits buckets(Configuration configuration, int partitions) {
         return new BucketLimits(
-                configuration.integer("mqtt.queue.messages"),
-                configuration.number("mqtt.queue.bytes"),
-                overflow(configuration.text("mqtt.queue.overflow")),
-                configuration.number("mqtt.bucket.bytes"),
-                (int) share(configuration.number("mqtt.sessions"), partitions, Integer.MAX_VALUE),
-                (int) share(configuration.number("mqtt.retained.messages"), partitions, Integer.MAX_VALUE),
-                share(configuration.number("mqtt.retained.bytes"), partitions, Long.MAX_VALUE),
+                configuration.get(MqttKeys.QUEUE_MESSAGES),
+                configuration.get(MqttKeys.QUEUE_BYTES),
+                overflow(configuration.get(MqttKeys.QUEUE_OVERFLOW)),
+                configuration.get(MqttKeys.BUCKET_BYTES),
+                (int) share(configuration.get(MqttKeys.SESSIONS), partitions, Integer.MAX_VALUE),
+                (int) share(configuration.get(MqttKeys.RETAINED_MESSAGES), partitions, Integer.MAX_VALUE),
+                share(configuration.get(MqttKeys.RETAINED_BYTES), partitions, Long.MAX_VALUE),
                 BucketLimits.DEFAULT.handedAheadMin());
     }
 
@@ -153,7 +155,7 @@ final class LimitReader {
 
     /** The memory for all buckets of this node. */
     static long bucketMemory(Configuration configuration) {
-        long configured = configuration.number("mqtt.memory-limit");
+        long configured = configuration.get(MqttKeys.MEMORY_LIMIT);
         return configured > 0 ? configured : Runtime.getRuntime().maxMemory() / 2;
     }
 }

@@ -1,5 +1,7 @@
 package io.covey.server;
 
+import io.covey.config.ListenerKeys;
+import io.covey.config.Key;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.observability.BrokerMetrics;
@@ -34,112 +36,108 @@ final class ListenerCertificates {
 
     /** How a listener speaks TLS; null for one without TLS. */
     static @Nullable TlsSettings of(Configuration configuration, Configuration.Listener listener) {
-        String prefix = "listeners." + listener.name() + ".";
-        String certificate = configuration.text(prefix + "certificate-file");
-        String key = configuration.text(prefix + "key-file");
+        String name = listener.name();
+        String certificate = configuration.get(ListenerKeys.CERTIFICATE_FILE.named(name));
+        String key = configuration.get(ListenerKeys.KEY_FILE.named(name));
         if (!SECURE_TYPES.contains(listener.type())) {
             // Somebody who names a certificate expects TLS, and must not get a listener that anybody can read.
-            for (String file : List.of("certificate-file", "key-file", "certificates", "client-ca-file", "crl-file")) {
-                refuseWithoutTls(configuration, prefix, file, listener);
-            }
+            for (Key<?> file : List.<Key<?>>of(ListenerKeys.CERTIFICATE_FILE, ListenerKeys.KEY_FILE, ListenerKeys.CERTIFICATES, ListenerKeys.CLIENT_CA_FILE, ListenerKeys.CRL_FILE)) {
+refuseWithoutTls(configuration, file.named(name), listener);
+}
             return null;
         }
         if (certificate.isEmpty()) {
-            throw new ConfigurationException(prefix + "certificate-file: missing, since " + prefix + "type is "
-                    + listener.type() + " (from " + configuration.source(prefix + "type")
+            throw new ConfigurationException(ListenerKeys.CERTIFICATE_FILE.named(name) + ": missing, since " + ListenerKeys.TYPE.named(name) + " is "
+                    + listener.type() + " (from " + configuration.source(ListenerKeys.TYPE.named(name))
                     + "); it takes the path of a certificate, as PEM or PKCS#12");
         }
-        ClientTrustManager authorities = authorities(configuration, prefix);
-        ServerCertificates certificates = certificates(configuration, prefix, certificate, key);
-        boolean javaTls = configuration.text(prefix + "tls-library").equals("java");
+        ClientTrustManager authorities = authorities(configuration, name);
+        ServerCertificates certificates = certificates(configuration, name, certificate, key);
+        boolean javaTls = configuration.get(ListenerKeys.TLS_LIBRARY.named(name)).equals("java");
         return new TlsSettings(
                 certificates,
                 authorities,
-                configuration.text(prefix + "client-certificates").equals("required"),
+                configuration.get(ListenerKeys.CLIENT_CERTIFICATES.named(name)).equals("required"),
                 () -> certificates.revision() + (authorities == null ? 0 : authorities.revision()),
-                identity(configuration, prefix),
+                identity(configuration, name),
                 chain -> authorities == null ? null : authorities.revocation(chain),
                 () -> javaTls || (authorities != null && authorities.hasEdDsaOrP521Key()));
     }
 
     /** What clients are named by their certificates; null if they name themselves. */
-    private static @Nullable CertificateIdentity identity(Configuration configuration, String prefix) {
-        String named = configuration.text(prefix + "certificate-identity");
+    private static @Nullable CertificateIdentity identity(Configuration configuration, String name) {
+        String named = configuration.get(ListenerKeys.CERTIFICATE_IDENTITY.named(name));
         if (named.equals("none")) {
             return null;
         }
-        if (configuration.text(prefix + "client-ca-file").isEmpty()) {
-            throw new ConfigurationException(prefix + "certificate-identity: '" + named + "' (from "
-                    + configuration.source(prefix + "certificate-identity") + ") is not allowed without " + prefix
-                    + "client-ca-file, since the listener asks clients for no certificate");
+        if (configuration.get(ListenerKeys.CLIENT_CA_FILE.named(name)).isEmpty()) {
+            throw new ConfigurationException(ListenerKeys.CERTIFICATE_IDENTITY.named(name) + ": '" + named + "' (from "
+                    + configuration.source(ListenerKeys.CERTIFICATE_IDENTITY.named(name)) + ") is not allowed without " + ListenerKeys.CLIENT_CA_FILE.named(name) + ", since the listener asks clients for no certificate");
         }
-        return identity(configuration, prefix, named);
+        return identity(configuration, name, named);
     }
 
-    private static CertificateIdentity identity(Configuration configuration, String prefix, String named) {
-        String field = configuration.text(prefix + "certificate-identity-field");
+    private static CertificateIdentity identity(Configuration configuration, String name, String named) {
+        String field = configuration.get(ListenerKeys.CERTIFICATE_IDENTITY_FIELD.named(name));
         CertificateField part = CertificateField.valueOf(field.replace('-', '_').toUpperCase(Locale.ROOT));
         return new CertificateIdentity(
                 !named.equals("client-id"),
                 !named.equals("user-name"),
-                configuration.text(prefix + "client-certificates").equals("required"),
+                configuration.get(ListenerKeys.CLIENT_CERTIFICATES.named(name)).equals("required"),
                 field.replace('-', ' '),
                 part::of);
     }
 
     /** What clients of a listener without TLS are named by certificates that its proxies have verified; null if they name themselves. */
     static @Nullable CertificateIdentity ofProxies(Configuration configuration, Configuration.Listener listener) {
-        String prefix = "listeners." + listener.name() + ".";
-        String named = configuration.text(prefix + "certificate-identity");
+        String name = listener.name();
+        String named = configuration.get(ListenerKeys.CERTIFICATE_IDENTITY.named(name));
         if (SECURE_TYPES.contains(listener.type()) || named.equals("none")) {
             return null;
         }
-        if (!configuration.isOn(prefix + "proxy-protocol")) {
+        if (!configuration.get(ListenerKeys.PROXY_PROTOCOL.named(name))) {
             LOG.warn(
-                    "{}certificate-identity changes nothing: the listener has neither TLS nor {}proxy-protocol, so nobody tells it of certificates",
-                    prefix,
-                    prefix);
+                    "{} has no effect, because the listener has neither TLS nor {}", ListenerKeys.CERTIFICATE_IDENTITY.named(name), ListenerKeys.PROXY_PROTOCOL.named(name));
             return null;
         }
-        String field = configuration.text(prefix + "certificate-identity-field");
+        String field = configuration.get(ListenerKeys.CERTIFICATE_IDENTITY_FIELD.named(name));
         if (!field.equals("common-name")) {
             throw configuration.notAllowed(
-                    prefix + "certificate-identity-field",
+                    ListenerKeys.CERTIFICATE_IDENTITY_FIELD.named(name),
                     field,
                     "common-name without TLS, since proxies tell no other");
         }
-        return identity(configuration, prefix, named);
+        return identity(configuration, name, named);
     }
 
     private static ServerCertificates certificates(
-            Configuration configuration, String prefix, String certificate, String key) {
+            Configuration configuration, String name, String certificate, String key) {
         CertificateFiles first = new CertificateFiles(
-                Path.of(certificate), key.isEmpty() ? null : Path.of(key), configuration.text(prefix + "key-password"));
+                Path.of(certificate), key.isEmpty() ? null : Path.of(key), configuration.text(ListenerKeys.KEY_PASSWORD.named(name)));
         ServerCertificates alone;
         try {
             alone = ServerCertificates.read(first, List.of());
         } catch (CertificateException mistake) {
             throw configuration.unusable(
-                    prefix + (mistake.isOfKeyFile() && !key.isEmpty() ? "key-file" : "certificate-file"), mistake);
+                    (mistake.isOfKeyFile() && !key.isEmpty() ? ListenerKeys.KEY_FILE : ListenerKeys.CERTIFICATE_FILE).named(name), mistake);
         }
-        List<Path> further = configuration.list(prefix + "certificates").stream()
+        List<Path> further = configuration.get(ListenerKeys.CERTIFICATES.named(name)).stream()
                 .map(Path::of)
                 .toList();
         try {
             return further.isEmpty() ? alone : ServerCertificates.read(first, further);
         } catch (CertificateException mistake) {
-            throw configuration.unusable(prefix + "certificates", mistake);
+            throw configuration.unusable(ListenerKeys.CERTIFICATES.named(name), mistake);
         }
     }
 
-    private static @Nullable ClientTrustManager authorities(Configuration configuration, String prefix) {
-        String file = configuration.text(prefix + "client-ca-file");
-        String lists = configuration.text(prefix + "crl-file");
+    private static @Nullable ClientTrustManager authorities(Configuration configuration, String name) {
+        String file = configuration.get(ListenerKeys.CLIENT_CA_FILE.named(name));
+        String lists = configuration.get(ListenerKeys.CRL_FILE.named(name));
         if (file.isEmpty()) {
             if (!lists.isEmpty()) {
-                throw new ConfigurationException(prefix + "crl-file: '" + lists + "' (from "
-                        + configuration.source(prefix + "crl-file") + ") is not allowed without " + prefix
-                        + "client-ca-file, since the listener asks clients for no certificate");
+                throw new ConfigurationException(ListenerKeys.CRL_FILE.named(name) + ": '" + lists + "' (from "
+                        + configuration.source(ListenerKeys.CRL_FILE.named(name)) + ") is not allowed without " + ListenerKeys.CLIENT_CA_FILE.named(name) + ", since the listener asks clients for no certificate");
             }
             return null;
         }
@@ -147,21 +145,20 @@ final class ListenerCertificates {
         try {
             authorities = ClientTrustManager.read(Path.of(file));
         } catch (CertificateException mistake) {
-            throw configuration.unusable(prefix + "client-ca-file", mistake);
+            throw configuration.unusable(ListenerKeys.CLIENT_CA_FILE.named(name), mistake);
         }
         try {
             return lists.isEmpty() ? authorities : authorities.withRevocationLists(Path.of(lists));
         } catch (CertificateException mistake) {
-            throw configuration.unusable(prefix + "crl-file", mistake);
+            throw configuration.unusable(ListenerKeys.CRL_FILE.named(name), mistake);
         }
     }
 
     private static void refuseWithoutTls(
-            Configuration configuration, String prefix, String key, Configuration.Listener listener) {
-        if (!configuration.text(prefix + key).isEmpty()) {
-            throw new ConfigurationException(prefix + key + ": '" + configuration.text(prefix + key) + "' (from "
-                    + configuration.source(prefix + key) + ") is not allowed while " + prefix + "type is "
-                    + listener.type() + "; set " + prefix + "type to tls or secure-websocket");
+            Configuration configuration, Key<?> key, Configuration.Listener listener) {
+if (!configuration.text(key).isEmpty()) {
+Key<String> type = ListenerKeys.TYPE.named(listener.name());
+throw new ConfigurationException(key + ": '" + configuration.text(key) + "' (from " + configuration.source(key) + ") is not allowed while " + type + " is " + listener.type() + "; set " + type + " to tls or secure-websocket");
         }
     }
 
@@ -188,7 +185,7 @@ final class ListenerCertificates {
             if (listener.tls() != null && listener.tls().authorities() instanceof ClientTrustManager authorities) {
                 log.look(
                         "a client CA of listener " + listener.name(),
-                        "listeners." + listener.name() + ".client-ca-file",
+                        ListenerKeys.CLIENT_CA_FILE.named(listener.name()).name(),
                         authorities.nextExpiry(),
                         "its clients are rejected");
             }

@@ -1,5 +1,9 @@
 package io.covey.server;
 
+import io.covey.config.MqttKeys;
+import io.covey.config.AuthKeys;
+import io.covey.config.ListenerKeys;
+import io.covey.config.Key;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.wire.ListenerSettings;
@@ -23,9 +27,9 @@ final class ListenerReader {
     /** All listeners that are turned on. */
     static List<ListenerSettings> read(Configuration configuration) {
         ListenerSettings.Limits limits = ListenerSettings.Limits.DEFAULT.withPackets(
-                configuration.integer("mqtt.max-packet-size"),
-                configuration.integer("mqtt.max-connect-size"),
-                configuration.integer("mqtt.user-properties"));
+                configuration.get(MqttKeys.MAX_PACKET_SIZE),
+                configuration.get(MqttKeys.MAX_CONNECT_SIZE),
+                configuration.get(MqttKeys.USER_PROPERTIES));
         List<ListenerSettings> listeners = new ArrayList<>();
         for (Configuration.Listener listener : configuration.listeners()) {
             ListenerSettings settings =
@@ -40,21 +44,21 @@ final class ListenerReader {
             ListenerSettings plain = settings.with(limits)
                     .on(ListenAddresses.of(listener.host()))
                     .at(paths(configuration, listener))
-                    .forPagesOf(origins(configuration, "listeners." + listener.name() + ".allowed-origins"))
+                    .forPagesOf(origins(configuration, ListenerKeys.ALLOWED_ORIGINS.named(listener.name())))
                     .behind(ProxyAddresses.of(configuration, listener))
                     .namedByProxies(ListenerCertificates.ofProxies(configuration, listener));
             listeners.add(tls == null ? plain : plain.secured(tls));
         }
         if (listeners.isEmpty()) {
             throw new ConfigurationException("listeners: all are turned off (listeners.tcp.enabled is false, from "
-                    + configuration.source("listeners.tcp.enabled") + "); it takes one at least, such as"
+                    + configuration.source(ListenerKeys.ENABLED.named("tcp")) + "); it takes one at least, such as"
                     + " listeners.ws.type=websocket with listeners.ws.port=8083");
         }
         return List.copyOf(listeners);
     }
 
     private static List<String> paths(Configuration configuration, Configuration.Listener listener) {
-        String key = "listeners." + listener.name() + ".paths";
+        Key<?> key = ListenerKeys.PATHS.named(listener.name());
         for (String path : listener.paths().isEmpty() ? List.of("") : listener.paths()) {
             if (!PATH.matcher(path).matches()) {
                 throw new ConfigurationException(
@@ -65,21 +69,21 @@ final class ListenerReader {
         return listener.paths();
     }
 
-    private static List<String> origins(Configuration configuration, String key) {
-        for (String origin : configuration.list(key)) {
+    private static List<String> origins(Configuration configuration, Key<List<String>> key) {
+        for (String origin : configuration.get(key)) {
             if (!ORIGIN.matcher(origin).matches()) {
                 throw new ConfigurationException(key + ": '" + origin + "' (from " + configuration.source(key)
                         + ") is not allowed; it takes origins as browsers send them, without a path, such as"
                         + " https://app.example or http://localhost:3000");
             }
         }
-        return configuration.list(key);
+        return configuration.get(key);
     }
 
     /** Refuses to listen for clients of other machines unless the operator has decided who may connect. */
     static void refuseUnprotected(Configuration configuration, List<ListenerSettings> listeners) {
-        boolean anonymousByDefault = configuration.isOn("auth.allow-anonymous")
-                && String.valueOf(configuration.source("auth.allow-anonymous")).startsWith("default");
+        boolean anonymousByDefault = configuration.get(AuthKeys.ALLOW_ANONYMOUS)
+                && configuration.source(AuthKeys.ALLOW_ANONYMOUS).startsWith("default");
         for (ListenerSettings listener : listeners) {
             if (anonymousByDefault && !isLoopback(configuration, listener)) {
                 throw new ConfigurationException(host(configuration, listener)
@@ -91,7 +95,7 @@ final class ListenerReader {
     }
 
     private static String host(Configuration configuration, ListenerSettings listener) {
-        String key = "listeners." + listener.name() + ".host";
+        Key<?> key = ListenerKeys.HOST.named(listener.name());
         return key + ": '" + configuration.text(key) + "' (from " + configuration.source(key) + ")";
     }
 

@@ -1,5 +1,6 @@
 package io.covey.server;
 
+import io.covey.config.StorageKeys;
 import io.covey.config.Configuration;
 import io.covey.config.TextFile;
 import java.io.IOException;
@@ -32,7 +33,7 @@ final class LocalToken {
     private volatile @Nullable Path written;
 
     LocalToken(Configuration configuration) {
-        directory = Path.of(configuration.text("storage.directory"));
+        directory = Path.of(configuration.get(StorageKeys.DIRECTORY));
     }
 
     private static String fileName(int port) {
@@ -41,7 +42,7 @@ final class LocalToken {
 
     /** Returns the readable token file of the node with this management port, or null if there is none. */
     static @Nullable Path find(Configuration configuration, int port) {
-        Path file = Path.of(configuration.text("storage.directory")).resolve(fileName(port));
+        Path file = Path.of(configuration.get(StorageKeys.DIRECTORY)).resolve(fileName(port));
         return Stream.of(file, SERVICE_DIRECTORY.resolve(file))
                 .filter(Files::isReadable)
                 .findFirst()

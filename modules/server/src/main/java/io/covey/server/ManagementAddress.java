@@ -1,5 +1,6 @@
 package io.covey.server;
 
+import io.covey.config.ManagementKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.tls.ServerCertificate;
@@ -82,12 +83,12 @@ final class ManagementAddress {
             return null; // --management needs no configuration, and this user may be unable to read the node's
         }
         if (given == null) {
-            return LocalToken.find(configuration, configuration.integer("management.port"));
+            return LocalToken.find(configuration, configuration.get(ManagementKeys.PORT));
         }
         URI target = URI.create(checked(given));
         String host = String.valueOf(target.getHost());
         boolean local = LOOPBACK.contains(host)
-                || host.equals(ListenAddresses.reachedAt(configuration.text("management.host")));
+                || host.equals(ListenAddresses.reachedAt(configuration.get(ManagementKeys.HOST)));
         return local ? LocalToken.find(configuration, target.getPort()) : null;
     }
 
@@ -115,8 +116,8 @@ final class ManagementAddress {
 
     /** The URL at which programs on this host reach the management port of the configured node. */
     private static String own(Configuration configuration) {
-        String host = configuration.text("management.host");
-        String scheme = configuration.text("management.certificate-file").isEmpty() ? "http" : "https";
-        return scheme + "://" + ListenAddresses.reachedAt(host) + ":" + configuration.integer("management.port");
+        String host = configuration.get(ManagementKeys.HOST);
+        String scheme = configuration.get(ManagementKeys.CERTIFICATE_FILE).isEmpty() ? "http" : "https";
+        return scheme + "://" + ListenAddresses.reachedAt(host) + ":" + configuration.get(ManagementKeys.PORT);
     }
 }

@@ -1,5 +1,7 @@
 package io.covey.server;
 
+import io.covey.config.ClusterKeys;
+import io.covey.config.ManagementKeys;
 import io.covey.auth.VerifiedPasswordCache;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
@@ -86,8 +88,8 @@ final class ManagementPort {
                     return null;
                 }));
         ClusterRpc questions = questions(node);
-        String host = settings.configuration().text("management.host");
-        int wanted = settings.configuration().integer("management.port");
+        String host = settings.configuration().get(ManagementKeys.HOST);
+        int wanted = settings.configuration().get(ManagementKeys.PORT);
         return ManagementServer.listen(
                         vertx,
                         hosts(),
@@ -136,7 +138,7 @@ final class ManagementPort {
             Drain drain,
             Supplier<List<BridgeStatus>> bridges,
             BackupRoutes.Source backup) {
-        String cluster = settings.configuration().text("cluster.name");
+        String cluster = settings.configuration().get(ClusterKeys.NAME);
         ClientHistories histories = new ClientHistories(vertx, questions, metrics.history(), health);
         List<Routes> all = new ArrayList<>(List.of(
                 new DashboardRoutes(),
@@ -160,8 +162,8 @@ final class ManagementPort {
         boolean clustered = settings.cluster() != null;
         int configured = clustered ? ClusterReader.expectedMembers(configuration) : 1;
         Roster roster = new Roster(
-                configuration.text("cluster.host") + ":" + configuration.text("cluster.port"),
-                clustered ? configuration.list("cluster.members") : List.of(),
+                configuration.get(ClusterKeys.HOST) + ":" + configuration.text(ClusterKeys.PORT),
+                clustered ? configuration.get(ClusterKeys.MEMBERS) : List.of(),
                 () -> node.membersExpected() > 0 ? node.membersExpected() : configured);
         roster.follow(vertx, questions, node::nodes);
         return roster;
@@ -178,7 +180,7 @@ final class ManagementPort {
     }
 
     private List<String> hosts() {
-        return ListenAddresses.of(settings.configuration().text("management.host"));
+        return ListenAddresses.of(settings.configuration().get(ManagementKeys.HOST));
     }
 
     /** The first address of the port, once it is open. */

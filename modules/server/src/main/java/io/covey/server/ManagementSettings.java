@@ -1,5 +1,6 @@
 package io.covey.server;
 
+import io.covey.config.ManagementKeys;
 import io.covey.auth.ApiTokenFile;
 import io.covey.auth.PasswordFile;
 import io.covey.config.Configuration;
@@ -41,17 +42,17 @@ record ManagementSettings(
     private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
 
     static ManagementSettings of(Configuration configuration) {
-        String users = configuration.text("management.users-file");
-        String tokens = configuration.text("management.tokens-file");
-        List<String> operators = configuration.list("management.operators");
+        String users = configuration.get(ManagementKeys.USERS_FILE);
+        String tokens = configuration.get(ManagementKeys.TOKENS_FILE);
+        List<String> operators = configuration.get(ManagementKeys.OPERATORS);
         if (!operators.isEmpty() && users.isEmpty()) {
-            throw new ConfigurationException("management.operators: '" + configuration.text("management.operators")
-                    + "' (from " + configuration.source("management.operators")
+            throw new ConfigurationException("management.operators: '" + configuration.text(ManagementKeys.OPERATORS)
+                    + "' (from " + configuration.source(ManagementKeys.OPERATORS)
                     + ") is not allowed without management.users-file, which has the users' passwords");
         }
-        boolean metricsOpen = configuration.isOn("management.metrics-open");
+        boolean metricsOpen = configuration.get(ManagementKeys.METRICS_OPEN);
         Set<String> hosts = new HashSet<>(hostName());
-        configuration.list("management.allowed-hosts").forEach(host -> hosts.add(host.toLowerCase(Locale.ROOT)));
+        configuration.get(ManagementKeys.ALLOWED_HOSTS).forEach(host -> hosts.add(host.toLowerCase(Locale.ROOT)));
         return new ManagementSettings(
                 users.isEmpty() ? null : Path.of(users),
                 Set.copyOf(operators),
@@ -63,10 +64,10 @@ record ManagementSettings(
     }
 
     private static LocalTrust localTrust(Configuration configuration) {
-        if (!configuration.isOn("management.trust-local")) {
+        if (!configuration.get(ManagementKeys.TRUST_LOCAL)) {
             return LocalTrust.UNTRUSTED;
         }
-        return "default".equals(configuration.source("management.trust-local"))
+        return "default".equals(configuration.source(ManagementKeys.TRUST_LOCAL))
                 ? LocalTrust.DEFAULT
                 : LocalTrust.TRUSTED;
     }
@@ -126,19 +127,19 @@ record ManagementSettings(
                 for (String operator : operators) {
                     if (!users.has(operator)) {
                         throw new ConfigurationException("management.operators: '" + operator + "' (from "
-                                + configuration.source("management.operators") + ") is no user of " + usersFile);
+                                + configuration.source(ManagementKeys.OPERATORS) + ") is no user of " + usersFile);
                     }
                 }
             }
         } catch (UnusableFileException mistake) {
-            throw configuration.unusable("management.users-file", mistake);
+            throw configuration.unusable(ManagementKeys.USERS_FILE, mistake);
         }
         try {
             if (tokensFile != null) {
                 ApiTokenFile.read(tokensFile);
             }
         } catch (UnusableFileException mistake) {
-            throw configuration.unusable("management.tokens-file", mistake);
+            throw configuration.unusable(ManagementKeys.TOKENS_FILE, mistake);
         }
     }
 }

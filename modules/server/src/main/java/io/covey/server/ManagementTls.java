@@ -1,5 +1,7 @@
 package io.covey.server;
 
+import io.covey.config.ManagementKeys;
+import io.covey.config.Key;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.tls.CertificateException;
@@ -25,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /** TLS at the management port: the node's certificate, and what commands trust. */
 final class ManagementTls {
-    private static final String CERTIFICATE = "management.certificate-file";
-    private static final String KEY = "management.key-file";
+    private static final Key<String> CERTIFICATE = ManagementKeys.CERTIFICATE_FILE;
+    private static final Key<String> KEY = ManagementKeys.KEY_FILE;
 
     private ManagementTls() {}
 
@@ -45,9 +47,9 @@ final class ManagementTls {
             return ServerCertificate.read(new CertificateFiles(
                     Path.of(certificate),
                     key.isEmpty() ? null : Path.of(key),
-                    configuration.text("management.key-password")));
+                    configuration.text(ManagementKeys.KEY_PASSWORD)));
         } catch (CertificateException mistake) {
-            String named = mistake.isOfKeyFile() && !key.isEmpty() ? KEY : CERTIFICATE;
+            Key<String> named = mistake.isOfKeyFile() && !key.isEmpty() ? KEY : CERTIFICATE;
             throw configuration.unusable(named, mistake);
         }
     }

@@ -1,5 +1,6 @@
 package io.covey.server;
 
+import io.covey.config.MqttKeys;
 import io.covey.bridge.BridgeChanges;
 import io.covey.bridge.BridgeEvents;
 import io.covey.bridge.BridgeSettings;
@@ -61,7 +62,7 @@ final class NodeBridges {
                 settings.bridges(),
                 new RemoteBrokers(deployed),
                 loops,
-                settings.configuration().integer("mqtt.max-packet-size"),
+                settings.configuration().get(MqttKeys.MAX_PACKET_SIZE),
                 name -> events(metrics.bridge(name)));
         timers.setPeriodic(Bridges.LOOK_MILLIS, timer -> bridges.look());
         return new NodeBridges(settings, backend, bridges, metrics);

@@ -1,5 +1,6 @@
 package io.covey.server;
 
+import io.covey.config.MqttKeys;
 import io.covey.broker.Node;
 import io.covey.grid.RefusedMembers;
 import io.covey.local.BucketLoad;
@@ -40,7 +41,7 @@ final class NodeStatistics {
         this.running = running;
         this.backend = backend;
         status = new SystemStatus(metrics);
-        publishSeconds = settings.configuration().integer("mqtt.sys-topics.interval");
+        publishSeconds = settings.configuration().seconds(MqttKeys.SYS_TOPICS_INTERVAL);
     }
 
     /** The time since the node began to start. */

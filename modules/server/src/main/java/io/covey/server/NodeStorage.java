@@ -1,5 +1,7 @@
 package io.covey.server;
 
+import io.covey.config.StorageKeys;
+import io.covey.config.ClusterKeys;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketStatistics;
 import io.covey.cluster.ClusterStorage;
@@ -47,7 +49,7 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
         this.settings = settings;
         this.storage = storage;
         this.metrics = new StorageMetrics(metrics);
-        Path path = Path.of(settings.configuration().text("storage.directory"));
+        Path path = Path.of(settings.configuration().get(StorageKeys.DIRECTORY));
         String cluster = settings.cluster() == null ? "" : settings.cluster().clusterName();
         directory = StorageDirectory.open(path, settings.nodeName(), cluster, settings.partitions());
         try {
@@ -166,11 +168,11 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
     }
 
     private static int recoveryMembers(ServerSettings settings) {
-        return settings.configuration().integer("cluster.recovery-members");
+        return settings.configuration().get(ClusterKeys.RECOVERY_MEMBERS);
     }
 
     private static boolean salvages(ServerSettings settings) {
-        return settings.configuration().text("storage.recovery").equals("salvage");
+        return settings.configuration().get(StorageKeys.RECOVERY).equals("salvage");
     }
 
     /** Adds whether the start still waits for buckets to the metrics. */

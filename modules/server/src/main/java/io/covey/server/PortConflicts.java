@@ -1,5 +1,9 @@
 package io.covey.server;
 
+import io.covey.config.ClusterKeys;
+import io.covey.config.ManagementKeys;
+import io.covey.config.ListenerKeys;
+import io.covey.config.Key;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import java.util.ArrayList;
@@ -10,7 +14,7 @@ final class PortConflicts {
     private PortConflicts() {}
 
     /** A port, and the configuration key that uses it. */
-    private record Taken(String key, String host, int port) {
+    private record Taken(Key<?> key, String host, int port) {
         boolean collidesWith(Taken other) {
             boolean sameAddress =
                     host.equals(other.host) || ListenAddresses.isAny(host) || ListenAddresses.isAny(other.host);
@@ -23,16 +27,16 @@ final class PortConflicts {
         List<Taken> ports = new ArrayList<>();
         for (Configuration.Listener listener : configuration.listeners()) {
             for (String host : ListenAddresses.of(listener.host())) {
-                ports.add(new Taken("listeners." + listener.name() + ".port", host, listener.port()));
+                ports.add(new Taken(ListenerKeys.PORT.named(listener.name()), host, listener.port()));
             }
         }
-        for (String host : ListenAddresses.of(configuration.text("management.host"))) {
-            ports.add(new Taken("management.port", host, configuration.integer("management.port")));
+        for (String host : ListenAddresses.of(configuration.get(ManagementKeys.HOST))) {
+            ports.add(new Taken(ManagementKeys.PORT, host, configuration.get(ManagementKeys.PORT)));
         }
-        if (configuration.isOn("cluster.enabled")) {
-            String host = configuration.text("cluster.host");
-            ports.add(new Taken("cluster.port", host, configuration.integer("cluster.port")));
-            ports.add(new Taken("cluster.event-bus-port", host, configuration.integer("cluster.event-bus-port")));
+        if (configuration.get(ClusterKeys.ENABLED)) {
+            String host = configuration.get(ClusterKeys.HOST);
+            ports.add(new Taken(ClusterKeys.PORT, host, configuration.get(ClusterKeys.PORT)));
+            ports.add(new Taken(ClusterKeys.EVENT_BUS_PORT, host, configuration.get(ClusterKeys.EVENT_BUS_PORT)));
         }
         for (int i = 0; i < ports.size(); i++) {
             for (Taken earlier : ports.subList(0, i)) {

@@ -1,5 +1,7 @@
 package io.covey.server;
 
+import io.covey.config.ListenerKeys;
+import io.covey.config.Key;
 import io.covey.config.AddressRange;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
@@ -12,10 +14,10 @@ final class ProxyAddresses {
 
     /** Empty for a listener to which clients connect without the PROXY protocol. */
     static List<AddressRange> of(Configuration configuration, Configuration.Listener listener) {
-        String prefix = "listeners." + listener.name() + ".";
-        String key = prefix + "proxy-addresses";
+        String name = listener.name();
+Key<List<String>> key = ListenerKeys.PROXY_ADDRESSES.named(name);
         List<AddressRange> ranges = new ArrayList<>();
-        for (String written : configuration.list(key)) {
+        for (String written : configuration.get(key)) {
             try {
                 ranges.add(AddressRange.of(written));
             } catch (IllegalArgumentException mistake) {
@@ -24,13 +26,13 @@ final class ProxyAddresses {
                         + " separated by commas");
             }
         }
-        if (!configuration.isOn(prefix + "proxy-protocol")) {
+        if (!configuration.get(ListenerKeys.PROXY_PROTOCOL.named(name))) {
             return List.of();
         }
         if (ranges.isEmpty()) {
             // Anybody could tell any address.
-            throw new ConfigurationException(key + ": missing while " + prefix + "proxy-protocol is true (from "
-                    + configuration.source(prefix + "proxy-protocol")
+            throw new ConfigurationException(key + ": missing while " + ListenerKeys.PROXY_PROTOCOL.named(name) + " is true (from "
+                    + configuration.source(ListenerKeys.PROXY_PROTOCOL.named(name))
                     + "); it takes the addresses of the proxies, such as 10.0.0.7 or 10.0.0.0/8, separated by commas");
         }
         return ranges;

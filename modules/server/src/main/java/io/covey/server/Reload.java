@@ -1,5 +1,9 @@
 package io.covey.server;
 
+import io.covey.config.AccessKeys;
+import io.covey.config.AuthKeys;
+import io.covey.config.NodeKeys;
+import io.covey.config.Key;
 import ch.qos.logback.classic.Level;
 import io.covey.auth.PasswordFile;
 import io.covey.auth.PasswordFileException;
@@ -25,10 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Reload implements Runnable, RunningSettings {
     private static final Logger LOG = LoggerFactory.getLogger(Reload.class);
-    private static final String LEVEL = "log.level";
-    private static final String PASSWORD_FILE = "auth.password-file";
-    private static final String RULES_FILE = "access.file";
-    private static final Set<String> RULES = Set.of("access.rules", RULES_FILE);
+    private static final List<Key<?>> RULES = List.of(AccessKeys.RULES, AccessKeys.FILE);
 
     private final Function<Map<String, String>, Configuration> source;
     private final Target target;
@@ -70,7 +71,7 @@ final class Reload implements Runnable, RunningSettings {
         this.source = source;
         this.target = target;
         this.inForce = started;
-        this.passwordFile = started.text(PASSWORD_FILE);
+        this.passwordFile = started.get(AuthKeys.PASSWORD_FILE);
         started.keys().forEach(key -> this.started.put(key, started.text(key)));
         setLevel(started);
     }
@@ -78,7 +79,7 @@ final class Reload implements Runnable, RunningSettings {
     private static void setLevel(Configuration configuration) {
         ch.qos.logback.classic.Logger all =
                 (ch.qos.logback.classic.Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
-        all.setLevel(Level.toLevel(configuration.text(LEVEL)));
+        all.setLevel(Level.toLevel(configuration.get(NodeKeys.LOG_LEVEL)));
     }
 
     /** Handles SIGHUP. */
@@ -98,7 +99,7 @@ final class Reload implements Runnable, RunningSettings {
             target.readUsersAgain();
             Configuration now = source.apply(changes);
             // The watcher of access.file waits until the file is stable, and reports errors only to the log.
-            apply(now, !now.text(RULES_FILE).isEmpty());
+            apply(now, !now.get(AccessKeys.FILE).isEmpty());
             List<String> later = restartRequired(now);
             if (!later.isEmpty()) {
                 LOG.warn("changed, in force after the next start: {}", String.join(", ", later));
@@ -143,9 +144,9 @@ final class Reload implements Runnable, RunningSettings {
         setLevel(now);
         target.changeLimits(now);
         inForce = now;
-        if (rereadRules || RULES.stream().anyMatch(key -> isChanged(now, key))) {
+        if (rereadRules || RULES.stream().anyMatch(key -> isChanged(now, key.name()))) {
             target.changeRules(now);
-            RULES.forEach(key -> started.put(key, now.text(key)));
+            RULES.forEach(key -> started.put(key.name(), now.text(key)));
             if (RULES.stream().allMatch(key -> now.text(key).isEmpty())) {
                 LOG.warn("the last configured ACL rule was removed; access.rules and access.file restrict no client");
             } else {
@@ -178,7 +179,7 @@ final class Reload implements Runnable, RunningSettings {
     private Path passwordFile() {
         if (passwordFile.isEmpty()) {
             throw new ConfigurationException(
-                    PASSWORD_FILE + " names no file, so this node has no users; `covey passwd FILE USER` makes one");
+                    AuthKeys.PASSWORD_FILE + " names no file, so this node has no users; `covey passwd FILE USER` makes one");
         }
         return Path.of(passwordFile);
     }

@@ -1,5 +1,7 @@
 package io.covey.server;
 
+import io.covey.config.ClusterKeys;
+import io.covey.config.ListenerKeys;
 import io.covey.broker.Node;
 import io.covey.control.EventLoop;
 import io.covey.local.BucketLoad;
@@ -57,7 +59,7 @@ final class ServerProcess {
     /** Begins an orderly stop, after a drain where the operator wants one. A repeat ends the drain. */
     void stopBecause(String cause) {
         LOG.info("told to stop by {}", cause);
-        int drainSeconds = settings.configuration().integer("cluster.drain-on-stop");
+        int drainSeconds = settings.configuration().seconds(ClusterKeys.DRAIN_ON_STOP);
         if (!toldToStop.getAndSet(true) && drainSeconds > 0 && server.health().isLeased()) {
             notice.drains(drainSeconds);
             try {
@@ -116,7 +118,7 @@ final class ServerProcess {
                     LOG.info(
                             "listener open; name={} type={} host={} port={}",
                             listener.name(),
-                            settings.configuration().text("listeners." + listener.name() + ".type"),
+                            settings.configuration().get(ListenerKeys.TYPE.named(listener.name())),
                             host,
                             port);
                 }

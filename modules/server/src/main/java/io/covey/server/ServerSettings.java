@@ -1,5 +1,10 @@
 package io.covey.server;
 
+import io.covey.config.MqttKeys;
+import io.covey.config.StorageKeys;
+import io.covey.config.ClusterKeys;
+import io.covey.config.NodeKeys;
+import io.covey.config.Key;
 import io.covey.auth.AuthSettings;
 import io.covey.bridge.BridgeSettings;
 import io.covey.broker.NodeSettings;
@@ -67,12 +72,12 @@ record ServerSettings(
         if (passwords.isEmpty()) {
             ListenerReader.refuseUnprotected(configuration, listeners);
         }
-        String name = configuration.text("node.name");
-        int configuredLoops = configuration.integer("node.event-loops");
+        String name = configuration.get(NodeKeys.NAME);
+        int configuredLoops = configuration.get(NodeKeys.EVENT_LOOPS);
         int loops = configuredLoops > 0
                 ? configuredLoops
                 : Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
-        int configured = configuration.integer("cluster.partitions");
+        int configured = configuration.get(ClusterKeys.PARTITIONS);
         int partitions = configured > 0 ? configured : DEFAULT_PARTITIONS;
         BucketLimits buckets = LimitReader.buckets(configuration, partitions);
         return new ServerSettings(
@@ -80,7 +85,7 @@ record ServerSettings(
                 name.isEmpty() ? defaultName(configuration) : name,
                 loops,
                 // Without a cluster, longer turns save nothing: there are no messages to other nodes to put together.
-                configuration.isOn("cluster.enabled") ? configuration.integer("batch.turn-interval") : 0,
+                configuration.get(ClusterKeys.ENABLED) ? configuration.micros(ClusterKeys.BATCH_TURN_INTERVAL) : 0,
                 partitions,
                 listeners,
                 LimitReader.connections(configuration),
@@ -94,37 +99,37 @@ record ServerSettings(
                 ManagementSettings.of(configuration),
                 AuthSettings.of(configuration, passwords),
                 storage(configuration),
-                configuration.isOn("cluster.enabled") ? ClusterReader.read(configuration, partitions, buckets) : null,
+                configuration.get(ClusterKeys.ENABLED) ? ClusterReader.read(configuration, partitions, buckets) : null,
                 BridgeSettings.all(configuration, ""));
     }
 
     private static @Nullable StorageSettings storage(Configuration configuration) {
         Durability durability =
-                Durability.valueOf(configuration.text("storage.durability").toUpperCase(Locale.ROOT));
+                Durability.valueOf(configuration.get(StorageKeys.DURABILITY).toUpperCase(Locale.ROOT));
         if (durability == Durability.MEMORY) {
             return null;
         }
-        if (configuration.text("storage.directory").isEmpty()) {
+        if (configuration.get(StorageKeys.DIRECTORY).isEmpty()) {
             // An empty path would mean the directory in which the process was started.
-            throw new ConfigurationException("storage.directory: '' (from " + configuration.source("storage.directory")
+            throw new ConfigurationException("storage.directory: '' (from " + configuration.source(StorageKeys.DIRECTORY)
                     + ") is not allowed; it takes the path of a directory");
         }
         StorageSettings defaults = StorageSettings.of(durability);
         return new StorageSettings(
-                durability, configuration.number("storage.reserve"), defaults.logBytesMin(), defaults.segmentBytes());
+                durability, configuration.get(StorageKeys.RESERVE), defaults.logBytesMin(), defaults.segmentBytes());
     }
 
     private static String defaultName(Configuration configuration) {
-        return configuration.text("cluster.host") + ":" + configuration.text("cluster.port");
+        return configuration.get(ClusterKeys.HOST) + ":" + configuration.text(ClusterKeys.PORT);
     }
 
     private static NodeSettings node(Configuration configuration) {
         SessionSettings session = LimitReader.session(configuration);
-        if (!configuration.isOn("cluster.enabled")) {
+        if (!configuration.get(ClusterKeys.ENABLED)) {
             return timed(NodeSettings.SINGLE.with(session), configuration);
         }
         int members = ClusterReader.expectedMembers(configuration);
-        int minimum = configuration.integer("cluster.minimum-members");
+        int minimum = configuration.get(ClusterKeys.MINIMUM_MEMBERS);
         NodeSettings clustered = NodeSettings.clustered(members, minimum > 0 ? minimum : members / 2 + 1)
                 .with(session);
         return timed(clustered, configuration);
@@ -132,21 +137,20 @@ record ServerSettings(
 
     private static NodeSettings timed(NodeSettings node, Configuration configuration) {
         // Without a cluster, batches need no messages to other nodes, so waiting to put changes together saves nothing.
-        int lingerMicros = node.membership().single() ? 0 : configuration.integer("batch.linger");
-        return node.withLingering(lingerMicros, configuration.integer("batch.lazy-linger"))
-                .withWaitingBytesMax(configuration.number("mqtt.waiting-bytes"))
-                .withLease(configuration.integer("cluster.lease"))
-                .withStuckAfter(configuration.integer("mqtt.session.stuck-after") * 1_000);
+        int lingerMicros = node.membership().single() ? 0 : configuration.micros(ClusterKeys.BATCH_LINGER);
+        return node.withLingering(lingerMicros, configuration.micros(ClusterKeys.BATCH_LAZY_LINGER))
+                .withWaitingBytesMax(configuration.get(MqttKeys.WAITING_BYTES))
+                .withLease(configuration.millis(ClusterKeys.LEASE))
+                .withStuckAfter(configuration.millis(MqttKeys.SESSION_STUCK_AFTER));
     }
 
     /** The limits that operators reach most often, for the log. */
     String limits() {
-        return Stream.of(
-                        "mqtt.connections",
-                        "mqtt.max-packet-size",
-                        "mqtt.queue.messages",
-                        "mqtt.queue.bytes",
-                        "mqtt.session.expiry.max")
+        return Stream.<Key<?>>of(MqttKeys.CONNECTIONS,
+                        MqttKeys.MAX_PACKET_SIZE,
+                        MqttKeys.QUEUE_MESSAGES,
+                        MqttKeys.QUEUE_BYTES,
+                        MqttKeys.SESSION_EXPIRY_MAX)
                 .map(key -> key + "=" + configuration.text(key))
                 .collect(Collectors.joining(" ", "", " mqtt.memory-limit=" + bucketMemoryBytes));
     }
@@ -155,7 +159,7 @@ record ServerSettings(
     BucketLoad.Upkeep sessionUpkeep(Consumer<OfflineDropCounts> lost) {
         // An operator who refuses publishes instead of dropping messages from a full queue does not want messages
         // dropped for want of memory either.
-        boolean makesRoom = configuration.text("mqtt.memory-overflow").equals("drop-longest-absent")
+        boolean makesRoom = configuration.get(MqttKeys.MEMORY_OVERFLOW).equals("drop-longest-absent")
                 && buckets.queueOverflow() != QueueOverflow.REFUSE;
         return new BucketLoad.Upkeep(
                 makesRoom,

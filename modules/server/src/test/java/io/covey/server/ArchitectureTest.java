@@ -1,6 +1,7 @@
 package io.covey.server;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -9,6 +10,10 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.core.domain.JavaField;
+import com.tngtech.archunit.core.domain.JavaFieldAccess;
+import com.tngtech.archunit.lang.ArchCondition;
+import io.covey.config.Key;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Random;
@@ -120,7 +125,11 @@ class ArchitectureTest {
             .should()
             .callMethod(System.class, "exit", int.class);
 
-    /** One class may be called ClusterManager, since it extends the class of that name in Vert.x. */
+    /** A key that no code reads would be accepted and documented, but have no effect. */
+@ArchTest
+static final ArchRule everyConfigurationKeyIsRead = fields().that().haveRawType(Key.class).and().arePublic().should(ArchCondition.from(DescribedPredicate.<JavaField>describe("be read", field -> field.getAccessesToSelf().stream().anyMatch(access -> access.getAccessType() == JavaFieldAccess.AccessType.GET))));
+
+/** One class may be called ClusterManager, since it extends the class of that name in Vert.x. */
     @ArchTest
     static final ArchRule namesSayWhatDiffers = noClasses()
             .should()

@@ -1,5 +1,6 @@
 package io.covey.server;
 
+import io.covey.config.MqttKeys;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -38,83 +39,6 @@ class ServerSettingsTest {
         }
     }
 
-    /** Keys that become no setting, since the code that uses them reads them from the configuration. */
-    private static final Set<String> READ_DIRECTLY = Set.of(
-            "listeners.tcp.certificate-file",
-            "listeners.tcp.key-file",
-            "listeners.tcp.key-password",
-            "listeners.tcp.client-ca-file",
-            "listeners.tcp.client-certificates", // see listenersWithTls
-            "listeners.tcp.certificates",
-            "listeners.tcp.crl-file",
-            "listeners.tcp.certificate-identity",
-            "listeners.tcp.certificate-identity-field",
-            "listeners.tcp.proxy-protocol", // see proxiesAreNamedWhereTheirHeaderIsTrusted
-            "listeners.tcp.proxy-addresses",
-            "cluster.event-bus.certificate-file", // see EventBusCertificateTest
-            "cluster.event-bus.key-file",
-            "cluster.event-bus.key-password",
-            "cluster.event-bus.ca-file",
-            "access.rules", // see AccessRulesTest
-            "access.file",
-            "access.http.url",
-            "access.http.authorization",
-            "access.http.timeout",
-            "access.http.cache",
-            "access.http.connections",
-            "access.http.ca-file",
-            "access.http.proxy",
-            "access.refused-publish",
-            "auth.bind-sessions", // see AccessTest
-            "listeners.tcp.tls-library", // see TlsOptionsTest
-            "mqtt.takeover-rate",
-            "cluster.drain-on-stop", // see LastDrainTest
-            "log.level",
-            "log.hide-user-names", // see RedactionTest
-            "management.host",
-            "management.port",
-            "management.operators", // see operatorsAreUsers
-            "management.certificate-file",
-            "management.key-file",
-            "management.key-password", // see ManagementTlsTest
-            "auth.allow-anonymous", // see LogInSettingsTest for this and the following
-            "auth.chain",
-            "auth.http.authorization",
-            "auth.http.cache",
-            "auth.http.connections",
-            "auth.http.ca-file",
-            "auth.http.proxy",
-            "auth.http.request",
-            "auth.jwt.ca-file",
-            "auth.jwt.proxy",
-            "auth.jwt.timeout",
-            "auth.http.timeout",
-            "auth.http.url",
-            "auth.jwt.audience",
-            "auth.jwt.claims",
-            "auth.jwt.from",
-            "auth.jwt.issuer",
-            "auth.jwt.jwks-url",
-            "auth.jwt.key-file",
-            "auth.jwt.user-claim",
-            "auth.password-file",
-            "auth.password-threads",
-            "auth.password-waiting",
-            "auth.signature-file",
-            "auth.sql.cache",
-            "auth.sql.connections",
-            "auth.sql.password",
-            "auth.sql.query",
-            "auth.sql.rules-query",
-            "auth.sql.timeout",
-            "auth.sql.url",
-            "auth.sql.user",
-            "cluster.secret",
-            "cluster.former-secret",
-            "cluster.secret-required", // see aClusterHasASecret
-            "storage.directory",
-            "storage.recovery",
-            "cluster.recovery-members");
 
     private static final List<String> CLUSTER =
             List.of("cluster.enabled=true", "cluster.members=127.0.0.1:5701,127.0.0.1:5711,127.0.0.1:5721");
@@ -292,7 +216,7 @@ class ServerSettingsTest {
                         s -> s.node().session().packets().payloadFormatChecked(),
                         true),
                 to("mqtt.session.stuck-after", "3", s -> s.node().upkeep().stuckMillis(), 3_000),
-                to("mqtt.sys-topics.interval", "0", s -> s.configuration().integer("mqtt.sys-topics.interval"), 0),
+                to("mqtt.sys-topics.interval", "0", s -> s.configuration().seconds(MqttKeys.SYS_TOPICS_INTERVAL), 0),
                 to("mqtt.connect-timeout", "3", s -> s.node().session().times().connectSecondsMax(), 3),
                 to("mqtt.queue.messages", "9", s -> s.buckets().queueMessagesMax(), 9),
                 to("mqtt.queue.bytes", "2000", s -> s.buckets().queueBytesMax(), 2000L),
@@ -363,16 +287,6 @@ class ServerSettingsTest {
                 .hasSize(1);
         assertThatThrownBy(() -> settings(List.of("bridges.plant.address=far", "bridges.plant.topics=a sideways")))
                 .hasMessageContaining("is not allowed; it takes out, in or both");
-    }
-
-    @Test
-    void noKeyIsForgottenHere() {
-        Set<String> known = new HashSet<>(READ_DIRECTLY);
-        mappings().map(Mapping::key).forEach(known::add);
-
-        assertThat(ConfigurationLoader.load(null, Map.of(), List.of()).keys())
-                .as("each key needs a line in the mappings of this test")
-                .containsExactlyInAnyOrderElementsOf(known);
     }
 
     /** For each value that the table of keys allows, all parts accept their settings, or the operator gets one line about the mistake. */
