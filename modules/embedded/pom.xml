@@ -95,7 +95,6 @@
                   <exclude>io.vertx:vertx-auth-common</exclude>
                   <exclude>io.vertx:vertx-bridge-common</exclude>
                   <exclude>io.vertx:vertx-eventbus-bridge-common</exclude>
-                  <exclude>info.picocli:*</exclude>
                   <exclude>org.webjars.npm:*</exclude>
                   <!-- A test with users in a database has its driver. -->
                   <exclude>org.postgresql:*</exclude>

@@ -60,7 +60,7 @@ record ManagementSettings(
                 metricsOpen,
                 localTrust(configuration),
                 hosts,
-                ManagementTls.certificate(configuration));
+                ManagementEndpoint.certificate(configuration));
     }
 
     private static LocalTrust localTrust(Configuration configuration) {

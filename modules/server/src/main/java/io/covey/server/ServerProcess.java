@@ -10,14 +10,18 @@ import io.covey.observability.BuildInfo;
 import io.covey.wire.ConnectionAcceptor;
 import io.covey.wire.ListenerSettings;
 import java.util.ArrayList;
+import io.covey.access.AccessRules;
+import io.covey.config.Configuration;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.ToIntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The process that {@code covey start} makes for a node. It ends with the node, and the node with it. */
-final class ServerProcess {
+public final class ServerProcess {
     private static final Logger LOG = LoggerFactory.getLogger(CoveyServer.class);
     private static final int HALTED = 70;
     private static final int NOT_IN_ORDER = 1;
@@ -27,17 +31,48 @@ final class ServerProcess {
     private final AtomicBoolean toldToStop = new AtomicBoolean();
     private final SystemdNotifier notice = new SystemdNotifier(System.getenv());
 
-    ServerProcess(ServerSettings settings) {
-        this.settings = settings;
+    /**
+ * Creates the node without starting it.
+ *
+ * @throws io.covey.config.ConfigurationException if the configuration is invalid
+ */
+public ServerProcess(Configuration configuration) {
+this.settings = ServerSettings.of(configuration);
         this.server = new CoveyServer(settings, new OwnProcess());
     }
 
-    CoveyServer server() {
-        return server;
-    }
+    /**
+ * Validates a configuration and the files it names, without starting a node.
+ *
+ * @throws io.covey.config.ConfigurationException for the first error
+ */
+public static void check(Configuration configuration) {
+ServerSettings settings = ServerSettings.of(configuration);
+settings.auth().check();
+settings.management().check(configuration);
+AccessRules.check(configuration);
+}
+
+/**
+ * Enables hot reload and runtime overrides, and applies the configured log level. Call it before {@link #run}.
+ *
+ * @param source loads the configuration again, with the given overrides on top
+ * @return the handler for SIGHUP
+ */
+public Runnable enableReload(Function<Map<String, String>, Configuration> source) {
+Reload reload = new Reload(source, server, settings.configuration());
+server.changeBy(reload);
+return reload;
+}
+
+/** Returns whether the node has been ready for clients at least once. */
+public boolean hasStarted() { return server.health().hasStarted(); }
+
+/** Stops the node and waits for it, without exiting the process. */
+public void stop() { server.stop(); }
 
     /** Runs the node until {@link #shutDown}. Throws if the node cannot start or go on. */
-    void run() {
+    public void run() {
         LOG.info(
                 "starting; version={} commit={} node={} pid={} java={} processors={} heapMaxMiB={}",
                 BuildInfo.running().version(),
@@ -57,7 +92,7 @@ final class ServerProcess {
     }
 
     /** Begins an orderly stop, after a drain where the operator wants one. A repeat ends the drain. */
-    void stopBecause(String cause) {
+    public void stopBecause(String cause) {
         LOG.info("told to stop by {}", cause);
         int drainSeconds = settings.configuration().seconds(ClusterKeys.DRAIN_ON_STOP);
         if (!toldToStop.getAndSet(true) && drainSeconds > 0 && server.health().isLeased()) {
@@ -72,7 +107,7 @@ final class ServerProcess {
     }
 
     /** Stops the node, then ends the process with status 0. Runs in the JVM's shutdown hook. */
-    void shutDown() {
+    public void shutDown() {
         boolean inTime = server.stop();
         if (!server.hasFailed()) {
             // After a signal the JVM would exit with the signal's number, but operators expect 0 for an orderly stop.

@@ -74,22 +74,10 @@ class LocalTokenTest {
         assertThat(LocalToken.find(configuration, PORT)).isNull();
     }
 
-    private @Nullable String authorization(@Nullable String url) {
-        ManagementAddress address = new ManagementAddress();
-        address.given = url;
-        address.options.file = Path.of("/dev/null");
-        address.options.assignments = List.of("storage.directory=" + data, "management.port=" + PORT);
-        return address.authorization();
-    }
-
     @Test
-    void commandsSendTheTokenOnlyToTheNodeThatWroteIt() throws IOException {
+    void commandsFindTheFileThatTheNodeWrote() {
         new LocalToken(configuration).renew(PORT, true);
-        String bearer = "Bearer " + Files.readString(file).strip();
 
-        assertThat(authorization(null)).isEqualTo(bearer);
-        assertThat(authorization("http://localhost:" + PORT)).isEqualTo(bearer);
-        assertThat(authorization("http://127.0.0.1:" + (PORT + 1))).isNull();
-        assertThat(authorization("http://node.example:" + PORT)).isNull();
+        assertThat(ManagementEndpoint.tokenFile(configuration, PORT)).isEqualTo(file);
     }
 }

@@ -1,0 +1,105 @@
+package io.covey.cli;
+
+import io.covey.config.AccessKeys;
+import io.covey.access.AccessRules;
+import io.covey.access.AccessRules.Answer;
+import io.covey.access.ClientIdentity;
+import io.covey.config.Configuration;
+import io.covey.config.ConfigurationException;
+import io.covey.protocol.QoS;
+import io.covey.protocol.TopicFilters;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code covey access}: tells whether a client may publish or subscribe, and which rule says so. Needs no running node. */
+@Command(
+        name = "access",
+        description = "Tells whether a client may publish or subscribe to a topic, and which access rule decides."
+                + " The status is 0 if it may, 1 if it may not.")
+final class AccessCommand implements Callable<Integer> {
+    private static final int REFUSED = 1;
+
+    @CommandLine.Spec
+    CommandLine.Model.@Nullable CommandSpec spec;
+
+    @CommandLine.Mixin
+    Main.ConfigurationOptions options = new Main.ConfigurationOptions();
+
+    /** What clients do. */
+    enum Action {
+        PUBLISH,
+        SUBSCRIBE
+    }
+
+    @Parameters(index = "0", paramLabel = "publish|subscribe", description = "what the client does")
+    Action action = Action.PUBLISH;
+
+    @Parameters(index = "1", paramLabel = "TOPIC", description = "the topic, or the filter of a subscription")
+    String topic = "";
+
+    @Option(names = "--user", paramLabel = "NAME", description = "the client's user name; none: a client without one")
+    @Nullable
+    String user;
+
+    @Option(names = "--client", paramLabel = "ID", description = "the client id")
+    String clientId = "";
+
+    @Option(names = "--address", paramLabel = "IP", description = "the client's address (default: ${DEFAULT-VALUE})")
+    String address = "127.0.0.1";
+
+    @Option(names = "--attribute", paramLabel = "name=value", description = "what stands for %%{name} in rules")
+    Map<String, String> attributes = new HashMap<>();
+
+    @Option(names = "--qos", paramLabel = "0|1|2", description = "(default: ${DEFAULT-VALUE})")
+    int qos;
+
+    @Option(names = "--retain", description = "with the RETAIN flag")
+    boolean retain;
+
+    @Override
+    public Integer call() {
+        Configuration configuration = options.load();
+        boolean publish = action == Action.PUBLISH;
+        if (publish ? !TopicFilters.isValidName(topic) : !TopicFilters.isValid(topic)) {
+            throw new ConfigurationException("'" + topic + "' is not allowed; it takes a topic"
+                    + (publish ? " without + and #" : ", in which + and # stand alone between slashes"));
+        }
+        if (qos < 0 || qos > 2) {
+            throw new ConfigurationException("--qos: '" + qos + "' is not allowed; it takes 0, 1 or 2");
+        }
+        ClientIdentity client = new ClientIdentity(clientId, user, address, attributes);
+        Answer answer = publish
+                ? AccessRules.askPublish(configuration, client, topic, QoS.of(qos), retain)
+                : AccessRules.askSubscribe(configuration, client, topic, QoS.of(qos));
+        CommandLine command = StorageCommands.commandLine(spec);
+        command.getOut().println(told(configuration, answer));
+        command.getOut().flush();
+        return answer.allowed() || isOpen(configuration) ? 0 : REFUSED;
+    }
+
+    private static boolean isOpen(Configuration configuration) {
+        return configuration.text(AccessKeys.RULES).isEmpty()
+                && configuration.get(AccessKeys.FILE).isEmpty()
+                && !asksService(configuration);
+    }
+
+    private static boolean asksService(Configuration configuration) {
+        return !configuration.get(AccessKeys.HTTP_URL).isEmpty();
+    }
+
+    private static String told(Configuration configuration, Answer answer) {
+        if (isOpen(configuration)) {
+            return "allowed: there are no access rules";
+        }
+        String why = answer.rule().isEmpty() ? "no access rule allows it" : answer.rule();
+        return (answer.allowed() ? "allowed by " : answer.rule().isEmpty() ? "refused: " : "refused by ")
+                + why
+                + (asksService(configuration) ? " (the service of access.http.url was not asked)" : "");
+    }
+}

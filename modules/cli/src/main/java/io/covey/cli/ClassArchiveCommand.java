@@ -1,0 +1,167 @@
+package io.covey.cli;
+
+import io.covey.server.ServerProcess;
+import io.covey.config.ConfigurationException;
+import io.covey.config.ConfigurationLoader;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/**
+ * {@code covey class-archive}: starts a node, has it serve clients for a moment and ends it. The launcher has the JVM write the classes that were used to an archive,
+ * with which later starts take half as long. The node is a cluster's member, since that one needs all classes.
+ *
+ * <p>From Java 25 on the archive also tells how the code was used, so that the JVM compiles it sooner. There the cluster has more nodes, and these are killed: what a node
+ * does when it takes over from another one runs for the first time on the day when it matters.
+ */
+@Command(
+        name = "class-archive",
+        description =
+                "Makes later starts of this installation take half as long: notes in lib/ which classes a node uses.")
+final class ClassArchiveCommand implements Runnable {
+    private static final String TCP_PORT = "listeners.tcp.port";
+    private static final int PORTS = 4;
+    private static final long POLL_MILLIS = 20;
+
+    /** After the start the node serves clients, and connects to itself, which every node does every few seconds. */
+    private static final long USED_MILLIS = 5_000;
+
+    /** How long the node serves clients after another one was killed. */
+    private static final long TAKEOVER_MILLIS = 3_000;
+
+    private static final int FIRST_WITH_PROFILES = 25;
+
+    /** With less memory three nodes would be in the way of whatever else runs. */
+    private static final int MEBIBYTES_FOR_THREE = 2_048;
+
+    @Option(
+            names = "--nodes",
+            paramLabel = "N",
+            description = "nodes of the cluster that is watched, 1 or 3; with 3 it also takes over from killed ones"
+                    + " (default: 3 from Java 25 on, which can note how that is done, where there are 2 GiB of memory)")
+    int nodes = Runtime.version().feature() >= FIRST_WITH_PROFILES
+                    && Integer.getInteger("covey.memory", 0) >= MEBIBYTES_FOR_THREE
+            ? 3
+            : 1;
+
+    @Override
+    public void run() {
+        if (nodes != 1 && nodes != 3) {
+            throw new ConfigurationException("--nodes: '" + nodes + "' is not allowed; it takes 1 or 3");
+        }
+        try {
+            Path data = Files.createTempDirectory("covey-class-archive");
+            List<Map<String, String>> all = settings(data);
+            WarmUpNodes others = new WarmUpNodes(data, all.subList(1, nodes));
+            ServerProcess process =
+                    new ServerProcess(ConfigurationLoader.load(all.get(0), "covey class-archive"));
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+                process.stop();
+                others.close();
+                delete(data);
+                Runtime.getRuntime().halt(process.hasStarted() ? 0 : 1);
+            }));
+            if (others.count() > 0) {
+                others.start(0);
+                // The first one to run is the oldest node, whose end is the most work for the others.
+                others.awaitPort(0, "cluster.port");
+                others.start(1);
+            }
+            Thread end = new Thread(() -> endOnceStarted(process, others, all), "covey-end");
+            end.setDaemon(true);
+            end.start();
+            process.run();
+        } catch (IOException failure) {
+            throw new ConfigurationException("no node can be started to see which classes it uses: " + failure);
+        } catch (InterruptedException sooner) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private List<Map<String, String>> settings(Path data) throws IOException {
+        int[] ports = freePorts(nodes * PORTS);
+        List<String> members = new ArrayList<>();
+        for (int node = 0; node < nodes; node++) {
+            members.add("127.0.0.1:" + ports[node * PORTS]);
+        }
+        List<Map<String, String>> all = new ArrayList<>();
+        for (int node = 0; node < nodes; node++) {
+            int first = node * PORTS;
+            all.add(Map.ofEntries(
+                    Map.entry("node.name", "archive" + node),
+                    Map.entry("storage.directory", data.resolve("node" + node).toString()),
+                    Map.entry("cluster.enabled", "true"),
+                    Map.entry("cluster.name", "class-archive-" + ports[0]),
+                    Map.entry("cluster.host", "127.0.0.1"),
+                    Map.entry("cluster.port", String.valueOf(ports[first])),
+                    Map.entry("cluster.event-bus-port", String.valueOf(ports[first + 1])),
+                    Map.entry("cluster.members", String.join(",", members)),
+                    Map.entry("cluster.backup-count", nodes == 1 ? "0" : "1"),
+                    Map.entry(TCP_PORT, String.valueOf(ports[first + 2])),
+                    Map.entry("management.port", String.valueOf(ports[first + 3]))));
+        }
+        return all;
+    }
+
+    private static int[] freePorts(int count) throws IOException {
+        int[] ports = new int[count];
+        ServerSocket[] taken = new ServerSocket[count];
+        for (int i = 0; i < count; i++) {
+            taken[i] = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+            ports[i] = taken[i].getLocalPort();
+        }
+        for (ServerSocket socket : taken) {
+            socket.close();
+        }
+        return ports;
+    }
+
+    private static void endOnceStarted(ServerProcess process, WarmUpNodes others, List<Map<String, String>> all) {
+        try {
+            for (int node = 0; node < others.count(); node++) {
+                others.awaitPort(node, TCP_PORT); // first, since this node does not start without them
+            }
+            while (!process.hasStarted()) {
+                Thread.sleep(POLL_MILLIS);
+            }
+            int port = port(all.get(0));
+            new WarmUp(port, port(all.get(all.size() - 1))).run(USED_MILLIS);
+            for (int node = 0; node < others.count(); node++) {
+                others.kill(node);
+                int survivor = others.count() - node;
+                new WarmUp(port, port(all.get(survivor))).run(TAKEOVER_MILLIS);
+                others.start(node);
+                others.awaitPort(node, TCP_PORT);
+            }
+        } catch (InterruptedException sooner) {
+            Thread.currentThread().interrupt();
+        } catch (IOException failure) {
+            System.err.println("covey: the node did not serve clients while its classes were noted: " + failure);
+        }
+        System.exit(0);
+    }
+
+    private static int port(Map<String, String> settings) {
+        return Integer.parseInt(settings.get(TCP_PORT));
+    }
+
+    private static void delete(Path directory) {
+        try (Stream<Path> files = Files.walk(directory)) {
+            List<Path> deepestFirst = files.sorted(Comparator.reverseOrder()).toList();
+            for (Path file : deepestFirst) {
+                Files.delete(file);
+            }
+        } catch (IOException failure) {
+            System.err.println("covey: " + directory + " is left over: " + failure);
+        }
+    }
+}

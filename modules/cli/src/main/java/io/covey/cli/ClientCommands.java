@@ -1,0 +1,261 @@
+package io.covey.cli;
+
+import io.covey.config.ConfigurationException;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Commands about the clients of a running cluster. */
+final class ClientCommands {
+    private static final String ALL = "/api/v1/clients";
+
+    private ClientCommands() {}
+
+    private static String path(String clientId) {
+        return ALL + "/" + OperatorCommand.encoded(clientId);
+    }
+
+    /** {@code covey clients}. */
+    @Command(
+            name = "clients",
+            description = {
+                "Lists clients, connected or away, by client id.",
+                "Example: covey clients --user anna --state away"
+            })
+    static final class Clients extends ListCommand {
+        @Parameters(
+                arity = "0..1",
+                paramLabel = "CLIENT-ID",
+                description = "only client ids with this text in them; with * in it, a pattern for the whole id")
+        @Nullable
+        String clientId;
+
+        @Option(names = "--user", description = "only User Names with this text in them")
+        @Nullable
+        String user;
+
+        @Option(names = "--address", description = "only addresses that begin so")
+        @Nullable
+        String address;
+
+        @Option(names = "--listener", description = "only clients of this listener")
+        @Nullable
+        String listener;
+
+        @Option(names = "--protocol", description = "3.1, 3.1.1 or 5.0")
+        @Nullable
+        String protocol;
+
+        @Option(names = "--state", description = "connected or away")
+        @Nullable
+        String state;
+
+        @Option(names = "--queued", description = "only clients for which messages wait")
+        boolean queued;
+
+        @Option(names = "--dropped", description = "only clients whose queues have dropped messages")
+        boolean dropped;
+
+        @Override
+        public Integer call() throws InterruptedException {
+            String path = with(with(with(ALL, "clientId", clientId), "user", user), "address", address);
+            path = with(with(with(path, "listener", listener), "protocol", protocol), "state", state);
+            path = with(with(path, "queued", queued), "dropped", dropped);
+            return printPage(
+                    path,
+                    "clients",
+                    "clientId",
+                    "state",
+                    "user",
+                    "address",
+                    "protocol",
+                    "node",
+                    "subscriptions",
+                    "queueMessages",
+                    "dropped");
+        }
+    }
+
+    /** {@code covey client}. */
+    @Command(
+            name = "client",
+            description = {
+                "Shows one client: session, connection, subscriptions, queue and history. Or changes a subscription on its behalf, also while it is away.",
+                "Example: covey client device1 --subscribe 'orders/#'"
+            })
+    static final class Client extends OperatorCommand {
+        @Parameters(paramLabel = "CLIENT-ID", description = "the whole client id")
+        String clientId = "";
+
+        @Option(names = "--subscribe", paramLabel = "FILTER", description = "subscribes it to this Topic Filter")
+        @Nullable
+        String subscribe;
+
+        @Option(names = "--qos", description = "with --subscribe: 0, 1 or 2 (default: ${DEFAULT-VALUE})")
+        int qos = 1;
+
+        @Option(
+                names = "--unsubscribe",
+                paramLabel = "FILTER",
+                description = "ends its subscription to this Topic Filter")
+        @Nullable
+        String unsubscribe;
+
+        @Override
+        public Integer call() throws InterruptedException {
+            if (subscribe != null && unsubscribe != null) {
+                throw new ConfigurationException("give --subscribe or --unsubscribe");
+            }
+            if (subscribe != null) {
+                return act(
+                        this,
+                        clientId,
+                        action("subscribe").put("filter", subscribe).put("qos", qos));
+            }
+            if (unsubscribe != null) {
+                return act(this, clientId, action("unsubscribe").put("filter", unsubscribe));
+            }
+            JsonObject answer = node.client().ask("GET", path(clientId));
+            if (json) {
+                System.out.println(answer.encodePrettily());
+                return tellMissing(answer);
+            }
+            for (String field : List.of("state", "user", "address", "listener", "protocol", "node", "connectedAt")) {
+                System.out.printf("%-15s %s%n", field, told(answer, field));
+            }
+            System.out.printf(
+                    "%-15s %s%n", "sending", answer.getJsonObject("sending").getString("reason"));
+            System.out.printf(
+                    "%-15s %s%n", "queue", answer.getJsonObject("queue").encode());
+            System.out.printf(
+                    "%-15s %s%n%n", "dropped", answer.getJsonObject("drops").encode());
+            print(answer.getJsonArray("subscriptionList"), "filter", "qos", "noLocal", "retainAsPublished");
+            print(answer.getJsonArray("history"), "at", "event", "node", "address", "times", "why");
+            return tellMissing(answer);
+        }
+
+        private static String told(JsonObject client, String field) {
+            String otherwise = client.getBoolean("contactKnown", true) ? "-" : "not known: no node remembers it";
+            Object value = client.getValue(field);
+            return value == null ? otherwise : printable(value.toString());
+        }
+
+        private static void print(JsonArray rows, String... columns) {
+            table(rows, columns).forEach(System.out::println);
+            System.out.println();
+        }
+    }
+
+    /** {@code covey explain}. */
+    @Command(
+            name = "explain",
+            description = {
+                "Tells why a client cannot connect, gets nothing or gets it late, and what to do.",
+                "Example: covey explain device1 orders/17"
+            })
+    static final class Explain extends OperatorCommand {
+        @Parameters(index = "0", paramLabel = "CLIENT-ID", description = "the whole client id")
+        String clientId = "";
+
+        @Parameters(
+                index = "1",
+                arity = "0..1",
+                paramLabel = "TOPIC",
+                description = "a Topic Name that it should receive")
+        @Nullable
+        String topic;
+
+        @Override
+        public Integer call() throws InterruptedException {
+            JsonObject answer =
+                    node.client().ask("GET", with(with("/api/v1/explain", "client", clientId), "topic", topic));
+            if (json) {
+                System.out.println(answer.encodePrettily());
+                return tellMissing(answer);
+            }
+            table(answer.getJsonArray("steps"), "result", "text").forEach(System.out::println);
+            System.out.println();
+            System.out.println(printable(answer.getJsonObject("verdict").getString("text")));
+            System.out.println(printable(answer.getJsonObject("advice").getString("text")));
+            return tellMissing(answer);
+        }
+    }
+
+    /** {@code covey queue}. */
+    @Command(
+            name = "queue",
+            description =
+                    "Shows the first messages of a client's queue, deletes those that wait, or gives them to another client.")
+    static final class Queue extends OperatorCommand {
+        @Parameters(paramLabel = "CLIENT-ID", description = "the whole client id")
+        String clientId = "";
+
+        @Option(names = "--limit", description = "lines at most (default: ${DEFAULT-VALUE})")
+        int limit = 20;
+
+        @Option(names = "--purge", description = "deletes all messages that have not been sent")
+        boolean purge;
+
+        @Option(
+                names = "--move",
+                paramLabel = "CLIENT-ID",
+                description = "gives all messages that have not been sent to this client, whose session must exist")
+        @Nullable
+        String move;
+
+        @Override
+        public Integer call() throws InterruptedException {
+            if (purge && move != null) {
+                throw new ConfigurationException("give --purge or --move");
+            }
+            if (purge) {
+                return act(this, clientId, action("purge"));
+            }
+            if (move != null) {
+                return act(this, clientId, action("move").put("to", move));
+            }
+            JsonObject answer = node.client().ask("GET", with(path(clientId) + "/queue", "limit", limit));
+            int status = printList(answer, "messages", "sequence", "state", "publishedAt", "qos", "topic", "payload");
+            if (!json) {
+                System.out.println(
+                        answer.getJsonArray("messages").size() + " of " + answer.getInteger("total") + " messages");
+            }
+            return status;
+        }
+    }
+
+    /** {@code covey kick}. */
+    @Command(name = "kick", description = "Closes a client's connection. The client may connect again.")
+    static final class Kick extends OperatorCommand {
+        @Parameters(paramLabel = "CLIENT-ID", description = "the whole client id")
+        String clientId = "";
+
+        @Option(names = "--end", description = "also ends its session, with subscriptions and queue")
+        boolean end;
+
+        @Override
+        public Integer call() throws InterruptedException {
+            return act(this, clientId, action(end ? "end" : "disconnect"));
+        }
+    }
+
+    private static JsonObject action(String name) {
+        return new JsonObject().put("action", name);
+    }
+
+    private static int act(OperatorCommand command, String clientId, JsonObject action) throws InterruptedException {
+        JsonObject answer = command.node.client().ask("POST", path(clientId) + "/actions", action);
+        if (command.json) {
+            System.out.println(answer.encodePrettily());
+        }
+        for (Object failed : answer.getJsonArray("failed")) {
+            System.err.println("covey: " + ((JsonObject) failed).getString("error"));
+        }
+        int status = OperatorCommand.tellMissing(answer);
+        return answer.getJsonArray("failed").isEmpty() ? status : OperatorCommand.INCOMPLETE;
+    }
+}

@@ -1,0 +1,264 @@
+package io.covey.cli;
+
+import io.covey.config.ConfigurationException;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Commands about the nodes of a running cluster, their configuration and what they have refused. */
+final class ClusterCommands {
+    private static final String CONFIGURATION = "/api/v1/configuration";
+
+    private ClusterCommands() {}
+
+    /** {@code covey top}. */
+    @Command(name = "top", description = "Shows the nodes and their load, again and again until it is ended.")
+    static final class Top extends OperatorCommand {
+        private static final String CLEAR = "\033[H\033[2J";
+
+        @Option(names = "--once", description = "shows them once")
+        boolean once;
+
+        @Option(
+                names = "--every",
+                paramLabel = "SECONDS",
+                description = "the pause between (default: ${DEFAULT-VALUE})")
+        int everySeconds = 2;
+
+        @Override
+        @SuppressWarnings("SystemConsoleNull") // it only decides whether the screen is cleared
+        public Integer call() throws InterruptedException {
+            ManagementClient client = node.client();
+            while (true) {
+                JsonObject answer = client.ask("GET", "/api/v1/nodes");
+                if (!once && !json && System.console() != null) {
+                    System.out.print(CLEAR);
+                }
+                int status = printList(
+                        answer,
+                        "nodes",
+                        "name",
+                        "state",
+                        "connections",
+                        "sessions",
+                        "queueMessages",
+                        "receivedPerSecond",
+                        "sentPerSecond",
+                        "droppedPerSecond",
+                        "acknowledgeMillisP99",
+                        "processorLoad",
+                        "partitions",
+                        "version");
+                if (once || json) {
+                    return status;
+                }
+                TimeUnit.SECONDS.sleep(Math.max(1, everySeconds));
+            }
+        }
+    }
+
+    /** {@code covey refusals}. */
+    @Command(
+            name = "refusals",
+            description = "Lists refused connections and protocol errors, the newest first, with reasons.")
+    static final class Refusals extends OperatorCommand {
+        @Parameters(arity = "0..1", paramLabel = "CLIENT-ID", description = "only client ids with this text in them")
+        @Nullable
+        String clientId;
+
+        @Option(names = "--user", description = "only User Names with this text in them")
+        @Nullable
+        String user;
+
+        @Option(names = "--address", description = "only addresses that begin so")
+        @Nullable
+        String address;
+
+        @Option(names = "--limit", description = "lines at most (default: ${DEFAULT-VALUE})")
+        int limit = 50;
+
+        @Override
+        public Integer call() throws InterruptedException {
+            String path = with(with("/api/v1/refusals", "clientId", clientId), "user", user);
+            path = with(with(path, "address", address), "limit", limit);
+            return printList(
+                    node.client().ask("GET", path),
+                    "refusals",
+                    "at",
+                    "clientId",
+                    "user",
+                    "address",
+                    "times",
+                    "why",
+                    "remedy");
+        }
+    }
+
+    /** {@code covey configuration}. */
+    @Command(
+            name = "configuration",
+            description = {
+                "Shows the settings in force at a running node, or changes some at all nodes until they start again.",
+                "Example: covey configuration mqtt.connections=5000"
+            })
+    static final class Settings extends OperatorCommand {
+        @Parameters(
+                arity = "0..*",
+                paramLabel = "KEY[=VALUE]",
+                description =
+                        "shows keys that begin so, or changes them; docs/configuration.md marks those that change")
+        List<String> keys = List.of();
+
+        @Override
+        public Integer call() throws InterruptedException {
+            JsonObject changes = new JsonObject();
+            for (String key : keys) {
+                int equals = key.indexOf('=');
+                if (equals > 0) {
+                    changes.put(key.substring(0, equals).strip(), key.substring(equals + 1));
+                }
+            }
+            if (changes.isEmpty()) {
+                return show();
+            }
+            if (changes.size() < keys.size()) {
+                throw new ConfigurationException("give KEY=VALUE for each key to change, or keys alone to see them");
+            }
+            return change(this, changes);
+        }
+
+        private int show() throws InterruptedException {
+            JsonObject answer = node.client().ask("GET", CONFIGURATION);
+            JsonArray wanted = new JsonArray(answer.getJsonArray("settings").stream()
+                    .filter(setting -> keys.isEmpty()
+                            || keys.stream().anyMatch(((JsonObject) setting).getString("key")::startsWith))
+                    .toList());
+            return printList(answer.put("settings", wanted), "settings", "key", "value", "source");
+        }
+    }
+
+    /** Changes settings at all nodes. Returns the exit status. */
+    private static int change(OperatorCommand command, JsonObject changes) throws InterruptedException {
+        JsonObject answer = command.node.client().ask("PATCH", CONFIGURATION, changes);
+        if (command.json) {
+            System.out.println(answer.encodePrettily());
+        }
+        return reportSkippedNodes(answer);
+    }
+
+    /** Prints the nodes that have not applied a change. Returns the exit status. */
+    private static int reportSkippedNodes(JsonObject answer) {
+        JsonArray failed = answer.getJsonArray("failed");
+        JsonArray missing = answer.getJsonObject("missing").getJsonArray("nodes");
+        for (Object each : failed) {
+            JsonObject node = (JsonObject) each;
+            System.err.println("covey: " + node.getString("node") + ": " + node.getString("error"));
+        }
+        for (Object node : missing) {
+            System.err.println(
+                    "covey: " + node + ": down or not responding; repeat the command when this node is ready");
+        }
+        return failed.isEmpty() && missing.isEmpty() ? 0 : OperatorCommand.INCOMPLETE;
+    }
+
+    /** {@code covey reload}. */
+    @Command(
+            name = "reload",
+            description = {
+                "Reloads the configuration file, users and ACL rules on every node, as SIGHUP does on one.",
+                "Exit status 0: all nodes reloaded; 1: some did not; 2: none did."
+            })
+    static final class ReloadCommand extends OperatorCommand {
+        @Option(names = "--local", description = "reloads only the node that receives the request")
+        boolean local;
+
+        @Override
+        public Integer call() throws InterruptedException {
+            JsonObject answer = node.client().ask("POST", with("/api/v1/reload", "local", local));
+            if (json) {
+                System.out.println(answer.encodePrettily());
+            } else {
+                answer.getJsonArray("reloaded").forEach(each -> print((JsonObject) each));
+            }
+            return reportSkippedNodes(answer);
+        }
+
+        private static void print(JsonObject reloaded) {
+            List<String> keys = reloaded.getJsonArray("restartRequired").stream()
+                    .map(String::valueOf)
+                    .toList();
+            System.out.println(reloaded.getString("node") + ": reloaded"
+                    + (keys.isEmpty() ? "" : "; restart required for " + String.join(", ", keys)));
+        }
+    }
+
+    /** {@code covey log-level}. */
+    @Command(
+            name = "log-level",
+            description = "Shows or changes what all nodes of a running cluster log, until they start again.")
+    static final class LogLevel extends OperatorCommand {
+        @Parameters(arity = "0..1", paramLabel = "LEVEL", description = "error, warn, info, debug or trace")
+        @Nullable
+        String level;
+
+        @Override
+        public Integer call() throws InterruptedException {
+            if (level != null) {
+                return change(this, new JsonObject().put("log.level", level));
+            }
+            JsonObject answer = node.client().ask("GET", CONFIGURATION);
+            answer.getJsonArray("settings").stream()
+                    .map(JsonObject.class::cast)
+                    .filter(setting -> setting.getString("key").equals("log.level"))
+                    .forEach(setting -> System.out.println(setting.getString("value")));
+            return 0;
+        }
+    }
+
+    /** {@code covey trace}. */
+    @Command(
+            name = "trace",
+            description = {
+                "Prints each step of messages and connections on every node, as it happens.",
+                "Example: covey trace --client device1"
+            })
+    static final class Trace extends OperatorCommand {
+        @Option(names = "--client", paramLabel = "CLIENT-ID", description = "only this client, as sender or receiver")
+        @Nullable
+        String client;
+
+        @Option(names = "--topic", paramLabel = "FILTER", description = "only topics that match")
+        @Nullable
+        String topic;
+
+        @Option(names = "--address", description = "only clients whose address begins so")
+        @Nullable
+        String address;
+
+        @Option(names = "--seconds", description = "ends after this time (default: ${DEFAULT-VALUE})")
+        int seconds = 60;
+
+        @Override
+        public Integer call() throws InterruptedException {
+            String path = with(with("/api/v1/trace", "client", client), "topic", topic);
+            path = with(with(path, "address", address), "seconds", seconds);
+            node.client().follow(path, (event, data) -> {
+                if (json) {
+                    System.out.println(data.encode());
+                } else if (data.containsKey("step")) {
+                    System.out.println(data.getString("at") + " " + data.getString("node") + " "
+                            + data.getString("step") + " " + printable(data.getString("clientId", "")) + " "
+                            + printable(data.getString("topic", "")) + " " + printable(data.getString("text", "")));
+                } else {
+                    System.err.println("covey: " + event + " " + data.encode());
+                }
+            });
+            return 0;
+        }
+    }
+}

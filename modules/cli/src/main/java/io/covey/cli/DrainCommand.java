@@ -1,0 +1,62 @@
+package io.covey.cli;
+
+import io.vertx.core.json.JsonObject;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code covey drain}: drains the node on this host and waits until that is done. For hooks that run before the node is stopped. */
+@Command(
+        name = "drain",
+        description = {
+            "Empties a running node of this host: sends its clients away, moves its data to the other nodes, and lets the cluster count"
+                    + " without it. The process stays until it gets SIGTERM.",
+            "Exit status 0: nothing depends on the node; 1: not in time, or not possible; 2: no node answers."
+        })
+final class DrainCommand implements Callable<Integer> {
+    private static final int NOT_DRAINED = 1;
+    private static final long POLL_MILLIS = 250;
+    private static final String PATH = "/api/v1/node/drain";
+
+    @CommandLine.Mixin
+    ManagementAddress node = new ManagementAddress();
+
+    @Option(
+            names = "--deadline",
+            paramLabel = "SECONDS",
+            description = "how long it may take (default: ${DEFAULT-VALUE})")
+    int deadlineSeconds = 60;
+
+    private String shown = "";
+
+    @Override
+    public Integer call() throws InterruptedException {
+        ManagementClient client = node.client();
+        JsonObject progress = client.ask("POST", PATH + "?deadline=" + deadlineSeconds);
+        long limit = System.nanoTime()
+                + TimeUnit.SECONDS.toNanos(deadlineSeconds + ManagementClient.ANSWER_TIME.toSeconds());
+        while (true) {
+            show(progress);
+            String state = progress.getString("state", "");
+            if (state.equals("drained")) {
+                return 0;
+            }
+            if (state.equals("failed") || System.nanoTime() > limit) {
+                return NOT_DRAINED;
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            progress = client.ask("GET", PATH);
+        }
+    }
+
+    private void show(JsonObject progress) {
+        String line = progress.getString("state") + ": " + progress.getString("detail") + "; connections="
+                + progress.getInteger("connections") + " partitions=" + progress.getInteger("partitions");
+        if (!line.equals(shown)) {
+            shown = line;
+            System.out.println(line);
+        }
+    }
+}

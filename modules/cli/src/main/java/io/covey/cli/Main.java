@@ -1,0 +1,250 @@
+package io.covey.cli;
+
+import io.covey.server.ServerProcess;
+import io.covey.access.AccessRules;
+import io.covey.config.Configuration;
+import io.covey.config.ConfigurationException;
+import io.covey.config.ConfigurationFile;
+import io.covey.config.ConfigurationLoader;
+import io.covey.config.Spelling;
+import io.covey.observability.BuildInfo;
+import io.covey.storage.StorageException;
+import io.covey.wire.ListenerFailure;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ForkJoinPool;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.AutoComplete;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** The command line. Exit status 2 means a mistake of the operator, which the command explains in one line. */
+@Command(name = "covey", description = "A clustered MQTT broker.")
+public final class Main {
+    private static final int OPERATOR_ERROR = 2;
+    private static final int COMMON_PARALLELISM_MIN = 4;
+    private static final int CHANGED_LETTERS_MAX = 2;
+
+    private static final List<Class<?>> COMMANDS = List.of(
+            Start.class,
+            Check.class,
+            HealthCommand.class,
+            DrainCommand.class,
+            SessionsCommand.class,
+            ClientCommands.Clients.class,
+            ClientCommands.Client.class,
+            ClientCommands.Explain.class,
+            ClientCommands.Queue.class,
+            ClientCommands.Kick.class,
+            ClusterCommands.Top.class,
+            ClusterCommands.Refusals.class,
+            ClusterCommands.Settings.class,
+            ClusterCommands.LogLevel.class,
+            ClusterCommands.ReloadCommand.class,
+            ClusterCommands.Trace.class,
+            TopicCommands.Subscriptions.class,
+            TopicCommands.Retained.class,
+            TopicCommands.Publish.class,
+            TopicCommands.Subscribe.class,
+            PasswordCommand.class,
+            AccessCommand.class,
+            StorageCommands.DoctorCommand.class,
+            StorageCommands.BackupCommand.class,
+            StorageCommands.RestoreCommand.class,
+            ClassArchiveCommand.class,
+            AutoComplete.GenerateCompletion.class);
+
+    private Main() {}
+
+    /** Runs a command. Ends the process if the command fails. */
+    public static void main(String[] args) {
+        // On machines with two processors the common pool has parallelism 1, and then each asynchronous answer of
+        // Hazelcast starts a thread. The property must be set before the pool is first used.
+        if (System.getProperty("java.util.concurrent.ForkJoinPool.common.parallelism") == null) {
+            System.setProperty(
+                    "java.util.concurrent.ForkJoinPool.common.parallelism", Integer.toString(COMMON_PARALLELISM_MIN));
+        }
+        DnsCacheSettings.keepFresh();
+        int status = commandLine(args).execute(args);
+        if (status != 0) {
+            System.exit(status);
+        }
+    }
+
+    /** Knows only the command that these arguments begin with, where they do: to read all of them takes longer than to start a node. */
+    private static CommandLine commandLine(String[] args) {
+        List<Class<?>> named = COMMANDS.stream()
+                .filter(command -> args.length > 0 && name(command).equals(args[0]))
+                .toList();
+        boolean isEnough = named.size() == 1 && named.get(0) != AutoComplete.GenerateCompletion.class;
+        return commandLine(isEnough ? named : COMMANDS);
+    }
+
+    private static String name(Class<?> command) {
+        return command.getAnnotation(Command.class).name();
+    }
+
+    static CommandLine commandLine() {
+        return commandLine(COMMANDS);
+    }
+
+    private static CommandLine commandLine(List<Class<?>> commands) {
+        CommandLine commandLine = new CommandLine(new Main());
+        commands.forEach(command -> commandLine.addSubcommand(name(command), command));
+        withHelp(commandLine);
+        commandLine.getSubcommands().values().forEach(Main::withHelp);
+        commandLine.setCaseInsensitiveEnumValuesAllowed(true);
+        commandLine.setExecutionExceptionHandler((exception, command, parsed) -> {
+            String mistake = operatorsMistake(exception);
+            if (mistake == null) {
+                throw exception;
+            }
+            command.getErr().println("covey: " + mistake);
+            return OPERATOR_ERROR;
+        });
+        commandLine.setParameterExceptionHandler((mistake, arguments) -> {
+            CommandLine command = mistake.getCommandLine();
+            String name = command.getCommandSpec().qualifiedName();
+            command.getErr().println("covey: " + typingError(mistake) + "; see " + name + " --help");
+            return OPERATOR_ERROR;
+        });
+        return commandLine;
+    }
+
+    private static void withHelp(CommandLine command) {
+        command.getCommandSpec().mixinStandardHelpOptions(true).version("covey " + BuildInfo.running());
+    }
+
+    private static String typingError(CommandLine.ParameterException mistake) {
+        if (!(mistake instanceof CommandLine.UnmatchedArgumentException unmatched)) {
+            return firstLine(mistake.getMessage());
+        }
+        CommandLine command = mistake.getCommandLine();
+        if (command.getParent() == null && !unmatched.isUnknownOption()) {
+            String typed = unmatched.getUnmatched().get(0);
+            String near = Spelling.nearest(typed, command.getSubcommands().keySet(), CHANGED_LETTERS_MAX);
+            return "no command '" + typed + "'" + (near.isEmpty() ? "" : "; did you mean " + near + "?");
+        }
+        List<String> near = unmatched.getSuggestions();
+        return firstLine(mistake.getMessage()) + (near.isEmpty() ? "" : "; did you mean " + near.get(0) + "?");
+    }
+
+    private static String firstLine(@Nullable String message) {
+        return String.valueOf(message).lines().findFirst().orElse("");
+    }
+
+    private static @Nullable String operatorsMistake(Throwable failure) {
+        Throwable cause = failure;
+        while ((cause instanceof ExecutionException || cause instanceof CompletionException)
+                && cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        return cause instanceof ConfigurationException
+                        || cause instanceof ListenerFailure
+                        || cause instanceof StorageException
+                ? cause.getMessage()
+                : null;
+    }
+
+    /** The options that name the configuration. */
+    static final class ConfigurationOptions {
+        @Option(
+                names = {"-c", "--config"},
+                paramLabel = "FILE",
+                description =
+                        "YAML file; without it, the first covey.yaml that is in the working directory, the installation or /etc/covey")
+        @Nullable
+        Path file;
+
+        @Option(
+                names = "--set",
+                paramLabel = "key=value",
+                description = "a key's value, stronger than file and environment")
+        List<String> assignments = new ArrayList<>();
+
+        Configuration load() {
+            return load(Map.of());
+        }
+
+        /** @param changes keys that operators have changed while the node runs */
+        Configuration load(Map<String, String> changes) {
+            return ConfigurationLoader.load(source().path(), System.getenv(), assignments, changes);
+        }
+
+        /** The file that the operator has named, or the first one at a default place. */
+        ConfigurationFile source() {
+            if (file != null && file.toString().isEmpty()) { // probably a shell variable that is not set
+                throw new ConfigurationException("--config: '' is not allowed; it takes the path of a file");
+            }
+            return file == null
+                    ? ConfigurationFile.find(System.getProperty("covey.home"))
+                    : ConfigurationFile.named(file);
+        }
+    }
+
+    /** {@code covey start}. */
+    @Command(name = "start", description = "Runs one node in the foreground until SIGTERM.")
+    static final class Start implements Runnable {
+        @CommandLine.Mixin
+        ConfigurationOptions options = new ConfigurationOptions();
+
+        @Option(names = "--print-config", description = "prints what is in force, as check does, before it starts")
+        boolean printConfiguration;
+
+        @Override
+        public void run() {
+            if (ForkJoinPool.commonPool().getParallelism() < COMMON_PARALLELISM_MIN) {
+                throw new ConfigurationException("the JVM's common pool has parallelism "
+                        + ForkJoinPool.commonPool().getParallelism() + "; start it with "
+                        + "-Djava.util.concurrent.ForkJoinPool.common.parallelism=" + COMMON_PARALLELISM_MIN
+                        + " or more");
+            }
+            Configuration configuration = options.load();
+            Logger log = LoggerFactory.getLogger(Main.class); // not static: other commands are faster without a logger
+            configuration.warnings().forEach(log::warn);
+            ServerProcess process = new ServerProcess(configuration);
+            log.info("{}", options.source().told());
+            if (printConfiguration) {
+                System.out.print(configuration.describe());
+            }
+            Runnable reload = process.enableReload(options::load);
+            if (!Signals.on("HUP", reload)) {
+                log.warn(
+                        "SIGHUP does not reload this node: the process ignores the signal, as under nohup; use `covey reload`");
+            }
+            for (String signal : List.of("TERM", "INT")) {
+                Signals.on(signal, () -> process.stopBecause("SIG" + signal));
+            }
+            Runtime.getRuntime().addShutdownHook(new Thread(process::shutDown, "covey-shutdown"));
+            process.run();
+        }
+    }
+
+    /** {@code covey check}. */
+    @Command(name = "check", description = "Checks the configuration and prints what is in force.")
+    static final class Check implements Runnable {
+        @CommandLine.Spec
+        CommandLine.Model.@Nullable CommandSpec spec;
+
+        @CommandLine.Mixin
+        ConfigurationOptions options = new ConfigurationOptions();
+
+        @Override
+        public void run() {
+            Configuration configuration = options.load();
+            ServerProcess.check(configuration);
+            CommandLine command = StorageCommands.commandLine(spec);
+            configuration.warnings().forEach(warning -> command.getErr().println("covey: " + warning));
+            command.getOut().println("# " + options.source().told());
+            command.getOut().print(configuration.describe());
+            command.getOut().flush();
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package io.covey.cli;
+
+import io.covey.server.ManagementEndpoint;
+import io.covey.config.ManagementKeys;
+import io.covey.config.Configuration;
+import io.covey.config.ConfigurationException;
+import io.covey.tls.ServerCertificate;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options that name the management port of a running node, and who asks there. */
+final class ManagementAddress {
+    private static final Set<String> SCHEMES = Set.of("http", "https");
+    private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "[::1]");
+    private static final Pattern SLASHES_AT_END = Pattern.compile("/+$");
+
+    @Option(
+            names = "--management",
+            paramLabel = "URL",
+            description = "the node's management address; without it, the one of the configuration, on this machine")
+    @Nullable
+    String given;
+
+    @Option(
+            names = "--credentials",
+            paramLabel = "FILE",
+            description =
+                    "a file with user:password or a token (default: the token file of a node on this host); or the variable COVEY_CREDENTIALS has them, or"
+                            + " COVEY_CREDENTIALS_FILE names the file")
+    @Nullable
+    Path credentials;
+
+    @Option(
+            names = "--ca-file",
+            paramLabel = "FILE",
+            description = "authorities that are trusted at an https address, as PEM; without it, those of Java")
+    @Nullable
+    Path authorities;
+
+    @Mixin
+    Main.ConfigurationOptions options = new Main.ConfigurationOptions();
+
+    /** The URL of the management port, without a slash at its end. */
+    String base() {
+        String address = given == null ? own(options.load()) : checked(given);
+        return SLASHES_AT_END.matcher(address).replaceFirst("");
+    }
+
+    /** A client for the node that the options name. */
+    ManagementClient client() {
+        return new ManagementClient(base(), authorization(), trust());
+    }
+
+    /** Starts a GET request for a large response from the node that the options name. */
+    Download download(String path, Duration idleTimeout) {
+        return Download.open(base() + path, authorization(), trust(), idleTimeout);
+    }
+
+    /** Returns the Authorization header: the given credentials, else the token of a local node, else null. */
+    @Nullable
+    String authorization() {
+        String explicit = ManagementCredentials.header(credentials, System.getenv());
+        Path token = explicit == null ? localToken() : null;
+        return token == null ? explicit : ManagementCredentials.header(token, Map.of());
+    }
+
+    private @Nullable Path localToken() {
+        Configuration configuration;
+        try {
+            configuration = options.load();
+        } catch (ConfigurationException unusable) {
+            if (options.file != null || !options.assignments.isEmpty()) {
+                throw unusable;
+            }
+            return null; // --management needs no configuration, and this user may be unable to read the node's
+        }
+        if (given == null) {
+            return ManagementEndpoint.tokenFile(configuration, configuration.get(ManagementKeys.PORT));
+        }
+        URI target = URI.create(checked(given));
+        String host = String.valueOf(target.getHost());
+        boolean local = LOOPBACK.contains(host)
+                || host.equals(ManagementEndpoint.host(configuration));
+        return local ? ManagementEndpoint.tokenFile(configuration, target.getPort()) : null;
+    }
+
+    /** What is trusted at an https address, or null for the authorities of Java. */
+    @Nullable
+    SSLContext trust() {
+        if (authorities != null) {
+            return ManagementTrust.trusting(authorities);
+        }
+        ServerCertificate own = given == null ? ManagementEndpoint.certificate(options.load()) : null;
+        return own == null ? null : ManagementTrust.trusting(own);
+    }
+
+    private static String checked(String given) {
+        try {
+            URI uri = new URI(given);
+            if (SCHEMES.contains(String.valueOf(uri.getScheme())) && uri.getRawAuthority() != null) {
+                return given;
+            }
+        } catch (URISyntaxException mistake) {
+            // Reported below, like URLs with other schemes.
+        }
+        throw new ConfigurationException("--management: '" + given + "' is not allowed; it takes http://host:port");
+    }
+
+    /** The URL at which programs on this host reach the management port of the configured node. */
+    private static String own(Configuration configuration) {
+        String host = ManagementEndpoint.host(configuration);
+        String scheme = configuration.get(ManagementKeys.CERTIFICATE_FILE).isEmpty() ? "http" : "https";
+        return scheme + "://" + host + ":" + configuration.get(ManagementKeys.PORT);
+    }
+}

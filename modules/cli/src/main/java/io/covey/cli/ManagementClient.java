@@ -1,0 +1,110 @@
+package io.covey.cli;
+
+import io.covey.config.ConfigurationException;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/** Sends requests to the management port of a running node. Throws an exception with one line for the operator if the node refuses or does not answer. */
+final class ManagementClient {
+    /** How long the node may take to answer. */
+    static final Duration ANSWER_TIME = Duration.ofSeconds(5);
+
+    private static final int ACCEPTED = 202;
+
+    private final String address;
+    private final @Nullable String authorization;
+    private final HttpClient client;
+
+    /**
+     * @param address the URL of the management port, without a slash at its end
+     * @param authorization the header with the credentials, or null for none
+     * @param trust what is trusted at an https address, or null for the authorities of Java
+     */
+    ManagementClient(String address, @Nullable String authorization, @Nullable SSLContext trust) {
+        this.address = address;
+        this.authorization = authorization;
+        HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(ANSWER_TIME);
+        this.client = (trust == null ? builder : builder.sslContext(trust)).build();
+    }
+
+    JsonObject ask(String method, String path) throws InterruptedException {
+        return ask(method, path, null);
+    }
+
+    /** @param body null for none */
+    JsonObject ask(String method, String path, @Nullable JsonObject body) throws InterruptedException {
+        try {
+            HttpRequest request = request(path)
+                    .method(
+                            method,
+                            body == null
+                                    ? HttpRequest.BodyPublishers.noBody()
+                                    : HttpRequest.BodyPublishers.ofString(body.encode()))
+                    .timeout(ANSWER_TIME)
+                    .build();
+            HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
+            return read(response.statusCode(), response.body());
+        } catch (ConnectException refused) {
+            throw new ConfigurationException("no node answers at " + address + ": nobody listens there");
+        } catch (IOException | IllegalArgumentException | DecodeException failure) {
+            throw new ConfigurationException("no node answers at " + address + ": " + failure);
+        }
+    }
+
+    private HttpRequest.Builder request(String path) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(address + path));
+        return authorization == null ? request : request.header("Authorization", authorization);
+    }
+
+    private JsonObject read(int status, String text) {
+        JsonObject body = new JsonObject(text);
+        if (status > ACCEPTED) {
+            throw new ConfigurationException("the node at " + address + " refuses: " + body.getString("error"));
+        }
+        return body;
+    }
+
+    /**
+     * Reads server-sent events until the node ends them.
+     *
+     * @param each gets the name of an event, or the empty string, and its data
+     */
+    void follow(String path, BiConsumer<String, JsonObject> each) throws InterruptedException {
+        try {
+            HttpResponse<Stream<String>> response =
+                    client.send(request(path).build(), HttpResponse.BodyHandlers.ofLines());
+            try (Stream<String> lines = response.body()) {
+                if (response.statusCode() > ACCEPTED) {
+                    read(response.statusCode(), lines.collect(Collectors.joining("\n")));
+                }
+                String[] event = {""};
+                lines.forEach(line -> {
+                    if (line.startsWith("event: ")) {
+                        event[0] = line.substring("event: ".length());
+                    } else if (line.startsWith("data: ")) {
+                        each.accept(event[0], new JsonObject(line.substring("data: ".length())));
+                    } else if (line.isEmpty()) {
+                        event[0] = "";
+                    }
+                });
+            }
+        } catch (ConnectException refused) {
+            throw new ConfigurationException("no node answers at " + address + ": nobody listens there");
+        } catch (IOException | UncheckedIOException | DecodeException broken) {
+            throw new ConfigurationException("the connection to " + address + " broke off: " + broken);
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package io.covey.cli;
+
+import io.covey.config.ManagementKeys;
+import io.covey.config.Key;
+import io.covey.config.Configuration;
+import io.covey.config.ConfigurationException;
+import io.covey.tls.CertificateException;
+import io.covey.tls.CertificateFiles;
+import io.covey.tls.ServerCertificate;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.Principal;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the TLS contexts with which commands verify the management port of a node. */
+final class ManagementTrust {
+    private static final Key<String> CERTIFICATE = ManagementKeys.CERTIFICATE_FILE;
+
+    private ManagementTrust() {}
+
+    /** Trusts the node of this configuration, under any name: commands on its machine reach it by a loopback address, which no certificate has. */
+    static SSLContext trusting(ServerCertificate own) {
+        String[] aliases = own.getServerAliases("EC", new Principal[0]);
+        String[] others = aliases == null ? own.getServerAliases("RSA", new Principal[0]) : aliases;
+        X509Certificate[] chain = others == null ? null : own.getCertificateChain(others[0]);
+        if (chain == null) {
+            throw new ConfigurationException(CERTIFICATE + ": its key is neither of type EC nor of type RSA");
+        }
+        return context(new OnlyOne(chain[0]));
+    }
+
+    /** Trusts the authorities in a file. */
+    static SSLContext trusting(Path authorities) {
+        try (InputStream in = Files.newInputStream(authorities)) {
+            KeyStore trusted = KeyStore.getInstance("PKCS12");
+            trusted.load(null, null);
+            for (Certificate authority : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
+                trusted.setCertificateEntry(Integer.toString(trusted.size()), authority);
+            }
+            TrustManagerFactory managers = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            managers.init(trusted);
+            return context(managers.getTrustManagers());
+        } catch (IOException | GeneralSecurityException e) {
+            throw new ConfigurationException("--ca-file: '" + authorities + "' cannot be used: " + e.getMessage());
+        }
+    }
+
+    private static SSLContext context(TrustManager... managers) {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, managers, null);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every Java platform has TLS", e);
+        }
+    }
+
+    /** Accepts one certificate and no other. */
+    private static final class OnlyOne extends X509ExtendedTrustManager {
+        private final X509Certificate trusted;
+
+        OnlyOne(X509Certificate trusted) {
+            this.trusted = trusted;
+        }
+
+        private void check(X509Certificate[] chain) throws java.security.cert.CertificateException {
+            if (chain.length == 0 || !chain[0].equals(trusted)) {
+                throw new java.security.cert.CertificateException(
+                        "the node shows another certificate than " + CERTIFICATE + " has");
+            }
+        }
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String type)
+                throws java.security.cert.CertificateException {
+            check(chain);
+        }
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
+                throws java.security.cert.CertificateException {
+            check(chain);
+        }
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+                throws java.security.cert.CertificateException {
+            check(chain);
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String type)
+                throws java.security.cert.CertificateException {
+            check(chain);
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
+                throws java.security.cert.CertificateException {
+            check(chain);
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+                throws java.security.cert.CertificateException {
+            check(chain);
+        }
+
+        @Override
+        public X509Certificate[] getAcceptedIssuers() {
+            return new X509Certificate[0];
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package io.covey.cli;
+
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+
+/** A command that asks the management port of a running node, and prints a table for people or JSON for programs. */
+abstract class OperatorCommand implements Callable<Integer> {
+    /** The exit status when a part of the cluster has not answered. */
+    static final int INCOMPLETE = 1;
+
+    private static final int CELL_MAX = 60;
+
+    @CommandLine.Mixin
+    ManagementAddress node = new ManagementAddress();
+
+    @Option(names = "--json", description = "prints the answer as JSON")
+    boolean json;
+
+    /** Adds a query parameter to a path, if it has a value. */
+    static String with(String path, String name, @Nullable Object value) {
+        return value == null || value.equals(false)
+                ? path
+                : path + (path.indexOf('?') < 0 ? "?" : "&") + name + "=" + encoded(value.toString());
+    }
+
+    static String encoded(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
+    /**
+     * Prints a list of the answer.
+     *
+     * @param list the field with the list
+     * @param columns the fields of its objects; each is the head of a column in upper case
+     * @return the exit status
+     */
+    int printList(JsonObject answer, String list, String... columns) {
+        if (json) {
+            System.out.println(answer.encodePrettily());
+        } else {
+            table(answer.getJsonArray(list), columns).forEach(System.out::println);
+        }
+        return tellMissing(answer);
+    }
+
+    /** Says which part of the cluster an answer lacks. Returns the exit status. */
+    static int tellMissing(JsonObject answer) {
+        JsonObject missing = answer.getJsonObject("missing", new JsonObject());
+        List<String> parts = new ArrayList<>();
+        missing.getJsonArray("nodes", new JsonArray()).forEach(each -> parts.add("node " + each));
+        if (missing.getInteger("partitions", 0) > 0) {
+            parts.add(missing.getInteger("partitions") + " partitions");
+        }
+        if (!parts.isEmpty()) {
+            System.err.println("covey: no answer came in time from " + String.join(", ", parts)
+                    + "; what they have is missing here");
+        }
+        return parts.isEmpty() ? 0 : INCOMPLETE;
+    }
+
+    static List<String> table(JsonArray rows, String... columns) {
+        List<String[]> cells = new ArrayList<>();
+        String[] head = new String[columns.length];
+        for (int i = 0; i < columns.length; i++) {
+            head[i] = columns[i].replaceAll("([a-z])([A-Z])", "$1 $2").toUpperCase(Locale.ROOT);
+        }
+        cells.add(head);
+        for (Object row : rows) {
+            String[] line = new String[columns.length];
+            for (int i = 0; i < columns.length; i++) {
+                line[i] = cell(((JsonObject) row).getValue(columns[i]), i == columns.length - 1);
+            }
+            cells.add(line);
+        }
+        int[] widths = new int[columns.length];
+        cells.forEach(line -> {
+            for (int i = 0; i < widths.length; i++) {
+                widths[i] = Math.max(widths[i], line[i].length());
+            }
+        });
+        List<String> lines = new ArrayList<>();
+        for (String[] line : cells) {
+            StringBuilder text = new StringBuilder();
+            for (int i = 0; i < widths.length; i++) {
+                text.append(line[i]).append(" ".repeat(widths[i] - line[i].length() + 2));
+            }
+            lines.add(text.toString().stripTrailing());
+        }
+        return lines;
+    }
+
+    private static String cell(@Nullable Object value, boolean last) {
+        String text = value == null ? "-" : printable(value.toString());
+        return last || text.length() <= CELL_MAX ? text : text.substring(0, CELL_MAX - 3) + "...";
+    }
+
+    /** Replaces control characters, since clients choose ids, topics and payloads, and could otherwise control the terminal. */
+    static String printable(String text) {
+        return text.codePoints()
+                .map(character -> Character.isISOControl(character) ? '?' : character)
+                .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
+                .toString();
+    }
+}

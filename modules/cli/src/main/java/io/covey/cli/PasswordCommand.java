@@ -1,0 +1,113 @@
+package io.covey.cli;
+
+import io.covey.auth.PasswordFile;
+import io.covey.auth.PasswordFileException;
+import io.covey.config.ConfigurationException;
+import io.covey.config.TextFile;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.Console;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code covey passwd}: adds, changes or deletes one user in a password file. Running nodes notice the change within seconds. */
+@Command(name = "passwd", description = "Adds, changes or deletes a user of a password file.")
+final class PasswordCommand implements Runnable {
+    private static final int LINE_BYTES_MAX = 1 << 16;
+
+    /** Java replaces a byte that is invalid in its encoding by this character. */
+    private static final char LOST_LETTER = '\uFFFD';
+
+    @Parameters(index = "0", paramLabel = "FILE", description = "the password file; begun where there is none")
+    Path file = Path.of("");
+
+    @Parameters(index = "1", paramLabel = "USER", description = "the user's name")
+    String user = "";
+
+    @Option(names = "--delete", description = "deletes the user")
+    boolean delete;
+
+    @Option(
+            names = "--scram",
+            description = "stores the password so that the user can also log in by SCRAM-SHA-256 (MQTT 5)")
+    boolean scram;
+
+    @Option(names = "--password-stdin", description = "takes the password from the first line of standard input")
+    boolean fromStandardInput;
+
+    @Override
+    public void run() {
+        try {
+            PasswordFile before = Files.exists(file) || delete ? PasswordFile.read(file) : PasswordFile.empty();
+            if (delete && !before.has(user)) {
+                throw new ConfigurationException(file + " has no user '" + user + "'");
+            }
+            byte[] password = delete ? new byte[0] : password(); // only now, when the file has proved to be valid
+            PasswordFile.change(file, users -> {
+                if (delete) {
+                    return users.without(user);
+                }
+                return scram ? users.withScram(user, password) : users.with(user, password);
+            });
+        } catch (PasswordFileException mistake) {
+            throw new ConfigurationException(String.valueOf(mistake.getMessage()));
+        }
+    }
+
+    private byte[] password() {
+        String password = fromStandardInput ? firstLine() : typed();
+        if (password.indexOf(LOST_LETTER) >= 0) {
+            throw new ConfigurationException("the password came without some of its letters: the terminal is not one of"
+                    + " UTF-8; nothing was changed");
+        }
+        return password.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** The first line of the input. Also reads UTF-16 and other line ends, as programs on Windows write them. */
+    private static String firstLine() {
+        Path name = Path.of("standard input");
+        try {
+            List<String> lines = TextFile.lines(name, new ByteArrayInputStream(firstLineOf(System.in)), LINE_BYTES_MAX);
+            return lines.isEmpty() ? "" : lines.get(0);
+        } catch (IOException e) {
+            throw new ConfigurationException("cannot read the password from standard input: " + TextFile.reason(e));
+        }
+    }
+
+    /** Reads only the first line, since the input may be a terminal that stays open. */
+    private static byte[] firstLineOf(InputStream in) throws IOException {
+        ByteArrayOutputStream line = new ByteArrayOutputStream();
+        int next = in.read();
+        while (next >= 0 && next != '\n' && line.size() <= LINE_BYTES_MAX) {
+            line.write(next);
+            next = in.read();
+        }
+        byte[] bytes = line.toByteArray();
+        boolean isCut = bytes.length % 2 == 1 && bytes[bytes.length - 1] == 0; // half of a line end in UTF-16BE
+        return isCut ? Arrays.copyOf(bytes, bytes.length - 1) : bytes;
+    }
+
+    /** Asks for the password twice, without showing it. */
+    @SuppressWarnings(
+            "SystemConsoleNull") // from JDK 22 on it is null without a terminal where jdk.console is java.base
+    private static String typed() {
+        Console console = System.console();
+        if (console == null) {
+            throw new ConfigurationException("no terminal to ask for the password at; use --password-stdin");
+        }
+        char[] first = console.readPassword("password: ");
+        char[] second = console.readPassword("again: ");
+        if (first == null || second == null || !Arrays.equals(first, second)) {
+            throw new ConfigurationException("the two passwords differ; nothing was changed");
+        }
+        return new String(first);
+    }
+}

@@ -1,0 +1,129 @@
+package io.covey.cli;
+
+import io.covey.config.ConfigurationException;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code covey sessions}: lists and ends sessions of the cluster. Sessions whose clients have been away for longest come first. */
+@Command(
+        name = "sessions",
+        description = {
+            "Lists the sessions of a running node's cluster, or ends them.",
+            "Example: covey sessions 'sensor-*' --absent 30d --end"
+        })
+final class SessionsCommand implements Callable<Integer> {
+    private static final String PATH = "/api/v1/sessions";
+    private static final Pattern AGE = Pattern.compile("(\\d{1,9})([smhd]?)");
+    private static final int INCOMPLETE = 1;
+
+    /** How the list is sorted. */
+    enum Order {
+        ABSENT,
+        QUEUE
+    }
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "CLIENT-ID",
+            description = "only these client ids; * stands for any characters")
+    @Nullable
+    String clientIds;
+
+    @Option(
+            names = "--absent",
+            paramLabel = "TIME",
+            description = "only sessions without a connection for so long: 90s, 15m, 12h, 30d")
+    @Nullable
+    String absent;
+
+    @Option(
+            names = "--order",
+            paramLabel = "ORDER",
+            description = "absent: longest without a connection first; queue: largest queue first (default: absent)")
+    Order order = Order.ABSENT;
+
+    @Option(names = "--max", paramLabel = "COUNT", description = "lines at most, 1 to 1000 (default: ${DEFAULT-VALUE})")
+    int max = 50;
+
+    @Option(
+            names = "--end",
+            description = "ends all these sessions that have no connection, with their subscriptions and queues")
+    boolean end;
+
+    @CommandLine.Mixin
+    ManagementAddress node = new ManagementAddress();
+
+    @Override
+    public Integer call() throws InterruptedException {
+        if (end && clientIds == null && absent == null) {
+            throw new ConfigurationException(
+                    "--end: say which sessions, by client id, by --absent or both; '*' means all");
+        }
+        StringBuilder query = new StringBuilder();
+        if (clientIds != null) {
+            query.append("&match=").append(URLEncoder.encode(clientIds, StandardCharsets.UTF_8));
+        }
+        if (absent != null) {
+            query.append("&absentSeconds=").append(seconds(absent));
+        }
+        ManagementClient client = node.client();
+        JsonObject answer = end
+                ? client.ask("DELETE", PATH + "?" + query)
+                : client.ask(
+                        "GET", PATH + "?limit=" + max + "&order=" + order.name().toLowerCase(Locale.ROOT) + query);
+        int missing = answer.getInteger("partitionsMissing");
+        if (end) {
+            System.out.println(answer.getInteger("ended") + " sessions ended");
+        } else {
+            print(answer.getJsonArray("sessions"), answer.getInteger("selected"));
+        }
+        if (missing > 0) {
+            System.err.println("covey: " + missing + " partitions have not answered in time; try again");
+        }
+        return missing > 0 ? INCOMPLETE : 0;
+    }
+
+    private static void print(JsonArray sessions, int selected) {
+        String format = "%-30s %-24s %13s %14s %12s %9s%n";
+        System.out.printf(
+                format, "CLIENT ID", "ABSENT SINCE", "SUBSCRIPTIONS", "QUEUE MESSAGES", "QUEUE BYTES", "DROPPED");
+        for (int i = 0; i < sessions.size(); i++) {
+            JsonObject session = sessions.getJsonObject(i);
+            System.out.printf(
+                    format,
+                    OperatorCommand.printable(session.getString("clientId")),
+                    session.getBoolean("connected") ? "connected" : session.getString("disconnectedAt"),
+                    session.getInteger("subscriptions"),
+                    session.getInteger("queueMessages"),
+                    session.getLong("queueBytes"),
+                    session.getLong("dropped"));
+        }
+        System.out.println(sessions.size() + " of " + selected + " sessions");
+    }
+
+    private static long seconds(String time) {
+        Matcher parts = AGE.matcher(time.strip().toLowerCase(Locale.ROOT));
+        if (!parts.matches()) {
+            throw new ConfigurationException(
+                    "--absent: '" + time + "' is not allowed; it takes a time such as 90s, 15m, 12h or 30d");
+        }
+        long count = Long.parseLong(parts.group(1));
+        return switch (parts.group(2)) {
+            case "m" -> count * 60;
+            case "h" -> count * 3_600;
+            case "d" -> count * 86_400;
+            default -> count;
+        };
+    }
+}

@@ -1,0 +1,45 @@
+package io.covey.cli;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Handles signals with {@code sun.misc.Signal}. The JDK has no other class for that, but the compiler warns of each use. So this class calls it by
+ * reflection.
+ */
+final class Signals {
+    private static final Logger LOG = LoggerFactory.getLogger(Signals.class);
+
+    private Signals() {}
+
+    /**
+     * Runs the action at each signal with this name, such as HUP, on a thread of its own.
+     *
+     * @return false if the signal cannot be handled. The JVM never handles one that was ignored at its start, as under nohup
+     */
+    static boolean on(String name, Runnable action) {
+        try {
+            Class<?> signal = Class.forName("sun.misc.Signal");
+            Class<?> handler = Class.forName("sun.misc.SignalHandler");
+            Object ours = Proxy.newProxyInstance(
+                    Signals.class.getClassLoader(), new Class<?>[] {handler}, (proxy, method, arguments) -> {
+                        if (method.getName().equals("handle")) {
+                            action.run();
+                            return null;
+                        }
+                        return method.invoke(action, arguments); // equals, hashCode, toString
+                    });
+            Object previous = signal.getMethod("handle", signal, handler)
+                    .invoke(null, signal.getConstructor(String.class).newInstance(name), ours);
+            return !handler.getField("SIG_IGN").get(null).equals(previous);
+        } catch (InvocationTargetException refused) {
+            // The JVM was started with -Xrs, or the system has no such signal.
+            LOG.debug("SIG{} is left to the JVM", name, refused);
+        } catch (ReflectiveOperationException missing) {
+            LOG.warn("this Java has no signals; SIG{} is left to it", name, missing);
+        }
+        return false;
+    }
+}

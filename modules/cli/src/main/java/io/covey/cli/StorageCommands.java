@@ -1,0 +1,181 @@
+package io.covey.cli;
+
+import io.covey.config.ConfigurationException;
+import io.covey.storage.BackupContents;
+import io.covey.storage.BackupFile;
+import io.covey.storage.BackupRestore;
+import io.covey.storage.StorageCheck;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The commands that inspect, back up and restore a node's data. */
+final class StorageCommands {
+    private StorageCommands() {}
+
+    /** {@code covey doctor}: exit status 0 if a node can start from the directory without a loss, else 1. */
+    @Command(name = "doctor", description = "Inspects the directory of a stopped node; changes nothing.")
+    static final class DoctorCommand implements Callable<Integer> {
+        @Spec
+        @Nullable
+        CommandSpec spec;
+
+        @Option(names = "--data", paramLabel = "DIR", required = true, description = "the node's storage.directory")
+        Path data = Path.of("data");
+
+        @Override
+        public Integer call() {
+            StorageCheck doctor = StorageCheck.examine(data);
+            doctor.lines().forEach(out(spec)::println);
+            return doctor.isSound() ? 0 : 1;
+        }
+    }
+
+    /** {@code covey backup}: exit status 0 for a complete backup, 1 if partitions are missing from it. */
+    @Command(
+            name = "backup",
+            description = "Writes sessions, queued messages and retained messages to one file: those of a running"
+                    + " node or cluster, or with --data those of stopped nodes.")
+    static final class BackupCommand implements Callable<Integer> {
+        private static final int TIMEOUT_SECONDS_MAX = 86_400;
+
+        @Spec
+        @Nullable
+        CommandSpec spec;
+
+        @CommandLine.Mixin
+        ManagementAddress node = new ManagementAddress();
+
+        @Option(
+                names = "--data",
+                paramLabel = "DIR",
+                description = "the storage.directory of a stopped node; repeat it for every node of a cluster")
+        List<Path> data = new ArrayList<>();
+
+        @Option(
+                names = "--to",
+                paramLabel = "FILE",
+                required = true,
+                description = "the backup file; it is replaced atomically, but with --data it must not exist")
+        Path file = Path.of("backup");
+
+        @Option(
+                names = "--timeout",
+                paramLabel = "SECONDS",
+                description = "how long a running node may send nothing; default: 60")
+        int timeoutSeconds = 60;
+
+        @Override
+        public Integer call() {
+            BackupContents contents = data.isEmpty() ? download() : readDirectories();
+            out(spec).println("wrote " + contents.summary() + " to " + file);
+            if (!contents.isComplete()) {
+                err(spec).println("covey: the backup is incomplete; name the directory of every node with --data");
+                return OperatorCommand.INCOMPLETE;
+            }
+            return 0;
+        }
+
+        private BackupContents readDirectories() {
+            if (node.given != null || node.credentials != null || node.authorities != null) {
+                throw new ConfigurationException("--data reads stopped nodes and cannot be combined with --management,"
+                        + " --credentials or --ca-file");
+            }
+            return BackupFile.write(data, file);
+        }
+
+        private BackupContents download() {
+            if (timeoutSeconds < 1 || timeoutSeconds > TIMEOUT_SECONDS_MAX) {
+                throw new ConfigurationException("--timeout: '" + timeoutSeconds + "' is not allowed; it takes 1 to "
+                        + TIMEOUT_SECONDS_MAX + " seconds");
+            }
+            String name = "the response of " + node.base();
+            try (Download response = node.download("/api/v1/backup", Duration.ofSeconds(timeoutSeconds))) {
+                return BackupFile.save(response, name, file);
+            }
+        }
+    }
+
+    /** {@code covey restore}: exit status 0 for a complete restore, 1 if partitions are missing from the backup. */
+    @Command(
+            name = "restore",
+            description = "Creates a node's directory from a backup file. To restore a cluster, restore one node and"
+                    + " start it first; the others start with empty directories.")
+    static final class RestoreCommand implements Callable<Integer> {
+        @Spec
+        @Nullable
+        CommandSpec spec;
+
+        @Option(names = "--from", paramLabel = "FILE", required = true, description = "the backup file")
+        Path file = Path.of("backup");
+
+        @Option(names = "--data", paramLabel = "DIR", required = true, description = "an empty or new directory")
+        Path data = Path.of("data");
+
+        @Option(names = "--node", paramLabel = "NAME", required = true, description = "the node's node.name")
+        String node = "";
+
+        @Option(
+                names = "--cluster",
+                paramLabel = "NAME",
+                description = "its cluster.name (covey by default); required for a cluster node, omitted for a"
+                        + " standalone node")
+        String cluster = "";
+
+        @Override
+        public Integer call() {
+            checkName("--node", node);
+            if (!cluster.isEmpty()) {
+                checkName("--cluster", cluster);
+            }
+            BackupContents contents = BackupRestore.restore(file, data, node, cluster);
+            PrintWriter out = out(spec);
+            out.println("restored " + contents.summary() + " to " + data);
+            out.println("start the node with storage.directory=" + data + " node.name=" + node
+                    + (cluster.isEmpty() ? "" : " cluster.name=" + cluster) + " cluster.partitions="
+                    + contents.partitions());
+            out.println(
+                    cluster.isEmpty()
+                            ? "this directory is for a standalone node; for a cluster node, restore with --cluster NAME"
+                                    + " (its cluster.name, covey by default)"
+                            : "stop all nodes, start this one first, then start the others with empty directories");
+            if (!contents.isComplete()) {
+                err(spec).println("covey: the backup is incomplete; the missing partitions start empty");
+                return OperatorCommand.INCOMPLETE;
+            }
+            return 0;
+        }
+
+        /** Rejects a name that the directory's identity file cannot store, since no node could open it afterwards. */
+        private static void checkName(String option, String name) {
+            if (name.isEmpty() || !name.equals(OperatorCommand.printable(name).strip())) {
+                throw new ConfigurationException(option + ": '" + OperatorCommand.printable(name)
+                        + "' is not allowed; it takes a name without control characters or surrounding spaces");
+            }
+        }
+    }
+
+    private static PrintWriter err(@Nullable CommandSpec spec) {
+        return commandLine(spec).getErr();
+    }
+
+    static PrintWriter out(@Nullable CommandSpec spec) {
+        return commandLine(spec).getOut();
+    }
+
+    static CommandLine commandLine(@Nullable CommandSpec spec) {
+        if (spec == null) {
+            throw new IllegalStateException("called outside of the command line");
+        }
+        return spec.commandLine();
+    }
+}

@@ -1,0 +1,137 @@
+package io.covey.cli;
+
+import io.covey.protocol.ByteWriter;
+import io.covey.protocol.Connect;
+import io.covey.protocol.ControlPacket;
+import io.covey.protocol.Disconnect;
+import io.covey.protocol.PacketEncoder;
+import io.covey.protocol.Properties;
+import io.covey.protocol.ProtocolVersion;
+import io.covey.protocol.PubAck;
+import io.covey.protocol.Publish;
+import io.covey.protocol.QoS;
+import io.covey.protocol.ReasonCode;
+import io.covey.protocol.ServerPacketDecoder;
+import io.covey.protocol.Subscribe;
+import io.covey.protocol.SubscriptionRequest;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Clients that connect to the node in this process, get messages from others and leave, again and again. The JVM notes which code that uses and how, and compiles the
+ * same code at once in later starts.
+ */
+final class WarmUp {
+    private static final ProtocolVersion VERSION = ProtocolVersion.V3_1_1;
+    private static final int MESSAGES = 100;
+    private static final int BUFFER_BYTES = 1 << 14;
+    private static final int PATIENCE_MILLIS = 10_000;
+
+    private final int receivers;
+    private final int publishers;
+
+    /**
+     * @param receivers port of the node that has the receivers, on the loopback
+     * @param publishers port of the node that has the publishers
+     */
+    WarmUp(int receivers, int publishers) {
+        this.receivers = receivers;
+        this.publishers = publishers;
+    }
+
+    /** Returns after this time. */
+    void run(long millis) throws IOException {
+        long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+        for (int i = 0; until - System.nanoTime() > 0; i++) {
+            boolean turned = i % 4 < 2; // each node has both
+            try (Visitor receiver = new Visitor(turned ? publishers : receivers);
+                    Visitor publisher = new Visitor(turned ? receivers : publishers)) {
+                String topic = "rehearsal-" + i % 100;
+                receiver.connect(topic, i % 2 == 0);
+                receiver.subscribe(topic);
+                publisher.connect("rehearsal", true);
+                publisher.publish(topic);
+                receiver.receiveAll();
+                receiver.disconnect();
+                publisher.disconnect();
+            }
+        }
+    }
+
+    /** One connection. */
+    private static final class Visitor implements AutoCloseable {
+        private final Socket socket;
+        private final ServerPacketDecoder decoder = new ServerPacketDecoder(VERSION, BUFFER_BYTES);
+        private final ByteBuffer received = ByteBuffer.allocate(BUFFER_BYTES).flip();
+
+        Visitor(int port) throws IOException {
+            socket = new Socket(InetAddress.getLoopbackAddress(), port);
+            socket.setSoTimeout(PATIENCE_MILLIS);
+            socket.setTcpNoDelay(true);
+        }
+
+        void connect(String clientId, boolean clean) throws IOException {
+            send(new Connect(VERSION, false, clean, 60, Properties.EMPTY, clientId, null, null, null));
+            receive();
+        }
+
+        void subscribe(String topic) throws IOException {
+            SubscriptionRequest request = new SubscriptionRequest(topic, QoS.AT_LEAST_ONCE, false, false, 0);
+            send(new Subscribe(1, Properties.EMPTY, List.of(request)));
+            receive();
+        }
+
+        void publish(String topic) throws IOException {
+            for (int id = 1; id <= MESSAGES; id++) {
+                send(new Publish(false, QoS.AT_LEAST_ONCE, false, topic, id, Properties.EMPTY, new byte[16]));
+            }
+            for (int acknowledged = 0; acknowledged < MESSAGES; acknowledged++) {
+                receive();
+            }
+        }
+
+        void receiveAll() throws IOException {
+            for (int messages = 0; messages < MESSAGES; ) {
+                if (receive() instanceof Publish publish) {
+                    send(new PubAck(publish.packetId(), ReasonCode.SUCCESS, Properties.EMPTY));
+                    messages++;
+                }
+            }
+        }
+
+        void disconnect() throws IOException {
+            send(new Disconnect(ReasonCode.SUCCESS, Properties.EMPTY));
+        }
+
+        private void send(ControlPacket packet) throws IOException {
+            ByteWriter out = new ByteWriter(64);
+            PacketEncoder.encode(packet, VERSION, out);
+            socket.getOutputStream().write(out.array(), 0, out.size());
+        }
+
+        private ControlPacket receive() throws IOException {
+            while (true) {
+                ControlPacket packet = decoder.decode(received);
+                if (packet != null) {
+                    return packet;
+                }
+                received.compact();
+                int count = socket.getInputStream().read(received.array(), received.position(), received.remaining());
+                if (count < 0) {
+                    throw new EOFException("the node closed the connection");
+                }
+                received.position(received.position() + count).flip();
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            socket.close();
+        }
+    }
+}

@@ -1,0 +1,178 @@
+package io.covey.cli;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.core.domain.JavaField;
+import com.tngtech.archunit.core.domain.JavaFieldAccess;
+import com.tngtech.archunit.lang.ArchCondition;
+import io.covey.config.Key;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.Random;
+import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** Rules about the use of modules and libraries that Maven's scopes cannot express. */
+@AnalyzeClasses(packages = "io.covey", importOptions = ImportOption.DoNotIncludeTests.class)
+class ArchitectureTest {
+    private static final String[] CORE = {
+        "io.covey.protocol..",
+        "io.covey.routing..",
+        "io.covey.bucket..",
+        "io.covey.connection..",
+        "io.covey.control..",
+        "io.covey.broker.."
+    };
+
+    @ArchTest
+    static final ArchRule theCoreKnowsNoLibraryOfTheOutside = noClasses()
+            .that()
+            .resideInAnyPackage(CORE)
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(
+                    "io.vertx..",
+                    "io.netty..",
+                    "com.hazelcast..",
+                    "io.micrometer..",
+                    "org.slf4j..",
+                    "java.net..",
+                    "java.nio.file..");
+
+    @ArchTest
+    static final ArchRule theCoreHasNoThreadsLocksOrFutures = noClasses()
+            .that()
+            .resideInAnyPackage(CORE)
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("java.util.concurrent..")
+            .orShould()
+            .dependOnClassesThat()
+            .belongToAnyOf(Thread.class, ThreadLocal.class);
+
+    @ArchTest
+    static final ArchRule theCoreReadsNoClockAndDrawsNothing = noClasses()
+            .that()
+            .resideInAnyPackage(CORE)
+            .should()
+            .callMethod(System.class, "currentTimeMillis")
+            .orShould()
+            .callMethod(System.class, "nanoTime")
+            .orShould()
+            .callMethod(Instant.class, "now")
+            .orShould()
+            .callMethod(UUID.class, "randomUUID")
+            .orShould()
+            .callMethod(Math.class, "random")
+            .orShould()
+            .dependOnClassesThat()
+            .belongToAnyOf(Random.class, ThreadLocalRandom.class, Clock.class);
+
+    @ArchTest
+    static final ArchRule vertxMqttIsKnownToTheWireOnly = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.covey.wire..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("io.vertx.mqtt..", "io.netty.handler.codec.mqtt..");
+
+    @ArchTest
+    static final ArchRule rpcDoesNotDependOnHttp = noClasses()
+            .that()
+            .resideInAPackage("io.covey.rpc..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("io.vertx.core.http..", "io.vertx.ext.web..", "io.covey.management..");
+
+    @ArchTest
+    static final ArchRule hazelcastIsKnownToTheClusterOnly = noClasses()
+            .that()
+            .resideOutsideOfPackages("io.covey.cluster..", "io.covey.grid..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("com.hazelcast..", "io.vertx.spi.cluster..");
+
+    /** The buckets of a node that runs alone, and their disk, are understood without Hazelcast. */
+    @ArchTest
+    static final ArchRule aNodeAloneNeedsNoHazelcast = noClasses()
+            .that()
+            .resideInAnyPackage("io.covey.local..", "io.covey.storage..")
+            .should()
+            .transitivelyDependOnClassesThat()
+            .resideInAnyPackage("com.hazelcast..", "io.covey.cluster..", "io.covey.grid..");
+
+    /** Only the module grid uses classes of Hazelcast that may change in any release. It lists what to check. */
+    @ArchTest
+    static final ArchRule hazelcastsInnerWorkingsAreKnownToTheGridOnly = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.covey.grid..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("com.hazelcast..internal..", "com.hazelcast..impl..");
+
+    @ArchTest
+    static final ArchRule onlyTheServerEndsTheProcess = noClasses()
+            .that()
+            .resideOutsideOfPackages("io.covey.server..", "io.covey.cli..")
+            .should()
+            .callMethod(System.class, "exit", int.class);
+
+    @ArchTest
+static final ArchRule onlyTheCommandLineUsesPicocli = noClasses().that().resideOutsideOfPackage("io.covey.cli..").should().dependOnClassesThat().resideInAnyPackage("picocli..", "io.covey.cli..");
+
+@ArchTest
+static final ArchRule onlyEntryPointsUseTheServer = noClasses().that().resideOutsideOfPackages("io.covey.server..", "io.covey.cli..", "io.covey.embedded..").should().dependOnClassesThat().resideInAPackage("io.covey.server..");
+
+/** A key that no code reads would be accepted and documented, but have no effect. */
+@ArchTest
+static final ArchRule everyConfigurationKeyIsRead = fields().that().haveRawType(Key.class).and().arePublic().should(ArchCondition.from(DescribedPredicate.<JavaField>describe("be read", field -> field.getAccessesToSelf().stream().anyMatch(access -> access.getAccessType() == JavaFieldAccess.AccessType.GET))));
+
+/** One class may be called ClusterManager, since it extends the class of that name in Vert.x. */
+    @ArchTest
+    static final ArchRule namesSayWhatDiffers = noClasses()
+            .should()
+            .haveNameMatching(".*(Impl|(?<!Cluster)Manager|Helper|Utils?)")
+            .orShould()
+            .haveNameMatching(".*\\.I[A-Z][a-z].*");
+
+    @ArchTest
+    static final ArchRule packagesAreFlat = classes()
+            .that(new DescribedPredicate<JavaClass>("are Covey's") {
+                @Override
+                public boolean test(JavaClass type) {
+                    return type.getPackageName().startsWith("io.covey");
+                }
+            })
+            .should()
+            .resideInAnyPackage(
+                    "io.covey.protocol",
+                    "io.covey.routing",
+                    "io.covey.bucket",
+                    "io.covey.connection",
+                    "io.covey.control",
+                    "io.covey.broker",
+                    "io.covey.wire",
+                    "io.covey.local",
+                    "io.covey.grid",
+                    "io.covey.cluster",
+                    "io.covey.outbound",
+                    "io.covey.access",
+                    "io.covey.auth",
+                    "io.covey.bridge",
+                    "io.covey.storage",
+                    "io.covey.observability",
+                    "io.covey.rpc",
+                    "io.covey.management",
+                    "io.covey.config",
+                    "io.covey.tls",
+                    "io.covey.server", "io.covey.cli",
+                    "io.covey.embedded");
+}
