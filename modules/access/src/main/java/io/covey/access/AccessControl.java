@@ -6,30 +6,31 @@ import io.covey.connection.Permissions;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Says what authenticated clients may do. */
+/** Authorizes authenticated clients. */
 public interface AccessControl {
-    /** Every client may do everything. */
+    /** Allows every client to do everything. */
     AccessControl OPEN = (client, answer) -> answer.accept(Permissions.ALL);
 
     /**
-     * Finds the client's permissions. Returns at once.
+     * Looks up a client's permissions without blocking.
      *
-     * @param answer takes them exactly once, on any thread; null where they cannot be found now, so that the client must not connect
+     * @param answer is called exactly once, on any thread; with null if the lookup failed and the client must be
+     *     refused
      */
     void permit(ClientIdentity client, Consumer<@Nullable Permissions> answer);
 
     /**
-     * Takes the operator's rules from a changed configuration, also for clients that are connected. May block.
+     * Replaces the rules with those of a changed configuration, also for connected clients. May block.
      *
-     * @throws ConfigurationException if there is a mistake in them; the rules then stay as they are
+     * @throws ConfigurationException if the new rules are invalid; the previous rules then stay active
      */
     default void change(Configuration configuration) {
         throw new UnsupportedOperationException("this access control has no configurable rules");
     }
 
-    /** Looks whether the operator has changed anything. Called every second, and may block. */
+    /** Reloads the rules if their file has changed. Called every second; may block. */
     default void refresh() {
-        // Most of what says yes or no without a file never changes.
+        // Without a file there is nothing to reload.
     }
 
     /** Closes connections to an authorization service. */

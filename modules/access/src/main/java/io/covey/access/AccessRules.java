@@ -17,11 +17,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operator's rules: those of the configuration, then those of a file. When the file changes, what clients may do changes at once, also for those that are
- * connected.
+ * The configured ACL: the rules in {@code access.rules}, followed by those in {@code access.file}. Changes take effect
+ * immediately, also for connected clients.
  */
 public final class AccessRules implements AccessControl {
-    /** Larger files are refused. This is enough for more than a million rules. */
+    /** The maximum size of the ACL file, which is enough for more than a million rules. */
     private static final int BYTES_MAX = 64 << 20;
 
     private static final String FILE_KIND = "file of access rules";
@@ -32,9 +32,9 @@ public final class AccessRules implements AccessControl {
     private final DenialListener refusals;
 
     /**
-     * Where the rules are that hold for all clients.
+     * The source of the rules that apply to all clients.
      *
-     * @param file null where all are in the configuration
+     * @param file the watched ACL file, or null if none is configured
      */
     private record Source(Rules configured, @Nullable WatchedFile<Rules> file) {
         /** Reads the rules. Blocks. */
@@ -67,10 +67,10 @@ public final class AccessRules implements AccessControl {
     }
 
     /**
-     * Reads the rules. Blocks.
+     * Loads the rules. Blocks.
      *
-     * @return what restricts nobody if the configuration has none, except clients that come with rules of their own
-     * @throws ConfigurationException if there is a mistake in them
+     * @return the access control; without configured rules it restricts only clients that have per-client rules
+     * @throws ConfigurationException if a rule is invalid
      */
     public static AccessControl open(Configuration configuration, DenialListener refusals) {
         return new AccessRules(Source.of(configuration), configuration, refusals);
@@ -82,9 +82,9 @@ public final class AccessRules implements AccessControl {
     }
 
     /**
-     * What the rules say of a question.
+     * The result of an ACL check.
      *
-     * @param rule the rule that decides, with its place; the empty string if there is none
+     * @param rule the deciding rule and its location, or the empty string if no rule matches
      */
     public record Answer(boolean allowed, String rule) {
         private static Answer of(ClientRules.Decision decision) {
@@ -93,20 +93,20 @@ public final class AccessRules implements AccessControl {
         }
     }
 
-    /** Answers whether a client may publish, from rules that are read for this question; throws as {@link #open} does. */
+    /** Loads the rules and checks whether a client may publish. Throws like {@link #open}. */
     public static Answer askPublish(
             Configuration configuration, ClientIdentity client, String topic, QoS qos, boolean retain) {
         return Answer.of(rulesOf(configuration).of(client).decide(topic, Operation.publish(qos, retain)));
     }
 
-    /** The same for a subscription. */
+    /** Loads the rules and checks whether a client may subscribe. Throws like {@link #open}. */
     public static Answer askSubscribe(Configuration configuration, ClientIdentity client, String filter, QoS qos) {
         return Answer.of(rulesOf(configuration)
                 .of(client)
                 .decideSubscribe(TopicFilters.plainFilter(filter), qos, TopicFilters.isShared(filter)));
     }
 
-    /** Reads the rules to find mistakes; throws as {@link #open} does. */
+    /** Validates the rules. Throws like {@link #open}. */
     public static void check(Configuration configuration) {
         rulesOf(configuration);
     }
@@ -152,7 +152,10 @@ public final class AccessRules implements AccessControl {
         return new Rules(all, fromMosquittoFile);
     }
 
-    /** Reads lines in Covey's own form, in that of Mosquitto's {@code acl_file} or of EMQX's {@code acl.conf}. The first one tells which. */
+    /**
+     * Parses a file in Covey's format, Mosquitto's {@code acl_file} format or EMQX's {@code acl.conf} format. The first
+     * rule determines the format.
+     */
     static List<Rule> rulesOf(List<String> lines, String file) {
         List<Rule> own = new ArrayList<>();
         RuleLocation begin = RuleLocation.line(file, 0);
@@ -167,7 +170,7 @@ public final class AccessRules implements AccessControl {
             if (own.isEmpty() && EmqxRules.isLine(line)) {
                 return EmqxRules.read(lines, file);
             }
-            if (!RuleParser.isLine(line)) { // not quoted: this may be a file of secrets, named by mistake
+            if (!RuleParser.isLine(line)) { // do not quote the line: the key may point to a file with secrets by mistake
                 throw new ConfigurationException(begin.at(i + 1) + ": not an access rule; it takes " + RuleParser.FORM);
             }
             own.add(RuleParser.parse(line, begin.at(i + 1)));

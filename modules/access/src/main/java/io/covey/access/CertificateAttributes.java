@@ -10,11 +10,17 @@ import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 import org.jspecify.annotations.Nullable;
 
-/** The attributes that a client certificate gives its client: the parts of its subject, by their short names in small letters, such as cn and ou. */
+/**
+ * Extracts client attributes from the subject of a client certificate, under their lower-case short names such as cn
+ * and ou.
+ */
 public final class CertificateAttributes {
     private CertificateAttributes() {}
 
-    /** The attributes of a certificate; none without one. Of several parts with the same name, the one that stands first counts. */
+    /**
+     * Returns the attributes of a certificate, or an empty map for null. If a name occurs more than once, the first
+     * value wins.
+     */
     public static Map<String, String> of(@Nullable X509Certificate certificate) {
         if (certificate == null) {
             return Map.of();
@@ -24,9 +30,9 @@ public final class CertificateAttributes {
         try {
             parts = new LdapName(certificate.getSubjectX500Principal().getName()).getRdns();
         } catch (InvalidNameException unreadable) {
-            return Map.of(); // rules with placeholders for attributes do not match then
+            return Map.of(); // the client is then treated as having no attributes
         }
-        for (Rdn part : parts) { // from the last to the first
+        for (Rdn part : parts) { // getRdns() lists them from last to first
             if (part.getValue() instanceof String value) {
                 attributes.put(part.getType().toLowerCase(Locale.ROOT), value);
             }

@@ -5,11 +5,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps clients from waiting for a service that does not answer. After some failures in a row, one client a second is let through to try again, and the others
- * are refused at once. Any thread may use it.
+ * A circuit breaker for an external service. After several consecutive failures, it lets one request per second through
+ * as a trial and fails all others immediately. Thread-safe.
  */
 public final class CircuitBreaker {
-    /** How many failures in a row it takes. */
+    /** The number of consecutive failures that opens the breaker. */
     static final int FAILURES_MAX = 5;
 
     static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -26,12 +26,12 @@ public final class CircuitBreaker {
         this.setting = setting;
     }
 
-    /** Whether the last attempts have all failed. */
+    /** Returns whether the breaker is open. */
     public synchronized boolean isOpen() {
         return failures == FAILURES_MAX;
     }
 
-    /** Whether to ask the service for the next client. */
+    /** Returns whether the next request may be sent to the service. */
     public synchronized boolean mayAsk(long nowNanos) {
         if (failures < FAILURES_MAX) {
             return true;

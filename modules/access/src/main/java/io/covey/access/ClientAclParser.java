@@ -11,15 +11,17 @@ import org.jose4j.lang.JoseException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rules that come with one client, as the {@code acl} of its token or of the answer of an HTTP service. They are in EMQX's JSON form, a list of rules or the
- * older lists of topics. They come before all other rules.
+ * Parses per-client rules from the {@code acl} field of a token or an HTTP response. Supports both of EMQX's JSON
+ * formats: a list of rules, and the older lists of topics. Per-client rules take precedence over all other rules.
  *
- * <p>A client whose rules cannot be read may do nothing, and the log says why.
+ * <p>If the rules cannot be parsed, the client is denied everything and the reason is logged.
  */
 final class ClientAclParser {
     private static final RuleLocation PLACE = new RuleLocation("the acl that came with its log-in", 0, "");
 
-    /** What may be in a rule. EMQX has further conditions; to ignore one would make the rule mean more. */
+    /**
+     * The supported fields of a rule. Other EMQX conditions are rejected, because ignoring one would widen the rule.
+     */
     private static final List<String> FIELDS =
             List.of("permission", "action", "topic", "topics", "qos", "retain", "ipaddr");
 
@@ -28,7 +30,7 @@ final class ClientAclParser {
 
     private ClientAclParser() {}
 
-    /** The rules in a JSON object, or null if it has no {@code acl}. */
+    /** Parses the rules in a JSON object. Returns null if it has no {@code acl} field. */
     static @Nullable RuleTree of(String json, ClientIdentity client) {
         try {
             Object acl = JsonUtil.parseJson(json).get(ClientIdentity.ACL);
@@ -77,7 +79,7 @@ final class ClientAclParser {
         return rules;
     }
 
-    /** The older form: lists of topics by what is allowed on them. */
+    /** Adds the rules for one topic list of the older format, which groups topics by the allowed action. */
     private static void addTopics(Map<?, ?> acl, String field, String action, List<Rule> rules) {
         if (acl.get(field) != null && !list(acl.get(field)).isEmpty()) {
             rules.add(parse("allow " + action + " " + topics(list(acl.get(field)))));
@@ -146,7 +148,7 @@ final class ClientAclParser {
         return String.join(", ", quoted);
     }
 
-    /** In quotes, a value cannot become another part of the rule. */
+    /** Quotes a value, so that it cannot inject other parts of a rule. */
     private static String quoted(String value) {
         if (value.indexOf('"') >= 0) {
             throw mistake("no double quotes in values");

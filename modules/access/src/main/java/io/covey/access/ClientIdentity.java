@@ -4,15 +4,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who an authenticated client is.
+ * The identity of an authenticated client.
  *
- * @param clientId the client's own, or the one that the broker has assigned
- * @param userName null for an anonymous client
+ * @param clientId the id that the client sent or the broker assigned
+ * @param userName the user name, or null for an anonymous client
  * @param address the client's IP address, without the port
- * @param attributes further facts by name, such as claims of a token
+ * @param attributes additional named values, such as token claims
  */
 public record ClientIdentity(
         String clientId, @Nullable String userName, String address, Map<String, String> attributes) {
-    /** The attribute with rules for this client alone: a JSON object that has them in a field of this name. */
+    /** The attribute that holds per-client rules. Its value is a JSON object with a field of the same name. */
     public static final String ACL = "acl";
 }

@@ -6,13 +6,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clients to which a rule applies: those that meet all conditions.
+ * Selects the clients that a rule applies to. A client must meet all conditions.
  *
- * @param userName the User Name, or null for any
+ * @param userName the user name, or null for any
  * @param clientId the client id, or null for any
- * @param addresses the addresses from which the client connects, or null for any
- * @param names a further condition for its names
- * @param patterns regular expressions, of which each finds something in a name
+ * @param addresses the source address range, or null for any
+ * @param names an additional condition on the user name and client id
+ * @param patterns regular expressions that must each match part of the user name or client id
  */
 record ClientMatcher(
         @Nullable String userName,
@@ -23,7 +23,7 @@ record ClientMatcher(
 
     static final ClientMatcher ANYBODY = new ClientMatcher(null, null, null, Names.ANY, List.of());
 
-    /** @param ofUser whether it is for the User Name; else for the client id */
+    /** @param ofUser true to match the user name, false to match the client id */
     record NamePattern(boolean ofUser, Pattern pattern) {
         private boolean matches(ClientIdentity client) {
             String name = ofUser ? client.userName() : client.clientId();
@@ -31,7 +31,7 @@ record ClientMatcher(
         }
     }
 
-    /** What Mosquitto's access control lists ask of names. */
+    /** The conditions on user name and client id that Mosquitto's ACL semantics require. */
     enum Names {
         ANY,
         /** The client has no User Name. */

@@ -6,7 +6,7 @@ import io.covey.routing.LevelKey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The rules that apply to one client. Only one thread may use it. */
+/** The rules that apply to one client. Not thread-safe. */
 final class ClientRules {
     private final List<RuleTree> trees;
     private final PlaceholderValues values;
@@ -18,9 +18,9 @@ final class ClientRules {
     }
 
     /**
-     * What the rules say.
+     * The result of evaluating the rules.
      *
-     * @param rule the rule that decides, or null if there is none; nothing is allowed then
+     * @param rule the deciding rule, or null if none matches, which means deny
      */
     record Decision(boolean allowed, @Nullable Rule rule) {
         private static final Decision NO_RULE = new Decision(false, null);
@@ -34,13 +34,13 @@ final class ClientRules {
         }
     }
 
-    /** Whether the client may do this on a topic. */
+    /** Returns whether the client may perform the operation on a topic. */
     boolean allow(String topic, int operation) {
         Entry entry = first(topic, operation);
         return entry != null && entry.rule().allow();
     }
 
-    /** The same with the rule that decides. */
+    /** Evaluates an operation on a topic, and returns the result together with the deciding rule. */
     Decision decide(String topic, int operation) {
         return Decision.by(first(topic, operation));
     }
@@ -54,10 +54,10 @@ final class ClientRules {
     }
 
     /**
-     * Whether the client may subscribe. One rule has to allow all that the filter matches. Where only a part of that is denied, the client gets the
-     * rest; a member of a Shared Subscription has to be allowed everything.
+     * Decides whether the client may subscribe. A single rule must allow every topic that the filter matches. If some
+     * of those topics are denied, the client receives the rest; a shared subscription, however, is then denied.
      *
-     * @param filter without the prefix of a Shared Subscription
+     * @param filter the topic filter without the shared subscription prefix
      */
     Decision decideSubscribe(String filter, QoS qos, boolean shared) {
         int operation = Operation.subscribe(qos);
@@ -73,7 +73,7 @@ final class ClientRules {
         return Decision.by(partial == null ? whole : partial);
     }
 
-    /** A denial of some of the topics that comes before the rule that allows them all, or null. */
+    /** Returns a deny rule that precedes the allowing rule and overlaps the filter, or null. */
     private @Nullable Entry earlierDenial(String filter, int operation, Entry allowed) {
         @Nullable Entry[] found = {null};
         OverlapSearch search = new OverlapSearch(filter, values, (entry, common) -> {
@@ -86,7 +86,7 @@ final class ClientRules {
         return found[0] == null && search.isIncomplete() ? allowed : found[0];
     }
 
-    /** A rule by which the client may have some of the topics, if the rules are such that this is enough; else null. */
+    /** Returns a rule that allows some of the filter's topics and accepts partial matches, or null. */
     private @Nullable Entry partial(String filter, int operation) {
         @Nullable Entry[] found = {null};
         OverlapSearch search = new OverlapSearch(filter, values, (entry, common) -> {

@@ -1,16 +1,19 @@
 package io.covey.access;
 
-/** Hears what clients were refused, for the log. Called on the loops of all shards, perhaps for each message of a client, so it returns at once. */
+/**
+ * Receives ACL denials for logging. Called on every shard's event loop, possibly once per message, so it must not
+ * block.
+ */
 public interface DenialListener {
-    /** Nobody listens. */
+    /** A listener that ignores all denials. */
     DenialListener IGNORED = (client, action, topic, rule) -> {};
 
     /**
-     * A client was not allowed to do something.
+     * Reports that an operation was denied.
      *
-     * @param action publish or subscribe
+     * @param action "publish" or "subscribe"
      * @param topic the topic or filter
-     * @param rule the rule that decided, with its place, or the empty string if no rule allows it
+     * @param rule the deciding rule and its location, or the empty string if no rule matched
      */
     void refused(ClientIdentity client, String action, String topic, String rule);
 }

@@ -17,7 +17,7 @@ final class EmqxRules {
 
     private EmqxRules() {}
 
-    /** Whether a line that is neither empty nor a comment of other files is one of EMQX's. */
+    /** Returns whether a line is in EMQX's format. The line must not be empty or a {@code #} comment. */
     static boolean isLine(String line) {
         return line.startsWith("{") || line.startsWith("%");
     }
@@ -51,7 +51,7 @@ final class EmqxRules {
         for (String who : who(parts.get(1), term, place)) {
             for (String action : actions(parts.size() < 3 ? "all" : parts.get(2), term, place)) {
                 Rule read = RuleParser.parse(parts.get(0) + who + action + topics, place);
-                // A rule without topics is for all of them, also for those of the broker.
+                // A rule without topics covers all topics, including those that start with $.
                 List<TopicPattern> meant =
                         allTopics ? List.of(new TopicPattern("#", false, false, true)) : read.topics();
                 rules.add(new Rule(place, term.text(), read.allow(), read.who(), read.operations(), meant, false));
@@ -60,7 +60,7 @@ final class EmqxRules {
         return rules;
     }
 
-    /** The conditions for clients; several where any of them is enough. */
+    /** Translates a client condition into a list of alternatives, any of which may match. */
     private static List<String> who(Object who, Term term, RuleLocation place) {
         if (who.equals("all")) {
             return List.of("");

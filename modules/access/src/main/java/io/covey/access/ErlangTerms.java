@@ -6,11 +6,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads the terms of a configuration file in Erlang, each of which ends with a full stop. Tuples become {@link Tuple}, lists {@link List}, and atoms, texts and
- * numbers {@link String}.
+ * Parses an Erlang configuration file, in which each term ends with a period. Tuples become {@link Tuple}, lists become
+ * {@link List}, and atoms, strings and numbers become {@link String}.
  */
 final class ErlangTerms {
-    /** Terms in terms, so that a mistake in a file cannot exhaust the stack. */
+    /** The maximum nesting depth, so that a malformed file cannot overflow the stack. */
     private static final int DEPTH_MAX = 20;
 
     private static final Pattern TOKEN = Pattern.compile(
@@ -28,7 +28,7 @@ final class ErlangTerms {
 
     record Tuple(List<Object> parts) {}
 
-    /** A term with the line where it begins, and its text. */
+    /** A parsed term with its first line number and its source text. */
     record Term(int line, Object value, String text) {}
 
     private ErlangTerms(String text) {
@@ -36,7 +36,11 @@ final class ErlangTerms {
         this.token = TOKEN.matcher(text);
     }
 
-    /** @throws IllegalArgumentException with the line and what is wrong there */
+    /**
+     * Parses all terms.
+     *
+     * @throws IllegalArgumentException with the line number and the syntax error
+     */
     static List<Term> read(List<String> lines) {
         return new ErlangTerms(String.join("\n", lines)).terms();
     }
@@ -74,7 +78,7 @@ final class ErlangTerms {
         return false;
     }
 
-    /** Describes the present token without its text: this may be a file of secrets, named by mistake. */
+    /** Describes the current token without quoting it, because the key may point to a file with secrets by mistake. */
     private String shown() {
         return sign.isEmpty() ? "a name or string" : "'" + sign + "'";
     }

@@ -15,15 +15,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks a service over HTTP for the rules of each client that logs in. So no message waits for the service. Answers are used again for a time. Any thread may
- * use this.
+ * Fetches each client's rules from an HTTP service when the client connects, so that no message has to wait for the
+ * service. Responses are cached. Thread-safe.
  */
 final class HttpAclService {
     private static final Logger LOG = LoggerFactory.getLogger(HttpAclService.class);
     private static final int OK = 200;
     private static final int NO_CONTENT = 204;
 
-    /** What is found where the service does not answer. */
+    /** The sentinel result of a failed request. */
     private static final Found UNKNOWN = new Found(null);
 
     private final JsonService service;
@@ -43,11 +43,11 @@ final class HttpAclService {
     }
 
     /**
-     * Finds the rules of a client.
+     * Looks up the rules of a client.
      *
-     * @param answer takes them, or null if the service does not tell them
+     * @param answer receives the result, or null if the request failed
      */
-    @SuppressWarnings("ReferenceEquality") // UNKNOWN is one object
+    @SuppressWarnings("ReferenceEquality") // UNKNOWN is a sentinel
     void find(ClientIdentity client, Consumer<@Nullable Found> answer) {
         Found kept = known.find(client, System.nanoTime());
         if (kept != null) {
@@ -95,7 +95,7 @@ final class HttpAclService {
         }
     }
 
-    /** Tells the first failure after an answer, since each client causes another one. */
+    /** Logs only the first of consecutive failures, because every connecting client causes another one. */
     private synchronized Found failed(String why) {
         if (!failing) {
             LOG.warn(

@@ -8,25 +8,25 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One level of a Topic Filter in a rule that has placeholders for values of the client.
+ * One level of a rule's topic filter that contains placeholders, such as {@code dev-%c}.
  *
- * @param parts texts and names of placeholders in turn; the first and the last are texts, which may be empty
+ * @param parts alternating literals and placeholder names; the first and last are literals, which may be empty
  */
 record LevelTemplate(List<String> parts) {
     private static final Pattern PLACEHOLDER =
             Pattern.compile("%(?<letter>[cu])|%\\{(?<attribute>[^{}]+)}|\\$\\{(?<foreign>[^{}]+)}");
 
-    /** How EMQX writes placeholders. */
+    /** Maps EMQX's placeholder names to Covey's. */
     private static final Map<String, String> FOREIGN = Map.of(
             "clientid", PlaceholderValues.CLIENT_ID, "username", PlaceholderValues.USER_NAME, "cert_common_name", "cn");
 
     private static final String FOREIGN_ATTRIBUTE = "client_attrs.";
 
     /**
-     * Reads a level.
+     * Parses a topic level.
      *
-     * @return null if it has no placeholder
-     * @throws IllegalArgumentException if it has one that is not known
+     * @return null if the level has no placeholder
+     * @throws IllegalArgumentException if a placeholder is unknown
      */
     static @Nullable LevelTemplate of(String level) {
         Matcher found = PLACEHOLDER.matcher(level);
@@ -60,7 +60,7 @@ record LevelTemplate(List<String> parts) {
         return name;
     }
 
-    /** Whether the level of a topic between two indices is this one with the client's values. */
+    /** Returns whether the topic level between two indices equals this template filled with the client's values. */
     boolean matches(String topic, int from, int to, PlaceholderValues values) {
         int at = from;
         for (int i = 0; i < parts.size(); i++) {
@@ -73,7 +73,7 @@ record LevelTemplate(List<String> parts) {
         return at == to;
     }
 
-    /** This level with the client's values, or null if one is missing. */
+    /** Fills in the client's values. Returns null if a value is missing. */
     @Nullable
     String with(PlaceholderValues values) {
         StringBuilder level = new StringBuilder();
@@ -87,7 +87,7 @@ record LevelTemplate(List<String> parts) {
         return level.toString();
     }
 
-    /** Whether it begins with a value of the client instead of a text. */
+    /** Returns whether the template starts with a placeholder. */
     boolean beginsWithValue() {
         return parts.get(0).isEmpty();
     }

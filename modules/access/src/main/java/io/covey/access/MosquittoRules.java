@@ -8,8 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the lines of Mosquitto's {@code acl_file}, and those of VerneMQ's {@code vmq.acl}. Its denials come before what it allows, and its {@code topic} lines before its {@code pattern} lines,
- * whatever their order in the file.
+ * Parses Mosquitto's {@code acl_file} and VerneMQ's {@code vmq.acl}. Regardless of their order in the file,
+ * {@code topic} lines take precedence over {@code pattern} lines, and within each kind, deny lines over allow lines.
  */
 final class MosquittoRules {
     private static final Map<String, Integer> ACCESS = Map.of(
@@ -30,13 +30,16 @@ final class MosquittoRules {
     private final List<Rule> patternDenials = new ArrayList<>();
     private final List<Rule> patterns = new ArrayList<>();
 
-    /** What clients with a user name are told where only a line for those without one allows it. VerneMQ applies such a line to all clients. */
+    /**
+     * Deny rules that only explain the denial when a named user matches a line for anonymous clients. VerneMQ applies
+     * such a line to all clients.
+     */
     private final List<Rule> notForUsers = new ArrayList<>();
 
-    /** The user of the lines that follow; null before the first. */
+    /** The user that the following lines apply to; null before the first {@code user} line. */
     private @Nullable String user;
 
-    /** Whether a line that is neither empty nor a comment is one of Mosquitto's. */
+    /** Returns whether a line is in Mosquitto's format. The line must not be empty or a comment. */
     static boolean isLine(String line) {
         return switch (word(line)) {
             case "user", "topic", "pattern" -> true;
@@ -84,7 +87,7 @@ final class MosquittoRules {
             }
             case "topic" -> add(line, place, given, false);
             case "pattern" -> add(line, place, given, true);
-            default -> // not quoted: this may be a file of secrets, named by mistake
+            default -> // do not quote the line: the key may point to a file with secrets by mistake
                 throw new ConfigurationException(
                         place
                                 + ": not an access rule; it takes lines that begin with user, topic, pattern or #, as Mosquitto does");

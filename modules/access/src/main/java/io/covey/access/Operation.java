@@ -2,18 +2,18 @@ package io.covey.access;
 
 import io.covey.protocol.QoS;
 
-/** What clients do and rules decide about. Each kind is one bit of an int, so that a rule can be for several. */
+/** The client operations that rules control. Each is one bit of an int, so that a rule can cover several. */
 final class Operation {
     private static final int PUBLISH_BITS = 6;
     private static final int SUBSCRIBE_BITS = 3;
 
-    /** To be sent a message of a subscription. */
+    /** Receiving a message through a subscription. */
     static final int RECEIVE = 1 << PUBLISH_BITS + SUBSCRIBE_BITS;
 
-    /** Publishes of any QoS, retained or not. */
+    /** Publishing with any QoS, retained or not. */
     static final int PUBLISH = (1 << PUBLISH_BITS) - 1;
 
-    /** SUBSCRIBEs of any QoS. */
+    /** Subscribing with any QoS. */
     static final int SUBSCRIBE = (1 << SUBSCRIBE_BITS) - 1 << PUBLISH_BITS;
 
     static final int ALL = PUBLISH | SUBSCRIBE | RECEIVE;
@@ -28,7 +28,9 @@ final class Operation {
         return 1 << PUBLISH_BITS + qos.ordinal();
     }
 
-    /** Those of a set that are for these levels of QoS. Messages that a client receives have the QoS of its subscription, which was checked. */
+    /**
+     * Restricts a set of operations to a QoS range. RECEIVE is kept, because the QoS was already checked on subscribe.
+     */
     static int ofQos(int operations, int qosMin, int qosMax) {
         int kept = RECEIVE;
         for (QoS qos : QoS.values()) {
@@ -39,7 +41,7 @@ final class Operation {
         return operations & kept;
     }
 
-    /** Those of a set that are not publishes with another RETAIN flag. */
+    /** Removes the publish operations with the opposite RETAIN flag from a set. */
     static int ofRetain(int operations, boolean retain) {
         int others = 0;
         for (QoS qos : QoS.values()) {

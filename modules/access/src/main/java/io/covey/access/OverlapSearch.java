@@ -9,8 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches a tree for rules that are for some of the topics that a Topic Filter matches. Visits no more than a number of nodes, since it runs on an event
- * loop.
+ * Finds the rules whose topics overlap a topic filter. Visits a bounded number of tree nodes, because it runs on an
+ * event loop.
  */
 final class OverlapSearch {
     private static final int NODES_MAX = 10_000;
@@ -21,11 +21,11 @@ final class OverlapSearch {
     private final LevelKey probe = new LevelKey();
     private int nodes;
 
-    /** Takes what the search finds. */
+    /** Receives the overlapping rules. */
     interface Sink {
         /**
-         * @param common a filter for the topics that the rule and the filter have in common
-         * @return whether to end the search
+         * @param common a filter for the intersection of the rule's topics and the searched filter
+         * @return true to stop the search
          */
         boolean found(Entry entry, String common);
     }
@@ -36,7 +36,7 @@ final class OverlapSearch {
         this.sink = sink;
     }
 
-    /** Whether the search has ended early, because it took too long. */
+    /** Returns whether the search was aborted at the node limit. */
     boolean isIncomplete() {
         return nodes >= NODES_MAX;
     }
@@ -56,7 +56,7 @@ final class OverlapSearch {
                 : visit(tree.root, 0, "");
     }
 
-    /** @param path the levels that lead to the node, with a slash after each */
+    /** @param path the levels that lead to the node, each followed by a slash */
     private boolean visit(Node node, int from, String path) {
         if (++nodes >= NODES_MAX) {
             return false;
@@ -92,7 +92,7 @@ final class OverlapSearch {
         return false;
     }
 
-    /** The filter ends with {@code #} here. */
+    /** Visits a whole subtree, because the filter ends with {@code #} at this node. */
     private boolean below(Node node, String path) {
         if (++nodes >= NODES_MAX) {
             return false;
@@ -125,7 +125,10 @@ final class OverlapSearch {
         return false;
     }
 
-    /** A wildcard at the beginning does not stand for a name with a dollar sign [MQTT-4.7.2-1]. */
+    /**
+     * Returns whether a wildcard matches the level. A leading wildcard does not match a name that starts with $
+     * [MQTT-4.7.2-1].
+     */
     private static boolean mayFollow(String path, @Nullable String level) {
         return level != null && !(path.isEmpty() && level.startsWith("$"));
     }

@@ -5,9 +5,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values of one client that may stand in the topics of rules. Leaves out values with {@code +}, {@code #} or {@code /}, since a client could choose its
- * name so that a rule allows more than one level. An allow rule with such a value matches nothing; for deny rules see
- * {@link TopicPattern#denialFor}.
+ * The values of one client for the placeholders in rules. Omits values that contain {@code +}, {@code #} or {@code /},
+ * because a client could otherwise choose a name that widens a rule beyond one level. An allow rule with such a value
+ * matches nothing; for deny rules see {@link TopicPattern#denialFor}.
  */
 final class PlaceholderValues {
     /** The placeholder name of the client id. No attribute placeholder can have braces in its name. */

@@ -6,13 +6,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a service has said of clients lately, so that thousands that reconnect at once do not all ask it again. Any thread may use it.
+ * Caches the responses of an external service, so that a reconnect storm does not overload it. Thread-safe.
  *
- * @param <K> what tells clients apart
- * @param <V> the answer
+ * @param <K> the key that identifies a client
+ * @param <V> the response
  */
 public final class ResponseCache<K, V> {
-    /** How many clients are remembered; the oldest gives way. */
+    /** The maximum number of entries. When the cache is full, the oldest entry is evicted. */
     private static final int CLIENTS_MAX = 100_000;
 
     private final long keptNanos;
@@ -25,17 +25,17 @@ public final class ResponseCache<K, V> {
 
     private record Known<V>(V answer, long untilNanos) {}
 
-    /** @param keptSeconds how long an answer is used again; 0: never */
+    /** @param keptSeconds the time to live of an entry; 0 disables the cache */
     public ResponseCache(long keptSeconds) {
         keptNanos = TimeUnit.SECONDS.toNanos(keptSeconds);
     }
 
-    /** Whether answers are used again at all. */
+    /** Returns whether caching is enabled. */
     public boolean areKept() {
         return keptNanos > 0;
     }
 
-    /** The answer for a client, or null. */
+    /** Returns the cached response for a client, or null if it is missing or has expired. */
     public synchronized @Nullable V find(K client, long nowNanos) {
         Known<V> present = known.get(client);
         return present == null || nowNanos - present.untilNanos >= 0 ? null : present.answer;
@@ -43,7 +43,7 @@ public final class ResponseCache<K, V> {
 
     public synchronized void add(K client, V answer, long nowNanos) {
         if (areKept()) {
-            known.remove(client); // so that it becomes the youngest
+            known.remove(client); // so that the entry is reinserted as the newest
             known.put(client, new Known<>(answer, nowNanos + keptNanos));
         }
     }

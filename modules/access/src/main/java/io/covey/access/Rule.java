@@ -3,11 +3,12 @@ package io.covey.access;
 import java.util.List;
 
 /**
- * One rule: allows or denies some clients some operations on some topics.
+ * An ACL rule, which allows or denies a set of operations on a set of topics for matching clients.
  *
- * @param text the rule as the operator has written it
- * @param operations a set of {@link Operation}
- * @param partial whether it also allows a SUBSCRIBE whose filter matches topics that no rule allows. These are dropped on their way to the client
+ * @param text the rule as it was written
+ * @param operations a bit set of {@link Operation}
+ * @param partial whether the rule also allows a SUBSCRIBE whose filter is wider than the allowed topics. Messages on
+ *     the other topics are then dropped at delivery
  */
 record Rule(
         RuleLocation place,
@@ -18,7 +19,7 @@ record Rule(
         List<TopicPattern> topics,
         boolean partial) {
 
-    /** The rule for the log and the command line. */
+    /** Returns the rule with its location, for the log and the command line. */
     String told() {
         return place + ": " + text;
     }

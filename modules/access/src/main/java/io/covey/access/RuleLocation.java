@@ -1,16 +1,16 @@
 package io.covey.access;
 
 /**
- * Where the operator finds a rule, such as a line of a file. Rules share the texts, since there may be very many.
+ * Where a rule is defined, such as a line of a file. Rules share the strings to save memory in large ACLs.
  *
- * @param number from 1, or 0 for none
+ * @param number the line or item number starting at 1, or 0 for none
  */
 record RuleLocation(String before, int number, String after) {
     static RuleLocation line(String file, int number) {
         return new RuleLocation(file + " line ", number, "");
     }
 
-    /** The same place with another number. */
+    /** Returns this location with a different number. */
     RuleLocation at(int other) {
         return new RuleLocation(before, other, after);
     }

@@ -13,17 +13,17 @@ import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a rule in Covey's own form, such as {@code allow user meter-7 publish qos 0-1 meters/%c/#, alarms}. Owned by the rule that is read.
+ * Parses one rule in Covey's format, such as {@code allow user meter-7 publish qos 0-1 meters/%c/#, alarms}.
  *
- * <p>In YAML, a {@code #} after a blank begins a comment. So a rule that ends where topics are missing is refused, in order that it never means more than
- * was written.
+ * <p>In YAML, a {@code #} after a space starts a comment, which can truncate a rule. A rule that ends where topics are
+ * expected is therefore rejected, so that it never grants more than intended.
  */
 final class RuleParser {
     static final String FORM =
             "allow or deny, then what you need of: user NAME, client ID, address RANGE; publish or subscribe;"
                     + " qos 0-1; retain true; topics, separated by commas";
 
-    /** A text in quotes, a comma, or a word. */
+    /** Matches a quoted string, a comma, or a word. */
     private static final Pattern TOKEN =
             Pattern.compile("\\s*(?:\"(?<quoted>[^\"]*)\"(?=[\\s,]|$)|(?<word>,|[^\\s,\"][^\\s,]*))");
 
@@ -39,7 +39,7 @@ final class RuleParser {
     private int operations = Operation.ALL;
     private boolean limitedQos;
 
-    /** @param quoted whether it stood in quotes, and is therefore no keyword */
+    /** @param quoted whether the token was quoted, and is therefore not a keyword */
     private record Token(String text, boolean quoted) {
         private boolean isComma() {
             return !quoted && text.equals(",");
@@ -62,16 +62,16 @@ final class RuleParser {
     }
 
     /**
-     * Reads a rule.
+     * Parses a rule.
      *
-     * @param place where the operator finds it
-     * @throws ConfigurationException if the text is no rule
+     * @param place the location of the rule, for error messages
+     * @throws ConfigurationException if the rule is invalid
      */
     static Rule parse(String text, RuleLocation place) {
         return new RuleParser(place, TextFile.strip(text)).rule();
     }
 
-    /** Whether a line that is neither empty nor a comment begins like a rule. */
+    /** Returns whether a line starts like a rule. The line must not be empty or a comment. */
     static boolean isLine(String line) {
         return BEGINNING.matcher(line).lookingAt();
     }
@@ -87,7 +87,7 @@ final class RuleParser {
         }
         boolean limited = readOperation();
         if (!allow && limitedQos) {
-            operations &= ~Operation.RECEIVE; // it refuses a SUBSCRIBE at some levels, not the topics
+            operations &= ~Operation.RECEIVE; // the rule denies subscribing at some QoS levels, not the topics themselves
         }
         List<TopicPattern> topics = readTopics(allow);
         if (topics.isEmpty()) {

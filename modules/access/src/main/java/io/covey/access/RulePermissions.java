@@ -7,12 +7,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the rules allow one client. Follows changes of the rules from the next question on. Owned by the client's connection.
+ * The permissions of one client. Rule changes apply from the next check on. Confined to the client's connection.
  *
- * <p>Remembers its last answers by the topic's string object: the broker keeps these for clients that stay with a topic.
+ * <p>Caches the last allowed topic for publishing and for receiving. The publish cache compares by identity, because
+ * the broker reuses the string while a client stays on one topic.
  */
 final class RulePermissions implements Permissions {
-    /** Longer Topic Names are not kept, so that an idle connection holds little memory. */
+    /** Longer topic names are not cached, so that an idle connection holds little memory. */
     private static final int KEPT_TOPIC_CHARACTERS_MAX = 512;
 
     private final Supplier<Rules> source;
@@ -31,8 +32,8 @@ final class RulePermissions implements Permissions {
     private String received = "";
 
     /**
-     * @param source the rules that are in force at the moment
-     * @param brought rules that came with the client, or null
+     * @param source supplies the active rules
+     * @param brought the per-client rules, or null
      * @param openWithoutRules whether the client is unrestricted while no rules are configured
      */
     RulePermissions(
@@ -68,7 +69,7 @@ final class RulePermissions implements Permissions {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // the same string object needs no second look
+    @SuppressWarnings("ReferenceEquality") // an identical string object was already checked
     public boolean mayPublish(String topic, QoS qos, boolean retain) {
         ClientRules current = own();
         int operation = Operation.publish(qos, retain);
@@ -103,7 +104,7 @@ final class RulePermissions implements Permissions {
         if (current == null) {
             return true;
         }
-        if (topic.equals(received)) { // not always the same object, since messages come from other nodes, too
+        if (topic.equals(received)) { // compared by value, because messages from other nodes have their own string objects
             return true;
         }
         boolean allowed = current.allow(topic, Operation.RECEIVE);

@@ -9,8 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules for the same clients, in a tree by the levels of their topics. Finds the first rule for a topic without a look at all others. Does not change
- * once clients use it, and any thread may then read it.
+ * A topic trie of the rules that apply to the same clients. Finds the first matching rule without scanning all rules.
+ * Once built, it is immutable and any thread may read it.
  */
 final class RuleTree {
     private static final Entry[] NONE = {};
@@ -18,14 +18,14 @@ final class RuleTree {
 
     final Node root = new Node();
 
-    /** The place of the first rule among all. */
+    /** The position of this tree's first rule in the whole ACL. */
     private int firstOrder = Integer.MAX_VALUE;
 
-    /** Denials whose wildcard at the beginning also stands for names that begin with a dollar sign. */
+    /** The trie of deny rules whose leading wildcard also matches topics that start with $. */
     @Nullable
     Node dollar;
 
-    /** Rules for a SUBSCRIBE with exactly one filter, by that filter. */
+    /** The {@code eq} rules, which match a SUBSCRIBE with exactly one filter, indexed by that filter. */
     private @Nullable Map<String, Entry[]> exact;
 
     /** Deny rules with placeholders, in their order. */
@@ -34,14 +34,14 @@ final class RuleTree {
     private record Denial(Entry entry, TopicPattern topics) {}
 
     /**
-     * A rule for the topics of one filter.
+     * A rule as stored for one of its topic filters.
      *
-     * @param order the place of the rule among all rules; the first that applies decides
-     * @param operations a set of {@link Operation}
+     * @param order the position of the rule in the whole ACL; the first match wins
+     * @param operations a bit set of {@link Operation}
      */
     record Entry(int order, int operations, Rule rule) {}
 
-    /** What the levels up to here lead to. */
+    /** A trie node, which represents a sequence of topic levels. */
     static final class Node {
         /** Rules whose filter ends at this node. */
         Entry[] own = NONE;
@@ -51,23 +51,23 @@ final class RuleTree {
         @Nullable
         Node plus;
 
-        /** The single node behind a text, with its key. Trees of single users have no more, so they do without a map. */
+        /** The key of the only literal child. Per-user trees mostly have one child per node, so this avoids a map. */
         private @Nullable LevelKey onlyKey;
 
         private @Nullable Node only;
 
-        /** The nodes behind texts, if there are several. */
+        /** The literal children, if there is more than one. */
         private @Nullable Map<LevelKey, Node> several;
 
-        /** What is behind levels with placeholders. */
+        /** The children for levels with placeholders. */
         Templated[] templates = NO_TEMPLATES;
 
-        /** Whether no filter goes on after this node, except by {@code #}. */
+        /** Returns whether this node has no children. */
         private boolean isLast() {
             return onlyKey == null && plus == null && several == null && templates.length == 0;
         }
 
-        /** The node behind a level of a topic, or null. */
+        /** Returns the literal child for a level of a topic, or null. */
         @Nullable
         Node child(String topic, int start, int end, LevelKey probe) {
             if (several != null) {
@@ -76,7 +76,7 @@ final class RuleTree {
             return onlyKey != null && onlyKey.isLevelOf(topic, start, end) ? only : null;
         }
 
-        /** The nodes behind texts. */
+        /** Returns all literal children. */
         Map<LevelKey, Node> children() {
             return several != null ? several : onlyKey != null && only != null ? Map.of(onlyKey, only) : Map.of();
         }
@@ -101,14 +101,14 @@ final class RuleTree {
 
     record Templated(LevelTemplate template, Node node) {}
 
-    /** Adds a rule. Rules are added in their order. */
+    /** Adds a rule. Rules must be added in ACL order. */
     void add(Entry entry, TopicPattern topics) {
         firstOrder = Math.min(firstOrder, entry.order);
         if (topics.exact()) {
             Map<String, Entry[]> filters = exact == null ? new HashMap<>() : exact;
             exact = filters;
             filters.merge(topics.filter(), with(NONE, entry), (present, added) -> with(present, entry));
-            if (entry.rule.allow()) { // the messages of that subscription are allowed, too, but no further SUBSCRIBE
+            if (entry.rule.allow()) { // also allow receiving that subscription's messages, but no other SUBSCRIBE
                 link(root, new Entry(entry.order, entry.operations & Operation.RECEIVE, entry.rule), topics);
             }
             return;
@@ -142,7 +142,7 @@ final class RuleTree {
     }
 
     private static void link(Node from, Entry entry, TopicPattern topics) {
-        String filter = topics.filter().equals("+/#") ? "#" : topics.filter(); // the same topics
+        String filter = topics.filter().equals("+/#") ? "#" : topics.filter(); // both filters match the same topics
         Node node = from;
         for (int start = 0; start <= filter.length(); ) {
             int end = LevelKey.endOfLevel(filter, start);
@@ -157,7 +157,10 @@ final class RuleTree {
         node.own = with(node.own, entry);
     }
 
-    /** Leaves out a rule that never decides, because earlier ones are for all its operations. So an array is no longer than there are operations. */
+    /**
+     * Appends an entry, unless earlier entries already cover all its operations. An array therefore never has more
+     * entries than there are operations.
+     */
     private static Entry[] with(Entry[] entries, Entry entry) {
         int decided = 0;
         for (Entry earlier : entries) {
@@ -197,11 +200,11 @@ final class RuleTree {
     }
 
     /**
-     * The first rule for an operation whose topics include a Topic Name, or all that a Topic Filter matches.
+     * Finds the first rule for an operation that covers a topic name, or everything that a topic filter matches.
      *
-     * @param best the first such rule in other trees, or null
-     * @param probe any key that is in no map
-     * @return the earlier one of that rule and this tree's
+     * @param best the first such rule found in other trees, or null
+     * @param probe a reusable lookup key that is not stored in any map
+     * @return the earlier of {@code best} and this tree's match
      */
     @Nullable
     Entry first(String topic, int operation, PlaceholderValues values, @Nullable Entry best, LevelKey probe) {
@@ -228,7 +231,7 @@ final class RuleTree {
             return earlier(node.own, operation, found);
         }
         if (node.isLast() || from < topic.length() && topic.charAt(from) == '#') {
-            return found; // only a rule with # includes all that a filter with # matches
+            return found; // only a rule with # can cover a filter with #
         }
         if (node.plus != null) {
             int end = LevelKey.endOfLevel(topic, from);
@@ -256,7 +259,10 @@ final class RuleTree {
         return found;
     }
 
-    /** A client may not reach names with a dollar sign by a client id or User Name that begins with one. */
+    /**
+     * Returns whether a template matches a level. A client must not reach $ topics by choosing a client id or user name
+     * that starts with $.
+     */
     static boolean isLevel(LevelTemplate template, String topic, int from, int end, PlaceholderValues values) {
         return template.matches(topic, from, end, values)
                 && !(from == 0 && topic.startsWith("$") && template.beginsWithValue());
@@ -274,7 +280,7 @@ final class RuleTree {
         return best;
     }
 
-    /** The first rule for a SUBSCRIBE with exactly this filter: that of another tree, or this tree's. */
+    /** Returns the earlier of {@code best} and this tree's first {@code eq} rule for the filter. */
     @Nullable
     Entry firstExact(String filter, int operation, @Nullable Entry best) {
         Entry[] entries = exact == null ? null : exact.get(filter);

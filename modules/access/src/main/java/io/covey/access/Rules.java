@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** All rules in their order: the first one that applies decides, and without one nothing is allowed. Immutable. */
+/** An ordered ACL: the first matching rule decides, and the default is deny. Immutable. */
 final class Rules {
     /** Stands for a configuration without access.rules and access.file. An empty file, in contrast, denies everything. */
     static final Rules NOT_CONFIGURED = new Rules(List.of());
@@ -16,15 +16,15 @@ final class Rules {
     final boolean fromMosquittoFile;
     private final int size;
 
-    /** Those for one User Name, by that name. */
+    /** The rules for a specific user name, indexed by that name. */
     private final Map<String, List<Group>> ofUsers = new HashMap<>();
 
-    /** Those for one client id and any User Name, by that client id. */
+    /** The rules for a specific client id and any user name, indexed by client id. */
     private final Map<String, List<Group>> ofClients = new HashMap<>();
 
     private final Map<ClientMatcher, Group> others = new HashMap<>();
 
-    /** The rules for the same clients. */
+    /** The rules that share a client matcher. */
     private record Group(ClientMatcher who, RuleTree tree) {}
 
     Rules(List<Rule> rules) {
@@ -51,7 +51,10 @@ final class Rules {
                         : others.computeIfAbsent(who, first -> new Group(first, new RuleTree())).tree;
     }
 
-    /** A user has few groups, and mostly one: lists without spare room take least memory. */
+    /**
+     * Returns the tree for a matcher, creating it if needed. Most users have one group, so exact-size lists use the
+     * least memory.
+     */
     private static RuleTree treeOf(ClientMatcher who, Map<String, List<Group>> named, String name) {
         List<Group> present = named.getOrDefault(name, List.of());
         for (Group group : present) {
@@ -66,18 +69,18 @@ final class Rules {
         return added.tree;
     }
 
-    /** How many there are, for the log. */
+    /** Returns the number of rules, for the log. */
     @Override
     public String toString() {
         return "rules=" + size;
     }
 
-    /** The rules that apply to a client. */
+    /** Returns the rules that apply to a client. */
     ClientRules of(ClientIdentity client) {
         return of(client, null);
     }
 
-    /** @param own rules that came with the client, or null */
+    /** @param own the per-client rules, or null */
     ClientRules of(ClientIdentity client, @Nullable RuleTree own) {
         List<RuleTree> trees = new ArrayList<>();
         if (own != null) {

@@ -6,15 +6,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The topics of a rule.
+ * The topics that a rule covers.
  *
- * @param filter a valid Topic Filter, perhaps with placeholders
- * @param placeholders whether texts that look like placeholders are some
- * @param exact whether the rule is for a SUBSCRIBE with exactly this filter, and not for the topics that the filter matches
- * @param dollar whether a wildcard at the beginning also stands for names that begin with a dollar sign
+ * @param filter a valid topic filter, which may contain placeholders
+ * @param placeholders whether placeholders in the filter are expanded
+ * @param exact whether the rule matches only a SUBSCRIBE with exactly this filter
+ * @param dollar whether a leading wildcard also matches topics that start with $
  */
 record TopicPattern(String filter, boolean placeholders, boolean exact, boolean dollar) {
-    /** More levels than any client may use by default. The bound protects the stack. */
+    /** The maximum number of levels, which prevents a stack overflow. It exceeds the default limit for clients. */
     private static final int LEVELS_MAX = 1_000;
 
     /** Bounds the memory that a client can claim by putting slashes into its client id. */
@@ -59,7 +59,7 @@ record TopicPattern(String filter, boolean placeholders, boolean exact, boolean 
                 unmatched |= !PlaceholderValues.isOneLevel(value) || value.startsWith("$");
                 text.append(value).append(parts.get(i + 1));
             }
-            if (anyValue && text.indexOf("/") >= 0) { // the attribute may stand in any of several levels
+            if (anyValue && text.indexOf("/") >= 0) { // the attribute could be in any of several levels
                 levels.add("#");
                 return literal(levels);
             }

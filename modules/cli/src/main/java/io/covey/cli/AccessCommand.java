@@ -17,7 +17,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code covey access}: tells whether a client may publish or subscribe, and which rule says so. Needs no running node. */
+/**
+ * {@code covey access}: evaluates the ACL for a publish or subscribe and prints the deciding rule. Needs no running
+ * node.
+ */
 @Command(
         name = "access",
         description = "Tells whether a client may publish or subscribe to a topic, and which access rule decides."
@@ -31,7 +34,7 @@ final class AccessCommand implements Callable<Integer> {
     @CommandLine.Mixin
     Main.ConfigurationOptions options = new Main.ConfigurationOptions();
 
-    /** What clients do. */
+    /** The client operation to check. */
     enum Action {
         PUBLISH,
         SUBSCRIBE

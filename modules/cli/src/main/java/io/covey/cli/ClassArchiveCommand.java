@@ -17,11 +17,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code covey class-archive}: starts a node, has it serve clients for a moment and ends it. The launcher has the JVM write the classes that were used to an archive,
- * with which later starts take half as long. The node is a cluster's member, since that one needs all classes.
+ * {@code covey class-archive}: starts a node, runs a short client workload and exits. The launcher makes the JVM write
+ * the loaded classes to a class data sharing (CDS) archive, which halves later startup times. The node runs in cluster
+ * mode, so that the cluster classes are loaded too.
  *
- * <p>From Java 25 on the archive also tells how the code was used, so that the JVM compiles it sooner. There the cluster has more nodes, and these are killed: what a node
- * does when it takes over from another one runs for the first time on the day when it matters.
+ * <p>From Java 25 on, the archive also holds method profiles, which let the JIT compiler start earlier. The training
+ * run then uses several nodes and kills some of them, because failover code would otherwise run cold during a real
+ * failure.
  */
 @Command(
         name = "class-archive",
@@ -32,15 +34,15 @@ final class ClassArchiveCommand implements Runnable {
     private static final int PORTS = 4;
     private static final long POLL_MILLIS = 20;
 
-    /** After the start the node serves clients, and connects to itself, which every node does every few seconds. */
+    /** How long the workload runs after startup. Long enough to include the node's periodic readiness probe. */
     private static final long USED_MILLIS = 5_000;
 
-    /** How long the node serves clients after another one was killed. */
+    /** How long the workload runs after another node was killed. */
     private static final long TAKEOVER_MILLIS = 3_000;
 
     private static final int FIRST_WITH_PROFILES = 25;
 
-    /** With less memory three nodes would be in the way of whatever else runs. */
+    /** The minimum memory for a three-node training run. With less, the nodes would starve other processes. */
     private static final int MEBIBYTES_FOR_THREE = 2_048;
 
     @Option(
@@ -72,7 +74,7 @@ final class ClassArchiveCommand implements Runnable {
             }));
             if (others.count() > 0) {
                 others.start(0);
-                // The first one to run is the oldest node, whose end is the most work for the others.
+                // The first node to start is the oldest member, whose failure causes the most failover work.
                 others.awaitPort(0, "cluster.port");
                 others.start(1);
             }
@@ -128,7 +130,7 @@ final class ClassArchiveCommand implements Runnable {
     private static void endOnceStarted(ServerProcess process, WarmUpNodes others, List<Map<String, String>> all) {
         try {
             for (int node = 0; node < others.count(); node++) {
-                others.awaitPort(node, TCP_PORT); // first, since this node does not start without them
+                others.awaitPort(node, TCP_PORT); // wait for them first, because this node cannot start without them
             }
             while (!process.hasStarted()) {
                 Thread.sleep(POLL_MILLIS);

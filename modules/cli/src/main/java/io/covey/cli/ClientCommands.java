@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Commands about the clients of a running cluster. */
+/** The commands that inspect and manage the clients of a running cluster. */
 final class ClientCommands {
     private static final String ALL = "/api/v1/clients";
 
@@ -19,7 +19,7 @@ final class ClientCommands {
         return ALL + "/" + OperatorCommand.encoded(clientId);
     }
 
-    /** {@code covey clients}. */
+    /** Implements {@code covey clients}. */
     @Command(
             name = "clients",
             description = {
@@ -80,7 +80,7 @@ final class ClientCommands {
         }
     }
 
-    /** {@code covey client}. */
+    /** Implements {@code covey client}. */
     @Command(
             name = "client",
             description = {
@@ -150,7 +150,7 @@ final class ClientCommands {
         }
     }
 
-    /** {@code covey explain}. */
+    /** Implements {@code covey explain}. */
     @Command(
             name = "explain",
             description = {
@@ -185,7 +185,7 @@ final class ClientCommands {
         }
     }
 
-    /** {@code covey queue}. */
+    /** Implements {@code covey queue}. */
     @Command(
             name = "queue",
             description =
@@ -228,7 +228,7 @@ final class ClientCommands {
         }
     }
 
-    /** {@code covey kick}. */
+    /** Implements {@code covey kick}. */
     @Command(name = "kick", description = "Closes a client's connection. The client may connect again.")
     static final class Kick extends OperatorCommand {
         @Parameters(paramLabel = "CLIENT-ID", description = "the whole client id")

@@ -10,13 +10,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Commands about the nodes of a running cluster, their configuration and what they have refused. */
+/** The commands that show cluster nodes, their configuration and rejected connections. */
 final class ClusterCommands {
     private static final String CONFIGURATION = "/api/v1/configuration";
 
     private ClusterCommands() {}
 
-    /** {@code covey top}. */
+    /** Implements {@code covey top}. */
     @Command(name = "top", description = "Shows the nodes and their load, again and again until it is ended.")
     static final class Top extends OperatorCommand {
         private static final String CLEAR = "\033[H\033[2J";
@@ -31,7 +31,7 @@ final class ClusterCommands {
         int everySeconds = 2;
 
         @Override
-        @SuppressWarnings("SystemConsoleNull") // it only decides whether the screen is cleared
+        @SuppressWarnings("SystemConsoleNull") // the console only decides whether the screen is cleared
         public Integer call() throws InterruptedException {
             ManagementClient client = node.client();
             while (true) {
@@ -62,7 +62,7 @@ final class ClusterCommands {
         }
     }
 
-    /** {@code covey refusals}. */
+    /** Implements {@code covey rejections}. */
     @Command(
             name = "refusals",
             description = "Lists refused connections and protocol errors, the newest first, with reasons.")
@@ -99,7 +99,7 @@ final class ClusterCommands {
         }
     }
 
-    /** {@code covey configuration}. */
+    /** Implements {@code covey configuration}. */
     @Command(
             name = "configuration",
             description = {
@@ -142,7 +142,7 @@ final class ClusterCommands {
         }
     }
 
-    /** Changes settings at all nodes. Returns the exit status. */
+    /** Changes settings on all nodes. Returns the exit status. */
     private static int change(OperatorCommand command, JsonObject changes) throws InterruptedException {
         JsonObject answer = command.node.client().ask("PATCH", CONFIGURATION, changes);
         if (command.json) {
@@ -166,7 +166,7 @@ final class ClusterCommands {
         return failed.isEmpty() && missing.isEmpty() ? 0 : OperatorCommand.INCOMPLETE;
     }
 
-    /** {@code covey reload}. */
+    /** Implements {@code covey reload}. */
     @Command(
             name = "reload",
             description = {
@@ -197,7 +197,7 @@ final class ClusterCommands {
         }
     }
 
-    /** {@code covey log-level}. */
+    /** Implements {@code covey log-level}. */
     @Command(
             name = "log-level",
             description = "Shows or changes what all nodes of a running cluster log, until they start again.")
@@ -220,7 +220,7 @@ final class ClusterCommands {
         }
     }
 
-    /** {@code covey trace}. */
+    /** Implements {@code covey trace}. */
     @Command(
             name = "trace",
             description = {

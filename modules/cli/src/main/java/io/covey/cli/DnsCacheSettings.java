@@ -3,10 +3,11 @@ package io.covey.cli;
 import java.security.Security;
 
 /**
- * Sets how long the JVM remembers the addresses of host names. In Kubernetes a pod's name is unknown until the pod runs, and gets another address at each
- * start. So the JVM must forget unknown names at once and known ones soon.
+ * Configures the JVM's DNS cache. In Kubernetes, a pod's name does not resolve until the pod runs, and its address
+ * changes on every start. Failed lookups must therefore not be cached, and successful ones only briefly.
  *
- * <p>These are security properties. The JDK's default file sets one of them, so that the system property would have no effect.
+ * <p>The values are set as security properties, because the JDK's default security file overrides one of the system
+ * properties.
  */
 final class DnsCacheSettings {
     private static final String KNOWN_SECONDS = "5";
@@ -14,7 +15,7 @@ final class DnsCacheSettings {
 
     private DnsCacheSettings() {}
 
-    /** Sets the times, unless the operator has set them on Java's command line. To be called before the first look-up of the process. */
+    /** Sets the cache TTLs, unless they were given as JVM options. Call it before the first DNS lookup. */
     static void keepFresh() {
         Security.setProperty("networkaddress.cache.ttl", System.getProperty("sun.net.inetaddr.ttl", KNOWN_SECONDS));
         Security.setProperty(

@@ -33,8 +33,8 @@ final class Download extends InputStream {
      * Sends a GET request and waits for status 200.
      *
      * @param authorization the Authorization header, or null for none
-     * @param trust the CAs for an https URL, or null for those of Java
-     * @param idleTimeout how long the server may send nothing
+     * @param trust the TLS context for an https URL, or null for the JVM's default
+     * @param idleTimeout the read timeout
      */
     static Download open(String url, @Nullable String authorization, @Nullable SSLContext trust, Duration idleTimeout) {
         try {

@@ -7,7 +7,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code covey drain}: drains the node on this host and waits until that is done. For hooks that run before the node is stopped. */
+/** {@code covey drain}: drains the node on this host and waits for completion. Intended for pre-stop hooks. */
 @Command(
         name = "drain",
         description = {

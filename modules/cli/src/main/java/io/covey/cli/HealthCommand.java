@@ -17,14 +17,14 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code covey health}: asks a running node for its health over the management port, for container images without an HTTP client. Exit status 0 means yes,
- * 1 means no or no answer.
+ * {@code covey health}: queries a node's health endpoint, for container images without an HTTP client. The exit status
+ * is 0 if the node is healthy, and 1 if it is unhealthy or unreachable.
  */
 @Command(name = "health", description = "Asks a running node how it is; exit status 0 when well, else 1.")
 final class HealthCommand implements Callable<Integer> {
     private static final int PATIENCE_MILLIS = 4_000;
 
-    /** The health requests of the management interface. */
+    /** The health endpoints of the management port. */
     enum Question {
         LIVE,
         STARTED,

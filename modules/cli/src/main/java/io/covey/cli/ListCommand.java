@@ -4,7 +4,7 @@ import io.vertx.core.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** A command that prints a long list page by page. */
+/** The base class of commands that print a paginated list. */
 abstract class ListCommand extends OperatorCommand {
     @Option(names = "--after", description = "goes on after this one, as the page before says")
     @Nullable
@@ -13,7 +13,10 @@ abstract class ListCommand extends OperatorCommand {
     @Option(names = "--limit", description = "lines at most, up to 1000 (default: ${DEFAULT-VALUE})")
     int limit = 100;
 
-    /** Prints a page of the list that this path gives, and tells how to go on. The other parameters are those of {@link #printList}. */
+    /**
+     * Prints one page of the list at this path, and the option that fetches the next page. See {@link #printList} for
+     * the other parameters.
+     */
     int printPage(String path, String list, String... columns) throws InterruptedException {
         JsonObject answer = node.client().ask("GET", with(with(path, "after", after), "limit", limit));
         int status = printList(answer, list, columns);

@@ -25,7 +25,10 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command line. Exit status 2 means a mistake of the operator, which the command explains in one line. */
+/**
+ * The entry point of the {@code covey} command. A usage or configuration error is reported in one line, with exit
+ * status 2.
+ */
 @Command(name = "covey", description = "A clustered MQTT broker.")
 public final class Main {
     private static final int OPERATOR_ERROR = 2;
@@ -63,10 +66,10 @@ public final class Main {
 
     private Main() {}
 
-    /** Runs a command. Ends the process if the command fails. */
+    /** Runs a command. Exits the process if the command fails. */
     public static void main(String[] args) {
-        // On machines with two processors the common pool has parallelism 1, and then each asynchronous answer of
-        // Hazelcast starts a thread. The property must be set before the pool is first used.
+        // On a two-core machine the common pool has parallelism 1, and every asynchronous Hazelcast response then
+        // starts a new thread. The property must be set before the pool is first used.
         if (System.getProperty("java.util.concurrent.ForkJoinPool.common.parallelism") == null) {
             System.setProperty(
                     "java.util.concurrent.ForkJoinPool.common.parallelism", Integer.toString(COMMON_PARALLELISM_MIN));
@@ -78,7 +81,10 @@ public final class Main {
         }
     }
 
-    /** Knows only the command that these arguments begin with, where they do: to read all of them takes longer than to start a node. */
+    /**
+     * Builds the parser with only the command named by the first argument, if there is one. Introspecting all commands
+     * takes longer than starting a node.
+     */
     private static CommandLine commandLine(String[] args) {
         List<Class<?>> named = COMMANDS.stream()
                 .filter(command -> args.length > 0 && name(command).equals(args[0]))
@@ -153,7 +159,7 @@ public final class Main {
                 : null;
     }
 
-    /** The options that name the configuration. */
+    /** The options that select and override the configuration. */
     static final class ConfigurationOptions {
         @Option(
                 names = {"-c", "--config"},
@@ -173,14 +179,14 @@ public final class Main {
             return load(Map.of());
         }
 
-        /** @param changes keys that operators have changed while the node runs */
+        /** @param changes runtime overrides, which take precedence over all other sources */
         Configuration load(Map<String, String> changes) {
             return ConfigurationLoader.load(source().path(), System.getenv(), assignments, changes);
         }
 
-        /** The file that the operator has named, or the first one at a default place. */
+        /** Returns the file given by {@code --config}, or else the first one found in a default location. */
         ConfigurationFile source() {
-            if (file != null && file.toString().isEmpty()) { // probably a shell variable that is not set
+            if (file != null && file.toString().isEmpty()) { // probably an unset shell variable
                 throw new ConfigurationException("--config: '' is not allowed; it takes the path of a file");
             }
             return file == null
@@ -189,7 +195,7 @@ public final class Main {
         }
     }
 
-    /** {@code covey start}. */
+    /** Implements {@code covey start}. */
     @Command(name = "start", description = "Runs one node in the foreground until SIGTERM.")
     static final class Start implements Runnable {
         @CommandLine.Mixin
@@ -207,7 +213,7 @@ public final class Main {
                         + " or more");
             }
             Configuration configuration = options.load();
-            Logger log = LoggerFactory.getLogger(Main.class); // not static: other commands are faster without a logger
+            Logger log = LoggerFactory.getLogger(Main.class); // not static, because the other commands start faster without initializing logging
             configuration.warnings().forEach(log::warn);
             ServerProcess process = new ServerProcess(configuration);
             log.info("{}", options.source().told());
@@ -227,7 +233,7 @@ public final class Main {
         }
     }
 
-    /** {@code covey check}. */
+    /** Implements {@code covey check}. */
     @Command(name = "check", description = "Checks the configuration and prints what is in force.")
     static final class Check implements Runnable {
         @CommandLine.Spec

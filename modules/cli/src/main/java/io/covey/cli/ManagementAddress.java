@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options that name the management port of a running node, and who asks there. */
+/** The options that select the management port of a running node and the credentials for it. */
 final class ManagementAddress {
     private static final Set<String> SCHEMES = Set.of("http", "https");
     private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "[::1]");
@@ -49,18 +49,18 @@ final class ManagementAddress {
     @Mixin
     Main.ConfigurationOptions options = new Main.ConfigurationOptions();
 
-    /** The URL of the management port, without a slash at its end. */
+    /** Returns the URL of the management port, without a trailing slash. */
     String base() {
         String address = given == null ? own(options.load()) : checked(given);
         return SLASHES_AT_END.matcher(address).replaceFirst("");
     }
 
-    /** A client for the node that the options name. */
+    /** Creates a REST client for the selected node. */
     ManagementClient client() {
         return new ManagementClient(base(), authorization(), trust());
     }
 
-    /** Starts a GET request for a large response from the node that the options name. */
+    /** Starts a GET request for a large response from the selected node. */
     Download download(String path, Duration idleTimeout) {
         return Download.open(base() + path, authorization(), trust(), idleTimeout);
     }
@@ -81,7 +81,7 @@ final class ManagementAddress {
             if (options.file != null || !options.assignments.isEmpty()) {
                 throw unusable;
             }
-            return null; // --management needs no configuration, and this user may be unable to read the node's
+            return null; // --management needs no configuration, and this user may be unable to read the node's file
         }
         if (given == null) {
             return ManagementEndpoint.tokenFile(configuration, configuration.get(ManagementKeys.PORT));
@@ -93,7 +93,7 @@ final class ManagementAddress {
         return local ? ManagementEndpoint.tokenFile(configuration, target.getPort()) : null;
     }
 
-    /** What is trusted at an https address, or null for the authorities of Java. */
+    /** Returns the TLS context for an https URL, or null for the JVM's default. */
     @Nullable
     SSLContext trust() {
         if (authorities != null) {
@@ -115,7 +115,7 @@ final class ManagementAddress {
         throw new ConfigurationException("--management: '" + given + "' is not allowed; it takes http://host:port");
     }
 
-    /** The URL at which programs on this host reach the management port of the configured node. */
+    /** Returns the URL of the configured node's management port, as seen from this host. */
     private static String own(Configuration configuration) {
         String host = ManagementEndpoint.host(configuration);
         String scheme = configuration.get(ManagementKeys.CERTIFICATE_FILE).isEmpty() ? "http" : "https";

@@ -17,9 +17,12 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** Sends requests to the management port of a running node. Throws an exception with one line for the operator if the node refuses or does not answer. */
+/**
+ * A client for the REST API of a running node. Throws a {@link ConfigurationException} with a one-line message if a
+ * request is rejected or gets no response.
+ */
 final class ManagementClient {
-    /** How long the node may take to answer. */
+    /** The connect and response timeout. */
     static final Duration ANSWER_TIME = Duration.ofSeconds(5);
 
     private static final int ACCEPTED = 202;
@@ -29,9 +32,9 @@ final class ManagementClient {
     private final HttpClient client;
 
     /**
-     * @param address the URL of the management port, without a slash at its end
-     * @param authorization the header with the credentials, or null for none
-     * @param trust what is trusted at an https address, or null for the authorities of Java
+     * @param address the URL of the management port, without a trailing slash
+     * @param authorization the Authorization header, or null for none
+     * @param trust the TLS context for an https URL, or null for the JVM's default
      */
     ManagementClient(String address, @Nullable String authorization, @Nullable SSLContext trust) {
         this.address = address;
@@ -44,7 +47,7 @@ final class ManagementClient {
         return ask(method, path, null);
     }
 
-    /** @param body null for none */
+    /** Sends a request and returns the JSON response. The body may be null. */
     JsonObject ask(String method, String path, @Nullable JsonObject body) throws InterruptedException {
         try {
             HttpRequest request = request(path)
@@ -78,9 +81,9 @@ final class ManagementClient {
     }
 
     /**
-     * Reads server-sent events until the node ends them.
+     * Reads server-sent events until the node closes the stream.
      *
-     * @param each gets the name of an event, or the empty string, and its data
+     * @param each receives the name of each event (empty if it has none) and its data
      */
     void follow(String path, BiConsumer<String, JsonObject> each) throws InterruptedException {
         try {

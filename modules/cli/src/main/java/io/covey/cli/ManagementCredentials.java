@@ -11,8 +11,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The credentials that commands send to a node: {@code user:password} or a token, from a file or a variable. No option takes them, since everybody on the
- * machine sees the options of a process.
+ * Reads the credentials that commands send to a node: {@code user:password} or a token, from a file or an environment
+ * variable. There is no option for the value itself, because command-line arguments are visible to all users of the
+ * machine.
  */
 final class ManagementCredentials {
     private static final String VARIABLE = "COVEY_CREDENTIALS";
@@ -21,9 +22,9 @@ final class ManagementCredentials {
     private ManagementCredentials() {}
 
     /**
-     * The header Authorization, or null if there are no credentials.
+     * Returns the Authorization header, or null if there are no credentials.
      *
-     * @param file the file that an option names, or null; stronger than the variables
+     * @param file the file given by {@code --credentials}, or null; takes precedence over the environment
      */
     static @Nullable String header(@Nullable Path file, Map<String, String> environment) {
         String named = environment.getOrDefault(VARIABLE + "_FILE", "");

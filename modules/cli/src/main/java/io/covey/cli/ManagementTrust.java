@@ -31,7 +31,10 @@ final class ManagementTrust {
 
     private ManagementTrust() {}
 
-    /** Trusts the node of this configuration, under any name: commands on its machine reach it by a loopback address, which no certificate has. */
+    /**
+     * Trusts exactly the configured node's certificate, without host name verification. Local commands connect to a
+     * loopback address, which the certificate does not list.
+     */
     static SSLContext trusting(ServerCertificate own) {
         String[] aliases = own.getServerAliases("EC", new Principal[0]);
         String[] others = aliases == null ? own.getServerAliases("RSA", new Principal[0]) : aliases;
@@ -42,7 +45,7 @@ final class ManagementTrust {
         return context(new OnlyOne(chain[0]));
     }
 
-    /** Trusts the authorities in a file. */
+    /** Trusts the CA certificates in a file. */
     static SSLContext trusting(Path authorities) {
         try (InputStream in = Files.newInputStream(authorities)) {
             KeyStore trusted = KeyStore.getInstance("PKCS12");
@@ -68,7 +71,7 @@ final class ManagementTrust {
         }
     }
 
-    /** Accepts one certificate and no other. */
+    /** A trust manager that accepts a single pinned certificate. */
     private static final class OnlyOne extends X509ExtendedTrustManager {
         private final X509Certificate trusted;
 

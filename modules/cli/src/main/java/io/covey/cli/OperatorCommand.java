@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
-/** A command that asks the management port of a running node, and prints a table for people or JSON for programs. */
+/** The base class of commands that call the REST API of a running node and print a table or JSON. */
 abstract class OperatorCommand implements Callable<Integer> {
-    /** The exit status when a part of the cluster has not answered. */
+    /** The exit status when part of the cluster did not respond. */
     static final int INCOMPLETE = 1;
 
     private static final int CELL_MAX = 60;
@@ -25,7 +25,7 @@ abstract class OperatorCommand implements Callable<Integer> {
     @Option(names = "--json", description = "prints the answer as JSON")
     boolean json;
 
-    /** Adds a query parameter to a path, if it has a value. */
+    /** Appends a query parameter to a path, unless the value is null or false. */
     static String with(String path, String name, @Nullable Object value) {
         return value == null || value.equals(false)
                 ? path
@@ -37,10 +37,10 @@ abstract class OperatorCommand implements Callable<Integer> {
     }
 
     /**
-     * Prints a list of the answer.
+     * Prints a list from the response as a table, or the whole response as JSON.
      *
-     * @param list the field with the list
-     * @param columns the fields of its objects; each is the head of a column in upper case
+     * @param list the name of the field that holds the list
+     * @param columns the fields to print; their names become the column headers
      * @return the exit status
      */
     int printList(JsonObject answer, String list, String... columns) {
@@ -52,7 +52,7 @@ abstract class OperatorCommand implements Callable<Integer> {
         return tellMissing(answer);
     }
 
-    /** Says which part of the cluster an answer lacks. Returns the exit status. */
+    /** Prints which nodes and partitions are missing from a response. Returns the exit status. */
     static int tellMissing(JsonObject answer) {
         JsonObject missing = answer.getJsonObject("missing", new JsonObject());
         List<String> parts = new ArrayList<>();
@@ -103,7 +103,10 @@ abstract class OperatorCommand implements Callable<Integer> {
         return last || text.length() <= CELL_MAX ? text : text.substring(0, CELL_MAX - 3) + "...";
     }
 
-    /** Replaces control characters, since clients choose ids, topics and payloads, and could otherwise control the terminal. */
+    /**
+     * Replaces control characters, so that client-supplied ids, topics and payloads cannot inject terminal escape
+     * sequences.
+     */
     static String printable(String text) {
         return text.codePoints()
                 .map(character -> Character.isISOControl(character) ? '?' : character)

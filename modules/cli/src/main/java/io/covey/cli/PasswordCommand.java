@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
 final class PasswordCommand implements Runnable {
     private static final int LINE_BYTES_MAX = 1 << 16;
 
-    /** Java replaces a byte that is invalid in its encoding by this character. */
+    /** The Unicode replacement character, which Java substitutes for bytes that it cannot decode. */
     private static final char LOST_LETTER = '\uFFFD';
 
     @Parameters(index = "0", paramLabel = "FILE", description = "the password file; begun where there is none")
@@ -50,7 +50,7 @@ final class PasswordCommand implements Runnable {
             if (delete && !before.has(user)) {
                 throw new ConfigurationException(file + " has no user '" + user + "'");
             }
-            byte[] password = delete ? new byte[0] : password(); // only now, when the file has proved to be valid
+            byte[] password = delete ? new byte[0] : password(); // prompt only after the file has been validated
             PasswordFile.change(file, users -> {
                 if (delete) {
                     return users.without(user);
@@ -71,7 +71,7 @@ final class PasswordCommand implements Runnable {
         return password.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** The first line of the input. Also reads UTF-16 and other line ends, as programs on Windows write them. */
+    /** Returns the first line of standard input. Accepts UTF-16 and CRLF, which Windows programs write. */
     private static String firstLine() {
         Path name = Path.of("standard input");
         try {
@@ -91,13 +91,13 @@ final class PasswordCommand implements Runnable {
             next = in.read();
         }
         byte[] bytes = line.toByteArray();
-        boolean isCut = bytes.length % 2 == 1 && bytes[bytes.length - 1] == 0; // half of a line end in UTF-16BE
+        boolean isCut = bytes.length % 2 == 1 && bytes[bytes.length - 1] == 0; // the first byte of a UTF-16BE newline
         return isCut ? Arrays.copyOf(bytes, bytes.length - 1) : bytes;
     }
 
-    /** Asks for the password twice, without showing it. */
+    /** Prompts for the password twice, without echo. */
     @SuppressWarnings(
-            "SystemConsoleNull") // from JDK 22 on it is null without a terminal where jdk.console is java.base
+            "SystemConsoleNull") // on JDK 22 and later, null without a terminal if jdk.console is java.base
     private static String typed() {
         Console console = System.console();
         if (console == null) {

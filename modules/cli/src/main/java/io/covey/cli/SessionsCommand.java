@@ -15,7 +15,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code covey sessions}: lists and ends sessions of the cluster. Sessions whose clients have been away for longest come first. */
+/**
+ * {@code covey sessions}: lists or deletes sessions. By default, the sessions that have been offline longest come
+ * first.
+ */
 @Command(
         name = "sessions",
         description = {
@@ -27,7 +30,7 @@ final class SessionsCommand implements Callable<Integer> {
     private static final Pattern AGE = Pattern.compile("(\\d{1,9})([smhd]?)");
     private static final int INCOMPLETE = 1;
 
-    /** How the list is sorted. */
+    /** The sort order of the list. {@code ABSENT} is a synonym of {@code OFFLINE}. */
     enum Order {
         ABSENT,
         QUEUE

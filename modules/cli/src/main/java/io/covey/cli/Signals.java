@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles signals with {@code sun.misc.Signal}. The JDK has no other class for that, but the compiler warns of each use. So this class calls it by
- * reflection.
+ * Installs signal handlers with {@code sun.misc.Signal}, the JDK's only API for that. Uses reflection to avoid a
+ * compiler warning that cannot be suppressed.
  */
 final class Signals {
     private static final Logger LOG = LoggerFactory.getLogger(Signals.class);
@@ -15,9 +15,10 @@ final class Signals {
     private Signals() {}
 
     /**
-     * Runs the action at each signal with this name, such as HUP, on a thread of its own.
+     * Runs the action on a new thread whenever the named signal, such as HUP, arrives.
      *
-     * @return false if the signal cannot be handled. The JVM never handles one that was ignored at its start, as under nohup
+     * @return false if the signal cannot be handled, for example because it was ignored when the JVM started, as under
+     *     nohup
      */
     static boolean on(String name, Runnable action) {
         try {

@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
 final class StorageCommands {
     private StorageCommands() {}
 
-    /** {@code covey doctor}: exit status 0 if a node can start from the directory without a loss, else 1. */
+    /** {@code covey doctor}: exit status 0 if a node can start from the directory without data loss, otherwise 1. */
     @Command(name = "doctor", description = "Inspects the directory of a stopped node; changes nothing.")
     static final class DoctorCommand implements Callable<Integer> {
         @Spec

@@ -10,11 +10,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Commands about topics and messages of a running cluster. */
+/** The commands that work with the topics and messages of a running cluster. */
 final class TopicCommands {
     private TopicCommands() {}
 
-    /** {@code covey subscriptions}. */
+    /** Implements {@code covey subscriptions}. */
     @Command(name = "subscriptions", description = "Tells who receives a topic, and through which Topic Filter.")
     static final class Subscriptions extends OperatorCommand {
         @Parameters(paramLabel = "TOPIC", description = "a Topic Name")
@@ -31,7 +31,7 @@ final class TopicCommands {
         }
     }
 
-    /** {@code covey retained}. */
+    /** Implements {@code covey retained}. */
     @Command(
             name = "retained",
             description = {
@@ -73,7 +73,7 @@ final class TopicCommands {
             int selected = 0;
             int deleted = 0;
             JsonObject answer;
-            do { // one request deletes a bounded number
+            do { // each request deletes a limited number of messages
                 answer = client.ask("DELETE", with(path, "dryRun", dryRun));
                 selected += answer.getInteger("selected");
                 deleted += answer.getInteger("deleted");
@@ -97,7 +97,7 @@ final class TopicCommands {
         }
     }
 
-    /** {@code covey publish}. */
+    /** Implements {@code covey publish}. */
     @Command(
             name = "publish",
             description = "Publishes a message by a running node. Without MESSAGE, standard input is the payload.")
@@ -142,7 +142,7 @@ final class TopicCommands {
         }
     }
 
-    /** {@code covey subscribe}. */
+    /** Implements {@code covey subscribe}. */
     @Command(name = "subscribe", description = "Prints the messages of a Topic Filter as they come, until it is ended.")
     static final class Subscribe extends OperatorCommand {
         @Parameters(paramLabel = "FILTER", description = "a Topic Filter")

@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Clients that connect to the node in this process, get messages from others and leave, again and again. The JVM notes which code that uses and how, and compiles the
- * same code at once in later starts.
+ * The training workload for the class archive: clients repeatedly connect, exchange messages and disconnect. The JVM
+ * records which code runs, and compiles it earlier on later starts.
  */
 final class WarmUp {
     private static final ProtocolVersion VERSION = ProtocolVersion.V3_1_1;
@@ -36,19 +36,19 @@ final class WarmUp {
     private final int publishers;
 
     /**
-     * @param receivers port of the node that has the receivers, on the loopback
-     * @param publishers port of the node that has the publishers
+     * @param receivers the loopback port of the node that the subscribers connect to
+     * @param publishers the loopback port of the node that the publishers connect to
      */
     WarmUp(int receivers, int publishers) {
         this.receivers = receivers;
         this.publishers = publishers;
     }
 
-    /** Returns after this time. */
+    /** Runs the workload for the given time. */
     void run(long millis) throws IOException {
         long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
         for (int i = 0; until - System.nanoTime() > 0; i++) {
-            boolean turned = i % 4 < 2; // each node has both
+            boolean turned = i % 4 < 2; // swap roles, so that each node serves both
             try (Visitor receiver = new Visitor(turned ? publishers : receivers);
                     Visitor publisher = new Visitor(turned ? receivers : publishers)) {
                 String topic = "rehearsal-" + i % 100;
@@ -63,7 +63,7 @@ final class WarmUp {
         }
     }
 
-    /** One connection. */
+    /** A minimal blocking MQTT client. */
     private static final class Visitor implements AutoCloseable {
         private final Socket socket;
         private final ServerPacketDecoder decoder = new ServerPacketDecoder(VERSION, BUFFER_BYTES);

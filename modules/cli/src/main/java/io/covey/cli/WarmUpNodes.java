@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Further nodes of the cluster that {@code covey class-archive} watches. Each is a process of its own, with the same options as this one, and can be killed. */
+/**
+ * The additional nodes of the training cluster of {@code covey class-archive}. Each runs as a separate process with
+ * this JVM's options, so that it can be killed.
+ */
 final class WarmUpNodes implements AutoCloseable {
     private static final long POLL_MILLIS = 20;
     private static final long START_SECONDS_MAX = 60;
@@ -22,8 +25,8 @@ final class WarmUpNodes implements AutoCloseable {
     private final @Nullable Process[] processes;
 
     /**
-     * @param directory takes what the nodes say
-     * @param settings of each node
+     * @param directory receives the log files of the nodes
+     * @param settings the configuration of each node
      */
     WarmUpNodes(Path directory, List<Map<String, String>> settings) {
         this.directory = directory;
@@ -57,7 +60,7 @@ final class WarmUpNodes implements AutoCloseable {
         return directory.resolve("companion-" + node + ".log");
     }
 
-    /** Returns once the node accepts connections at the port that this key sets. */
+    /** Waits until the node accepts connections on the port that this key configures. */
     void awaitPort(int node, String key) throws IOException, InterruptedException {
         int port = Integer.parseInt(settings.get(node).get(key));
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS_MAX);
@@ -79,7 +82,7 @@ final class WarmUpNodes implements AutoCloseable {
         }
     }
 
-    /** Ends a node as a failure of its machine would. Returns once its process is gone. */
+    /** Kills a node with SIGKILL and waits until its process has exited. */
     void kill(int node) {
         Process process = processes[node];
         if (process != null) {

@@ -7,10 +7,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Addresses that begin with the same bits. Never looks up a host name.
+ * A range of IP addresses in CIDR notation. Never performs a DNS lookup.
  *
- * @param text as the operator has written it
- * @param bits how many bits of the address count
+ * @param text the range as written in the configuration
+ * @param bits the prefix length
  */
 public record AddressRange(String text, InetAddress address, int bits) {
     private static final Pattern WRITTEN = Pattern.compile(
@@ -33,14 +33,14 @@ public record AddressRange(String text, InetAddress address, int bits) {
         return new AddressRange(text, address, bits < 0 ? bitsMax : bits);
     }
 
-    /** The address that is written so, or null if the text is none. */
+    /** Parses an IP address literal. Returns null if the text is not one. */
     private static @Nullable InetAddress address(String text) {
         boolean written = WRITTEN.matcher(text).matches();
         try {
             if (!written || text.indexOf(':') >= 0) {
                 return written ? InetAddress.getByName(text) : null;
             }
-            byte[] bytes = new byte[4]; // JDK's own method would take 999.1.1.1 for a host name
+            byte[] bytes = new byte[4]; // InetAddress.getByName would treat 999.1.1.1 as a host name
             String[] parts = text.split("\\.", -1);
             for (int i = 0; i < bytes.length; i++) {
                 int part = Integer.parseInt(parts[i]);
@@ -55,7 +55,7 @@ public record AddressRange(String text, InetAddress address, int bits) {
         }
     }
 
-    /** Whether an address is in this range. An IPv4 address is in ranges of IPv4 only. */
+    /** Returns whether an address is in this range. IPv4 addresses match only IPv4 ranges. */
     public boolean contains(InetAddress other) {
         byte[] mine = address.getAddress();
         byte[] its = other.getAddress();
@@ -72,7 +72,7 @@ public record AddressRange(String text, InetAddress address, int bits) {
         return rest == 0 || (mine[whole] ^ its[whole]) >> (Byte.SIZE - rest) == 0;
     }
 
-    /** Whether an address in text form, perhaps with a scope such as %eth0, is in this range. */
+    /** Returns whether an address literal, which may have a scope such as %eth0, is in this range. */
     public boolean contains(String other) {
         int scope = other.indexOf('%');
         InetAddress parsed = address(scope < 0 ? other : other.substring(0, scope));

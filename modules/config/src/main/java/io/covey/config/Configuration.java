@@ -16,12 +16,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The complete configuration: every key with its checked value and its source. Immutable. */
+/** The complete configuration: every key with its validated value and its source. Immutable. */
 public final class Configuration {
     /**
      * A value and its source: a file, an environment variable, {@code --set} or {@code default}.
      *
-     * @param secretFile the file that has nothing but this value; null if there is none
+     * @param secretFile the file that the secret was read from, or null
      */
     record Value(String text, String source, @Nullable Path secretFile) {
         Value(String text, String source) {
@@ -30,14 +30,14 @@ public final class Configuration {
     }
 
     /**
-     * A listener for clients.
+     * The basic settings of an MQTT listener.
      *
-     * @param port 0 lets the system choose
-     * @param paths the URL paths of a listener of type websocket
+     * @param port the port, or 0 for an ephemeral port
+     * @param paths the URL paths of a WebSocket listener
      */
     public record Listener(String name, String type, String host, int port, List<String> paths) {}
 
-    /** Detects a value that is a URL under a key that does not take one, or not only one. */
+    /** Finds URLs inside the values of keys that are not URL keys. */
     private static final Pattern URL = Pattern.compile("\\b(?:jdbc:|[A-Za-z]\\w{0,20}://)\\S+");
 
     private final SortedMap<String, Value> values;
@@ -48,7 +48,7 @@ public final class Configuration {
         this.warnings = List.copyOf(warnings);
     }
 
-    /** Warnings about probable mistakes that do not prevent a start, one line each. */
+    /** Returns one-line warnings about likely errors that do not prevent startup. */
     public List<String> warnings() {
         return warnings;
     }
@@ -68,7 +68,7 @@ public int micros(Key<Duration> key) { return Math.toIntExact(TimeUnit.MICROSECO
 /** Returns the value in its normalized text form. Secrets are not masked. */
 public String text(Key<?> key) { return text(key.name()); }
 
-/** The text of a key, or the empty string if the key is set to nothing. */
+/** Returns the normalized text of a key by name, for code that handles all keys alike. Secrets are not masked. */
     public String text(String key) {
         Value value = values.get(key);
         if (value == null) {
@@ -77,28 +77,28 @@ public String text(Key<?> key) { return text(key.name()); }
         return value.text();
     }
 
-    /** The secret of a key. */
+    /** Returns the value of a secret key. */
     Secret secret(String key) {
         Value value = values.get(key);
         return new Secret(text(key), value == null ? null : value.secretFile());
     }
 
-    /** The number of a key. */
+    /** Returns the value of a numeric key by name, in the key's base unit. */
     public long number(String key) {
         return Long.parseLong(text(key));
     }
 
-    /** The number of a key whose allowed values fit into an int. */
+    /** Returns the value of a numeric key whose range fits into an int. */
     int integer(String key) {
         return Math.toIntExact(number(key));
     }
 
-    /** Whether a switch is on. */
+    /** Returns the value of a boolean key. */
     boolean isOn(String key) {
         return text(key).equals("true");
     }
 
-    /** The items of a list, without empty ones. */
+    /** Returns the non-empty items of a comma-separated list. */
     List<String> list(String key) {
         List<String> items = new ArrayList<>();
         for (String item : text(key).split(",", -1)) {
@@ -109,7 +109,7 @@ public String text(Key<?> key) { return text(key.name()); }
         return List.copyOf(items);
     }
 
-    /** The items of a list whose items may have commas, without empty ones. */
+    /** Returns the non-empty items of a list that is separated by semicolons or newlines. */
     List<String> lines(String key) {
         return Pattern.compile("[;\\n\\r]")
                 .splitAsStream(text(key))
@@ -118,7 +118,7 @@ public String text(Key<?> key) { return text(key.name()); }
                 .toList();
     }
 
-    /** The enabled listeners, sorted by name. */
+    /** Returns the enabled listeners, sorted by name. */
     public List<Listener> listeners() {
         List<Listener> listeners = new ArrayList<>();
         for (String name : names("listeners")) {
@@ -129,7 +129,7 @@ listeners.add(new Listener(name, get(ListenerKeys.TYPE.named(name)), get(Listene
         return List.copyOf(listeners);
     }
 
-    /** The names that the operator has given to the entries of a section, such as {@code listeners} or {@code bridges}. */
+    /** Returns the names of the entries in a section such as {@code listeners} or {@code bridges}. */
     public SortedSet<String> names(String section) {
         return names(section, values.keySet());
     }
@@ -144,7 +144,7 @@ listeners.add(new Listener(name, get(ListenerKeys.TYPE.named(name)), get(Listene
         return names;
     }
 
-    /** All keys, with those of each listener and bridge. */
+    /** Returns the names of all keys, including those of each listener and bridge. */
     public Set<String> keys() {
         return Collections.unmodifiableSet(values.keySet());
     }
@@ -152,41 +152,41 @@ listeners.add(new Listener(name, get(ListenerKeys.TYPE.named(name)), get(Listene
     /** Returns where the value of a key comes from, for messages. */
 public String source(Key<?> key) { return String.valueOf(source(key.name())); }
 
-/** The source of a key's value, or null for an unknown key. */
+/** Returns where the value of a key comes from, or null for an unknown key. */
     public @Nullable String source(String key) {
         Value value = values.get(key);
         return value == null ? null : value.source();
     }
 
     /**
-     * The mistake that a value, or a part of one, is not allowed.
+     * Creates the error for an invalid value or an invalid part of one.
      *
-     * @param takes what the key takes
+     * @param takes a description of the allowed values
      */
     public ConfigurationException notAllowed(Key<?> key, String value, String takes) {
         return new ConfigurationException(key + ": '" + withoutCredentials(key.name(), value) + "' (from " + source(key)
                 + ") is not allowed; it takes " + takes);
     }
 
-    /** The mistake that the file of this key cannot be used. */
+    /** Creates the error for a key whose file cannot be used. */
     public ConfigurationException unusable(Key<?> key, UnusableFileException mistake) {
         return new ConfigurationException(
                 key + ": '" + text(key) + "' (from " + source(key) + ") cannot be used: " + mistake.getMessage());
     }
 
     /**
-     * A key as an operator sees it.
+     * A key as the REST API shows it.
      *
-     * @param value in force; secrets are masked
-     * @param source a file, an environment variable, {@code --set}, {@code default} or a change at run time
-     * @param defaultValue the empty string if there is none
-     * @param changeable whether a running node takes changes
-     * @param meaning one line
+     * @param value the effective value, with secrets masked
+     * @param source a file, an environment variable, {@code --set}, {@code default} or a runtime override
+     * @param defaultValue the default, or the empty string if there is none
+     * @param changeable whether a running node applies changes
+     * @param meaning the one-line description
      */
     public record Entry(
             String key, String value, String source, String defaultValue, boolean changeable, String meaning) {}
 
-    /** All keys as an operator sees them. */
+    /** Returns all keys for display, with secrets masked. */
     public List<Entry> entries() {
         List<Entry> entries = new ArrayList<>();
         values.forEach((key, value) -> {
@@ -202,12 +202,12 @@ public String source(Key<?> key) { return String.valueOf(source(key.name())); }
         return entries;
     }
 
-    /** Whether a running node takes changes of this key. */
+    /** Returns whether a running node applies changes to this key. */
     public static boolean isChangeable(String key) {
         return Settings.isChangeable(key);
     }
 
-    /** One line per key, {@code key = value  # source}, secrets masked. */
+    /** Returns one line per key in the form {@code key = value # source}, with secrets masked. */
     public String describe() {
         StringBuilder text = new StringBuilder();
         values.forEach((key, value) ->

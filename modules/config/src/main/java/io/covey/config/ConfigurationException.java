@@ -1,6 +1,9 @@
 package io.covey.config;
 
-/** Thrown for a mistake of the operator, which ends the start. The message is one line with the key or file, the value and what is allowed. */
+/**
+ * Reports a configuration or usage error. The message is one line with the key or file, the value, and the allowed
+ * values.
+ */
 public final class ConfigurationException extends RuntimeException {
     /** @param message one complete line for the operator */
     public ConfigurationException(String message) {

@@ -7,24 +7,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file from which the configuration is read.
+ * The result of locating the configuration file.
  *
  * @param path the file, or null if there is none
- * @param told one line for the log: the file, or the directories that have none
+ * @param told a log message that names the file, or the directories that were searched
  */
 public record ConfigurationFile(@Nullable Path path, String told) {
     private static final Path OF_THE_SYSTEM = Path.of("/etc/covey");
     private static final List<String> NAMES = List.of("covey.yaml", "covey.yml");
 
-    /** The file that the operator named. */
+    /** Returns the result for an explicitly given file. */
     public static ConfigurationFile named(Path path) {
         return new ConfigurationFile(path, "configuration file " + path.toAbsolutePath());
     }
 
     /**
-     * The file that is read when the operator names none: the first one in the working directory, the installation or /etc/covey.
+     * Searches the working directory, the installation directory and /etc/covey, in that order.
      *
-     * @param installation the directory of the installation, or null if unknown
+     * @param installation the installation directory, or null if unknown
      */
     public static ConfigurationFile find(@Nullable String installation) {
         List<Path> directories = new ArrayList<>(List.of(Path.of("").toAbsolutePath()));

@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the configuration from a YAML file, environment variables and {@code --set}, where each overrides those before it. Checks it against
- * {@link Settings}, and throws a {@link ConfigurationException} for the first mistake.
+ * Loads the configuration from a YAML file, environment variables and {@code --set}, in increasing order of precedence.
+ * Validates it against {@link Settings}, and throws a {@link ConfigurationException} for the first error.
  */
 public final class ConfigurationLoader {
     private static final String DEFAULT = "default";
@@ -25,10 +25,10 @@ public final class ConfigurationLoader {
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9-]*");
     private static final int CHANGED_LETTERS_MAX = 4;
 
-    /** A level of a topic in a list of rules. */
+    /** Matches a topic level that is a single asterisk in a bridge's topic rules. */
     private static final Pattern STAR = Pattern.compile("(?<![^/;\\s\"])\\*(?![^/;\\s\"])");
 
-    /** Java replaces a byte that is invalid in its encoding by this character. */
+    /** The Unicode replacement character, which Java substitutes for bytes that it cannot decode. */
     private static final char LOST_LETTER = '\uFFFD';
 
     private final Map<String, Value> values = new TreeMap<>();
@@ -51,9 +51,9 @@ public final class ConfigurationLoader {
     }
 
     /**
-     * Loads and checks the configuration with what operators have changed at run time, which is stronger than all else.
+     * Loads and validates the configuration with runtime overrides, which take precedence over all other sources.
      *
-     * @param changes keys with their values
+     * @param changes the overridden keys and their values
      */
     public static Configuration load(
             @Nullable Path file,
@@ -78,10 +78,10 @@ public final class ConfigurationLoader {
     }
 
     /**
-     * Checks a configuration that a program has put together.
+     * Validates a configuration that was built programmatically.
      *
-     * @param given keys with their values
-     * @param source where they come from, for messages
+     * @param given the keys and their values
+     * @param source the name of their origin, for error messages
      */
     public static Configuration load(Map<String, String> given, String source) {
         ConfigurationLoader loader = new ConfigurationLoader(System.getProperty("user.home"));
@@ -90,7 +90,7 @@ public final class ConfigurationLoader {
         return new Configuration(loader.values, loader.warnings);
     }
 
-    /** The lowest and the highest number that a key allows, or an empty list if its value is not a number. */
+    /** Returns the minimum and maximum of a numeric key, or an empty list for any other key. */
     public static List<Long> rangeOf(String key) {
         Setting setting = Settings.find(key);
         return setting == null || setting.type() != Setting.Type.NUMBER
@@ -123,7 +123,10 @@ public final class ConfigurationLoader {
         return Settings.ALL.stream().anyMatch(setting -> setting.key().startsWith(named + "."));
     }
 
-    /** Reads variables in the documented form first, since they override those with single underscores. */
+    /**
+     * Reads the variables with double underscores first, because they take precedence over those with single
+     * underscores.
+     */
     private void readVariables(SortedMap<String, String> environment) {
         Map<String, String> byKey = new HashMap<>();
         for (boolean exact : new boolean[] {true, false}) {
@@ -152,7 +155,7 @@ public final class ConfigurationLoader {
             Value before = key == null ? null : values.get(key);
             if (before != null
                     && !before.text().isEmpty()
-                    && value.isBlank()) { // Docker Compose sets an empty value when its own variable is missing
+                    && value.isBlank()) { // Docker Compose passes an empty value if an interpolated variable is unset
                 warnings.add("the variable " + name + " is empty, and takes away " + shown(key, before.text())
                         + " from " + before.source());
             }
@@ -167,7 +170,10 @@ public final class ConfigurationLoader {
         }
     }
 
-    /** Reads a secret from the file that a variable names, as container platforms provide secrets. */
+    /**
+     * Reads a secret from the file that a {@code _FILE} variable names, which is how container platforms provide
+     * secrets.
+     */
     private void readSecretFile(String name, String file, String key, Map<String, String> byKey) {
         String stronger = byKey.putIfAbsent(key, name);
         if (stronger != null) {
@@ -190,7 +196,7 @@ public final class ConfigurationLoader {
         }
     }
 
-    /** A value in quotation marks, or words that stand for a secret. */
+    /** Returns a value in quotes for a message, or a placeholder if it is a secret. */
     private static String shown(@Nullable String key, String value) {
         Setting setting = key == null ? null : Settings.find(key);
         return setting != null && setting.isSecret()
@@ -235,7 +241,7 @@ public final class ConfigurationLoader {
         values.put(key, new Value(setting.type() == Setting.Type.PATH ? path(key, checked, source) : checked, source));
     }
 
-    /** Replaces a tilde by the home directory, as shells do not in files and after an equals sign. */
+    /** Expands a leading tilde to the home directory. Shells do not expand it in files or after an equals sign. */
     private String path(String key, String path, String source) {
         if (!path.equals("~") && !path.startsWith("~/")) {
             return path;
@@ -249,7 +255,7 @@ public final class ConfigurationLoader {
         return home + path.substring(1);
     }
 
-    /** What the operator probably meant, or the empty string. */
+    /** Returns the known key most similar to an unknown one, or the empty string if none is close. */
     private static String nearestKey(String key) {
         String[] levels = key.split("\\.", -1);
         String typed = levels.length > 2 ? levels[1].toLowerCase(Locale.ROOT).replace('_', '-') : "";
@@ -279,7 +285,7 @@ public final class ConfigurationLoader {
         }
     }
 
-    /** Whether the key gives clients a way to prove who they are. Then the operator means to know them. */
+    /** Returns whether the key enables an authentication method. Anonymous access is then disabled by default. */
     private boolean asksForCredentials(String key) {
         Value value = values.get(key);
         if (value == null) {
@@ -312,7 +318,7 @@ public final class ConfigurationLoader {
         values.put(key, new Value(setting.defaultValue(), DEFAULT));
     }
 
-    /** Whether this key belongs to a disabled listener, which needs no port. */
+    /** Returns whether this key belongs to a disabled listener, which needs no port. */
     private boolean isTurnedOff(String key) {
         Value enabled = values.get(key.substring(0, key.lastIndexOf('.')) + ".enabled");
         return enabled != null && enabled.text().equals("false");

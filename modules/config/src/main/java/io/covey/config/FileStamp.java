@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows whether a file has changed: it was written or replaced, or a link leads to another file. On most systems also shows a change of owner or permissions,
- * after which the file may be readable. All values of a missing file are 0.
+ * File metadata that changes when the file is written or replaced, or when a symlink gets a new target. On Unix it also
+ * changes with the owner or permissions, which may make the file readable. All values are 0 for a missing file.
  */
 public record FileStamp(long modifiedNanos, long changedNanos, long bytes, @Nullable Object identity) {
     private static final FileStamp MISSING = new FileStamp(0, 0, 0, null);
@@ -19,7 +19,8 @@ public record FileStamp(long modifiedNanos, long changedNanos, long bytes, @Null
             FileSystems.getDefault().supportedFileAttributeViews().contains("unix");
 
     /**
-     * Whether the file was mounted into a container on its own and has been replaced on the host since. The container then still sees the old file.
+     * Returns whether the file is a single-file bind mount that has since been replaced on the host. The container then
+     * still sees the old file.
      */
     public static boolean isReplacedElsewhere(Path file) {
         try {
@@ -29,7 +30,7 @@ public record FileStamp(long modifiedNanos, long changedNanos, long bytes, @Null
         }
     }
 
-    /** The present state of a file. */
+    /** Returns the current stamp of a file. */
     public static FileStamp of(Path file) {
         try {
             BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
@@ -41,7 +42,7 @@ public record FileStamp(long modifiedNanos, long changedNanos, long bytes, @Null
                     attributes.size(),
                     attributes.fileKey());
         } catch (IOException unreadable) {
-            return MISSING; // reading the file will fail, and tell the operator why
+            return MISSING; // reading the file will fail and report the cause
         }
     }
 }

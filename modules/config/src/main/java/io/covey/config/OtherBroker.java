@@ -9,10 +9,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Brokers whose configuration operators bring along, each with the guide that tells what its keys are called here. */
+/** Other MQTT brokers whose configuration files and variables Covey recognizes, each with its migration guide. */
 enum OtherBroker {
     MOSQUITTO("Mosquitto", "docs/from-mosquitto.md", ""),
-    /** Variables that Kubernetes makes of a Service named emqx have no two underscores in a row. */
+    /**
+     * The pattern excludes the variables that Kubernetes creates for a Service named emqx, which have no double
+     * underscore.
+     */
     EMQX("EMQX", "docs/from-emqx.md", "EMQX_.+__.+"),
     HIVEMQ("HiveMQ", "docs/from-hivemq.md", ""),
     VERNEMQ("VerneMQ", "docs/from-vernemq.md", "DOCKER_VERNEMQ_.+"),
@@ -24,17 +27,17 @@ enum OtherBroker {
     /** A key and its value in vernemq.conf, and sometimes in emqx.conf. */
     private static final Pattern ASSIGNMENT = Pattern.compile("(?<key>[a-z][\\w.]*) *= *[^\\s{].*");
 
-    /** The beginning of a section in emqx.conf or nanomq.conf. */
+    /** The start of a section in emqx.conf or nanomq.conf. */
     private static final Pattern BLOCK = Pattern.compile("[a-z][\\w.]* *=? *\\{.*");
 
-    /** A section that only nanomq.conf has: EMQX's listeners have names. */
+    /** A section that occurs only in nanomq.conf. In emqx.conf, listener sections also have a name. */
     private static final Pattern BLOCK_OF_NANOMQ = Pattern.compile("(listeners\\.(tcp|ssl|ws|wss)|sqlite) *=? *\\{.*");
 
     private final String title;
     private final String guide;
     private final Pattern variable;
 
-    /** @param variable which environment variables its container reads */
+    /** @param variable a pattern for the environment variables that the broker's container image reads */
     OtherBroker(String title, String guide, String variable) {
         this.title = title;
         this.guide = guide;
@@ -45,7 +48,7 @@ enum OtherBroker {
         return guide;
     }
 
-    /** Says so if the file is that of another broker, else the empty string. */
+    /** Returns a hint for an error message if the lines look like another broker's file, or else the empty string. */
     static String hint(List<String> lines) {
         if (lines.stream().anyMatch(line -> BLOCK_OF_NANOMQ.matcher(line).matches())) {
             return hint(NANOMQ);
@@ -63,7 +66,7 @@ enum OtherBroker {
                 + " has what its keys are called here";
     }
 
-    /** The broker that has such a line, or null if that is not clear. */
+    /** Returns the broker whose configuration format this line matches, or null if that is ambiguous. */
     private static @Nullable OtherBroker of(String line) {
         Matcher words = WORDS.matcher(line);
         if (words.matches() && isKnown(names -> names.isOfMosquitto(words.group("option")))) {
@@ -83,7 +86,7 @@ enum OtherBroker {
         return Settings.ALL.stream().map(Setting::peers).anyMatch(included);
     }
 
-    /** Warns of variables that are meant for another broker's container, since Covey starts without what they say. */
+    /** Returns warnings about environment variables that are meant for another broker, because Covey ignores them. */
     static Stream<String> warnings(Collection<String> variables) {
         return Stream.of(values()).flatMap(broker -> broker.warning(variables));
     }

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A secret as the operator keeps it: in the configuration, or in a file of its own whose content may change while the node runs. Two secrets are equal if
- * they come from the same file, or have the same text without one. Any thread may use it.
+ * A secret that is given either in the configuration or in a separate file, whose content may change while the node
+ * runs. Two secrets are equal if they come from the same file, or have no file and the same text. Thread-safe.
  */
 public final class Secret {
     private static final Logger LOG = LoggerFactory.getLogger(Secret.class);
@@ -25,7 +25,7 @@ public final class Secret {
         this.file = file;
     }
 
-    /** The lines of a file that are not blank. It should have one, with the secret. */
+    /** Returns the non-blank lines of a secret file. A valid file has exactly one. */
     static List<String> lines(Path file) throws IOException {
         return TextFile.lines(file, BYTES_MAX).stream()
                 .map(TextFile::strip)
@@ -33,13 +33,13 @@ public final class Secret {
                 .toList();
     }
 
-    /** The secret in UTF-8; null if there is none. */
+    /** Returns the secret in UTF-8, or null if it is empty. */
     public byte @Nullable [] bytes() {
         String present = text;
         return present.isEmpty() ? null : present.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Reads the file again, if there is one. Blocks on the disk. */
+    /** Reloads the secret if it comes from a file. Blocks on disk I/O. */
     public void refresh() {
         if (file == null) {
             return;
@@ -70,7 +70,7 @@ public final class Secret {
         return file == null ? text.hashCode() : file.hashCode();
     }
 
-    /** Without the secret. */
+    /** Returns a description that does not reveal the secret. */
     @Override
     public String toString() {
         return file == null ? "****" : "**** from " + file;

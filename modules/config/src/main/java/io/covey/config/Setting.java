@@ -32,7 +32,7 @@ record Setting(String key, Type type, @Nullable String defaultValue, List<String
     private static final Pattern QUOTED = Pattern.compile("[“”„‟«»‘’‚].*[“”‟«»‘’]", Pattern.DOTALL);
     private static final Pattern PLAINLY_QUOTED = Pattern.compile("\".*\"|'.*'", Pattern.DOTALL);
 
-    /** Quotation marks round all lines. Inside of a line they stand round its words. */
+    /** Matches quotes that enclose the whole value. Quotes inside a value belong to individual words. */
     private static final Pattern QUOTED_AS_A_WHOLE = Pattern.compile("\"[^\"]*\"|'[^']*'");
 
     private static final Map<String, String> SWITCHES = Map.of(
@@ -49,17 +49,17 @@ record Setting(String key, Type type, @Nullable String defaultValue, List<String
         HOST,
         PATH,
         LIST,
-        /** Texts that may have commas. */
+        /** A list whose items may contain commas. */
         LINES
     }
 
-    /** The names of a setting in other brokers, or empty strings where they have no such setting. */
+    /** The names of the equivalent setting in other brokers. An empty string means that the broker has none. */
     record Peers(String emqx, String hivemq, String mosquitto, String verneMq) {
         private static final Pattern COMMA = Pattern.compile(", ");
 
         static final Peers NONE = new Peers("", "", "", "");
 
-        /** Whether Mosquitto, EMQX or VerneMQ has this name for the setting. */
+        /** Returns whether Mosquitto, EMQX or VerneMQ uses this name for the setting. */
         boolean include(String name) {
             return isOfMosquitto(name) || isOfEmqx(name) || isOfVerneMq(name);
         }
@@ -76,7 +76,7 @@ record Setting(String key, Type type, @Nullable String defaultValue, List<String
             return isAmong(verneMq, name);
         }
 
-        /** In a key {@code *} stands for one or more levels. */
+        /** Returns whether the name matches one of the keys, in which {@code *} stands for one or more levels. */
         private static boolean isAmong(String keys, String name) {
             return COMMA.splitAsStream(keys)
                     .anyMatch(key -> Pattern.matches("\\Q" + key.replace("*", "\\E.+\\Q") + "\\E", name));
@@ -100,7 +100,9 @@ boolean isList() {
         return type == Type.SECRET;
     }
 
-    /** Whether this setting defines the given key, in which {@code *} is replaced by a name. */
+    /**
+     * Returns whether this setting defines the given key, which has a listener or bridge name in place of {@code *}.
+     */
     boolean covers(String concrete) {
         if (key.indexOf('*') < 0) {
             return key.equals(concrete);
@@ -108,7 +110,7 @@ boolean isList() {
         return Pattern.matches(key.replace(".", "\\.").replace("*", "[a-z0-9][a-z0-9-]*"), concrete);
     }
 
-    /** Returns the value in its normal form, or throws if it is not allowed. */
+    /** Returns the normalized value, or throws a {@link ConfigurationException} if it is invalid. */
     String check(String concreteKey, String value, String source) {
         String normal = normal(unquoted(TextFile.strip(value)));
         if (normal == null) {
@@ -120,7 +122,7 @@ boolean isList() {
         return normal;
     }
 
-    /** Returns the value in its normal form, or null if it is not allowed. */
+    /** Returns the normalized value, or null if it is invalid. */
     private @Nullable String normal(String value) {
         return switch (type) {
             case TEXT, SECRET, LIST, LINES -> value;
@@ -136,8 +138,9 @@ boolean isList() {
     }
 
     /**
-     * Removes quotation marks round a value. Typographic ones come with text that was copied from documents. Plain ones stay when
-     * {@code docker run --env-file} reads them; a value of type TEXT or SECRET keeps those, since they may be part of it.
+     * Removes enclosing quotes. Typographic quotes come from text pasted from documents, and
+     * {@code docker run --env-file} leaves plain quotes in place. TEXT and SECRET values keep plain quotes, which may
+     * be part of the value.
      */
     private String unquoted(String value) {
         boolean isWhole =
@@ -149,7 +152,7 @@ boolean isList() {
         return isWhole ? inside(value) : unquotedText(value);
     }
 
-    /** Removes typographic quotation marks round a text. */
+    /** Removes enclosing typographic quotes. */
     static String unquotedText(String text) {
         return QUOTED.matcher(text).matches() ? inside(text) : text;
     }
@@ -158,7 +161,9 @@ boolean isList() {
         return TextFile.strip(quoted.substring(1, quoted.length() - 1));
     }
 
-    /** Returns an IPv6 address in brackets, so that a port may follow, or null if the value is none. */
+    /**
+     * Returns an IPv6 address in brackets, so that a port can be appended, or null if the value is not an IPv6 address.
+     */
     private static @Nullable String ipv6(String value) {
         Matcher parts = IPV6.matcher(value);
         return parts.matches() && value.startsWith("[") == value.endsWith("]")
@@ -180,7 +185,7 @@ boolean inRange = number != null && number.compareTo(BigInteger.valueOf(min())) 
 return inRange ? String.valueOf(number) : null;
     }
 
-    /** The allowed values in words, for error messages and the documentation. */
+    /** Describes the allowed values, for error messages and the reference. */
     String allowedValues() {
         return switch (type) {
             case TEXT, SECRET -> "a text";

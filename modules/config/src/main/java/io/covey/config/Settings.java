@@ -6,11 +6,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Every key that Covey knows. */
+/** The registry of all configuration keys. */
 final class Settings {
     private Settings() {}
 
-    /** The keys that each give clients a way to log in. */
+    /** The keys that enable an authentication method. */
     static final Set<String> LOG_IN = Set.of(
             AuthKeys.PASSWORD_FILE.name(), AuthKeys.SIGNATURE_FILE.name(), AuthKeys.JWT_KEY_FILE.name(), AuthKeys.JWT_JWKS_URL.name(), AuthKeys.SQL_URL.name(), AuthKeys.HTTP_URL.name());
 
@@ -18,20 +18,20 @@ final class Settings {
                     NodeKeys.KEYS, ListenerKeys.KEYS, ManagementKeys.KEYS, ClusterKeys.KEYS, StorageKeys.KEYS, AuthKeys.KEYS, AccessKeys.KEYS, MqttKeys.KEYS, BridgeKeys.KEYS).flatMap(group -> group.settings().stream())
             .toList();
 
-    /** The sections whose entries the operator names, such as {@code listeners}. */
+    /** The sections that contain named entries, such as {@code listeners}. */
     static final Set<String> NAMED = ALL.stream()
             .map(Setting::key)
             .filter(key -> key.indexOf('*') >= 0)
             .map(key -> key.substring(0, key.indexOf('.')))
             .collect(Collectors.toUnmodifiableSet());
 
-    /** Whether a running node takes changes of this key, at SIGHUP and by the management port. */
+    /** Returns whether a running node applies changes to this key, on SIGHUP or through the management port. */
     static boolean isChangeable(String key) {
         Setting setting = find(key);
 return setting != null && setting.reloadable();
     }
 
-    /** The setting that defines this key, or null if the key is unknown. */
+    /** Returns the definition of a key, or null if the key is unknown. */
     static @Nullable Setting find(String key) {
         for (Setting setting : ALL) {
             if (setting.covers(key)) {
@@ -42,13 +42,13 @@ return setting != null && setting.reloadable();
     }
 
     /**
-     * The settings for which another broker has this key, also if it was written with dashes as Covey's keys are. A name of Mosquitto's or VerneMQ's may
-     * also stand below a section, where somebody has put it who knows that broker.
+     * Returns the settings that another broker calls by this name, treating dashes as underscores. Also matches the
+     * last level alone, because users of Mosquitto or VerneMQ may put a familiar option under a Covey section.
      */
     static List<Setting> knownElsewhereAs(String key) {
         String theirs = key.replace('-', '_');
         String last = theirs.substring(theirs.lastIndexOf('.') + 1);
-        boolean isTelling = last.indexOf('_') > 0; // others, such as address, mean something else in each section
+        boolean isTelling = last.indexOf('_') > 0; // single words such as "address" are ambiguous
         return ALL.stream()
                 .filter(setting -> setting.peers().include(theirs)
                         || isTelling && setting.peers().include(last))

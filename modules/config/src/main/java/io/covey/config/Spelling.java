@@ -4,14 +4,16 @@ import java.util.Collection;
 import java.util.Locale;
 import org.apache.commons.text.similarity.LevenshteinDistance;
 
-/** Finds the name that an operator probably meant to type. */
+/** Suggests a known name for a misspelled one. */
 public final class Spelling {
-    /** Only so many characters are compared, since the time for a comparison grows with the length. */
+    /** Only this many characters are compared, which bounds the cost for long input. */
     private static final int TYPED_MAX = 100;
 
     private Spelling() {}
 
-    /** Returns the known name that differs in the fewest letters, or the empty string if all differ in more than {@code changesMax}. */
+    /**
+     * Returns the known name with the smallest edit distance, or the empty string if that exceeds {@code changesMax}.
+     */
     public static String nearest(String typed, Collection<String> known, int changesMax) {
         String lower = typed.substring(0, Math.min(TYPED_MAX, typed.length())).toLowerCase(Locale.ROOT);
         String nearest = "";

@@ -18,23 +18,21 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads text files as editors of all systems save them: in UTF-8 or UTF-16, with or without a byte-order mark, and with any line ends.
- */
+/** Reads text files in UTF-8 or UTF-16, with or without a byte-order mark, and with any line endings. */
 public final class TextFile {
     private static final char BYTE_ORDER_MARK = '\uFEFF';
     private static final char ZERO_WIDTH_SPACE = '\u200B';
 
-    /** MS-DOS and some editors write this character at the end of a text. */
+    /** The end-of-file marker (Ctrl-Z) that MS-DOS and some editors append. */
     private static final char SUBSTITUTE = '\u001A';
 
     private TextFile() {}
 
     /**
-     * The lines of a file, without their ends.
+     * Returns the lines of a file, without line endings.
      *
-     * @param bytesMax the size up to which a file is read
-     * @throws IOException if the file cannot be read or is larger; {@link #reason} gives the cause in words
+     * @param bytesMax the maximum file size
+     * @throws IOException if the file is unreadable or too large; {@link #reason} describes the cause
      */
     public static List<String> lines(Path file, int bytesMax) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
@@ -42,7 +40,7 @@ public final class TextFile {
         }
     }
 
-    /** The lines of an open file, without their ends. The caller closes the file. */
+    /** Returns the lines of an open file, without line endings. The caller closes the stream. */
     public static List<String> lines(Path file, InputStream in, int bytesMax) throws IOException {
         byte[] bytes = in.readNBytes(bytesMax + 1); // not Files.size, since devices such as /dev/stdin have no size
         if (bytes.length > bytesMax) {
@@ -81,7 +79,7 @@ public final class TextFile {
                 : StandardCharsets.UTF_8;
     }
 
-    /** Removes byte-order marks and end characters. A file that was joined from several has them in any line. */
+    /** Removes byte-order marks and end-of-file markers. In concatenated files they can occur on any line. */
     private static String withoutMarks(String line) {
         int begin = 0;
         int end = line.length();
@@ -94,7 +92,7 @@ public final class TextFile {
         return line.substring(begin, end);
     }
 
-    /** Removes all invisible characters at both ends of a text, also no-break and zero-width spaces. */
+    /** Strips leading and trailing whitespace, including no-break and zero-width spaces. */
     public static String strip(String text) {
         int begin = 0;
         int end = text.length();
@@ -111,7 +109,7 @@ public final class TextFile {
         return Character.isWhitespace(c) || Character.isSpaceChar(c) || c == BYTE_ORDER_MARK || c == ZERO_WIDTH_SPACE;
     }
 
-    /** The reason why a file cannot be read or written, for the operator. */
+    /** Describes an I/O failure for an error message. */
     public static String reason(IOException e) {
         if (e instanceof NoSuchFileException) {
             return "no such file";
@@ -125,7 +123,10 @@ public final class TextFile {
                 : String.valueOf(reason == null ? e.getMessage() : reason);
     }
 
-    /** Names the owner of a file, since containers and services often run as another user than the one who wrote it. */
+    /**
+     * Describes the owner and permissions of a file. Containers and services often run as a different user than the
+     * file's author.
+     */
     private static String ownerOf(@Nullable String file) {
         try {
             PosixFileAttributes attributes =

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the configuration key that an environment variable sets. */
+/** Maps environment variables to configuration keys. */
 final class Variables {
     static final String PREFIX = "COVEY_";
     private static final String FILE = "_FILE";
@@ -21,13 +21,19 @@ final class Variables {
             "COVEY_(JAVA_OPTS|CREDENTIALS(_FILE)?|DIST|HOME|REQUIRE_TOOLS|CLUSTER_DIR"
                     + "|CLUSTER_BASE|IMAGE|IMAGE_BASE|IMAGE_JDK|PUBLISH|ANONYMOUS|USERS|(BROKER\\d|HAPROXY|PROMETHEUS|GRAFANA)_.*)");
 
-    /** Variables that Kubernetes sets for each Service: one named covey-cluster gives COVEY_CLUSTER_PORT=tcp://10.0.0.1:5701. They set no key. */
+    /**
+     * Variables that Kubernetes creates for each Service, such as COVEY_CLUSTER_PORT=tcp://10.0.0.1:5701 for a Service
+     * named covey-cluster. They set no key.
+     */
     private static final Pattern OF_SERVICES = Pattern.compile(
             "COVEY_(.+_)?(SERVICE_HOST|SERVICE_PORT(_.+)?|PORT_\\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)=.*"
                     + "|COVEY_(.+_)?PORT=(tcp|udp|sctp)://.*",
             Pattern.DOTALL);
 
-    /** The name of a listener or a bridge may have underscores, and so may its property: only the known properties tell where the name ends. */
+    /**
+     * Patterns for listener and bridge variables. Both the name and the property may contain underscores, so the known
+     * properties determine where the name ends.
+     */
     private static final List<Pattern> NAMED =
             Settings.NAMED.stream().map(Variables::named).toList();
 
@@ -46,7 +52,7 @@ final class Variables {
                 + ")");
     }
 
-    /** Keys by their name with an underscore for each dot and dash. Keys that share such a name are left out. */
+    /** Indexes the keys by their name with underscores in place of dots and dashes. Ambiguous names are omitted. */
     private static Map<String, String> keys() {
         Map<String, List<String>> byName = Settings.ALL.stream()
                 .map(Setting::key)
@@ -65,18 +71,21 @@ final class Variables {
         return key.replace('.', '_').replace('-', '_').toUpperCase(Locale.ROOT);
     }
 
-    /** Whether a variable with Covey's prefix is not meant for the configuration. */
+    /** Returns whether a variable with the COVEY_ prefix has a purpose other than setting a key. */
     static boolean isOfOthers(String name, String value) {
         return OF_OTHERS.matcher(name).matches()
                 || OF_SERVICES.matcher(name + "=" + value).matches();
     }
 
-    /** Whether a variable has the documented form, with two underscores between levels. */
+    /** Returns whether a variable has the documented form, with two underscores between levels. */
     static boolean isExact(String name) {
         return name.contains("__");
     }
 
-    /** The key that a variable sets, also if it has too few or too many underscores. Null if there is no such key, or more than one. */
+    /**
+     * Returns the key that a variable sets, tolerating missing or extra underscores. Returns null if no key or several
+     * keys match.
+     */
     static @Nullable String keyOf(String name) {
         String rest = name.substring(PREFIX.length());
         String exact = rest.replace("__", ".").replace('_', '-').toLowerCase(Locale.ROOT);
@@ -96,7 +105,9 @@ final class Variables {
         return KEYS.get(flat);
     }
 
-    /** The key of the secret whose file a variable names, as {@code COVEY_CLUSTER__SECRET_FILE} does. Null if it names none. */
+    /**
+     * Returns the secret key for a variable such as {@code COVEY_CLUSTER__SECRET_FILE}, or null for any other variable.
+     */
     static @Nullable String secretOfFile(String name) {
         if (!name.endsWith(FILE)) {
             return null;
@@ -106,7 +117,7 @@ final class Variables {
         return setting != null && setting.isSecret() ? key : null;
     }
 
-    /** The key that a variable would set if there were one, for an error message. */
+    /** Converts an unknown variable to key syntax, for an error message. */
     static String unknownKey(String name) {
         return name.substring(PREFIX.length())
                 .replace("__", ".")
@@ -114,7 +125,7 @@ final class Variables {
                 .toLowerCase(Locale.ROOT);
     }
 
-    /** The variables of all keys in the documented form, without those of listeners and bridges. */
+    /** Returns the documented variable names of all keys, except those of listeners and bridges. */
     static Set<String> documented() {
         return KEYS.values().stream().map(Variables::nameOf).collect(Collectors.toUnmodifiableSet());
     }

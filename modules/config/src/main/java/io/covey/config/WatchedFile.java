@@ -15,10 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A text file whose content is in force while the node runs. {@link #refresh} reads the file again when it has changed; if the new file has a mistake, it logs
- * that once and keeps the old content. Any thread may use it.
+ * A text file with hot reload. {@link #refresh} parses the file again when it has changed. If the new version is
+ * invalid, the error is logged once and the previous content stays active. Thread-safe.
  *
- * @param <T> the content; immutable
+ * @param <T> the parsed content, which must be immutable
  */
 public final class WatchedFile<T> {
     private static final Logger LOG = LoggerFactory.getLogger(WatchedFile.class);
@@ -32,13 +32,13 @@ public final class WatchedFile<T> {
     private FileStamp seen;
     private FileStamp looked;
 
-    /** Of the bytes that were read last; null where the file could not be read. */
+    /** The digest of the bytes that were last read, or null if the file was unreadable. */
     private byte @Nullable [] digest;
 
-    /** Reads and checks the lines of a whole file. */
+    /** Parses and validates the lines of a file. */
     @FunctionalInterface
     public interface Parser<T> {
-        /** @param file its name, for messages about mistakes */
+        /** @param file the file name, for error messages */
         T parse(List<String> lines, String file) throws UnusableFileException;
     }
 
@@ -55,11 +55,11 @@ public final class WatchedFile<T> {
     }
 
     /**
-     * Reads the file for the first time.
+     * Loads the file for the first time.
      *
-     * @param kind what the file is, for the log, such as "password file"
-     * @param bytesMax a larger file is refused
-     * @throws UnusableFileException if the file cannot be used
+     * @param kind a description for log messages, such as "password file"
+     * @param bytesMax the maximum file size
+     * @throws UnusableFileException if the file is unreadable or invalid
      */
     public static <T> WatchedFile<T> open(Path path, String kind, int bytesMax, Parser<T> parser)
             throws UnusableFileException {
@@ -68,7 +68,7 @@ public final class WatchedFile<T> {
         return opened;
     }
 
-    /** The content that is in force. */
+    /** Returns the active content. */
     public T content() {
         return content;
     }
@@ -79,8 +79,8 @@ public final class WatchedFile<T> {
     }
 
     /**
-     * Reads the file if it has changed, but not while it still changes: a part of it could mean something else than the whole. So it must be the same at
-     * two calls.
+     * Reloads the file if it has changed and has been stable since the previous call. A partly written file could have
+     * a different meaning than the complete one.
      */
     public synchronized boolean refreshWhenQuiet() {
         FileStamp now = FileStamp.of(path);
@@ -89,7 +89,7 @@ public final class WatchedFile<T> {
         return quiet && refresh();
     }
 
-    /** Reads the file if it has changed. Returns whether other content is in force since. */
+    /** Reloads the file if it has changed. Returns whether the active content was replaced. */
     public synchronized boolean refresh() {
         FileStamp now = FileStamp.of(path);
         if (now.equals(seen)) {
@@ -110,7 +110,7 @@ public final class WatchedFile<T> {
             byte[] bytes = bytes();
             digest = digest(bytes);
             if (Arrays.equals(digest, before)) {
-                return false; // Kubernetes sets the owner of mounted secrets again every minute or so
+                return false; // Kubernetes resets the owner of mounted secrets about once a minute
             }
             content = parse(bytes);
             revision.incrementAndGet();
@@ -123,9 +123,9 @@ public final class WatchedFile<T> {
     }
 
     /**
-     * Reads a file once, without following it. The parameters are those of {@link #open}.
+     * Reads a file once, without watching it. See {@link #open} for the parameters.
      *
-     * @throws UnusableFileException if the file cannot be used
+     * @throws UnusableFileException if the file is unreadable or invalid
      */
     public static <T> T read(Path path, String kind, int bytesMax, Parser<T> parser) throws UnusableFileException {
         try {
@@ -155,7 +155,7 @@ public final class WatchedFile<T> {
         return new UnusableFileException("cannot read the " + kind + " " + path + ": " + TextFile.reason(cause));
     }
 
-    /** Tells one content from another. */
+    /** Returns a hash for detecting whether the content has changed. */
     private static byte[] digest(byte[] bytes) {
         try {
             return MessageDigest.getInstance("SHA-256").digest(bytes);

@@ -11,30 +11,30 @@ import org.snakeyaml.engine.v2.events.NodeEvent;
 import org.snakeyaml.engine.v2.events.ScalarEvent;
 
 /**
- * Protects the start from YAML that would need too much memory. A few lines with aliases ({@code *name}) to other aliases can stand for gigabytes. So this
- * class measures a text before it is loaded: its depth, and its length with every alias written out.
+ * Guards against YAML bombs, in which a few nested aliases ({@code *name}) expand to gigabytes. Measures the depth and
+ * the expanded length of a document before it is loaded.
  */
 final class YamlBounds {
-    /** More levels than any key has. */
+    /** The maximum nesting depth, which exceeds that of any valid key. */
     static final int DEPTH_MAX = 20;
 
     private final long lengthMax;
     private final Map<Anchor, Long> lengths = new HashMap<>();
 
-    /** The lengths of the mappings and lists that have begun and not ended, the innermost first. {@link #anchors} has their anchors. */
+    /** The lengths of the currently open mappings and lists, innermost first. {@link #anchors} holds their anchors. */
     private final Deque<Long> open = new ArrayDeque<>();
 
     private final Deque<Anchor> anchors = new ArrayDeque<>();
 
     private static final Anchor NONE = new Anchor("none");
 
-    /** @param lengthMax how many characters all keys and values may have, plus one for each of them */
+    /** @param lengthMax the maximum total length of all keys and values, counting one extra character for each */
     YamlBounds(long lengthMax) {
         this.lengthMax = lengthMax;
         open.push(0L);
     }
 
-    /** Adds the next part of the text. Returns the bound that it exceeds, in words, or the empty string. */
+    /** Accounts for the next parser event. Returns a description of the exceeded limit, or the empty string. */
     String exceededBy(Event event) {
         switch (event.getEventId()) {
             case MappingStart, SequenceStart -> {

@@ -24,28 +24,28 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
 /**
- * Reads the keys and values of a YAML file. Values stay the text that the operator wrote, since only the key tells their type: YAML would turn the text
- * 1.10 into the number 1.1.
+ * Reads the keys and values of a YAML file. Values are kept as text, because their type depends on the key: YAML would
+ * turn the text 1.10 into the number 1.1.
  */
 final class YamlFile {
-    /** Larger files are refused, since no configuration needs so many bytes. */
+    /** The maximum file size, which is far more than any configuration needs. */
     private static final int BYTES_MAX = 1 << 20;
 
-    /** Far more keys than Covey has. The bound protects memory, since each key repeats the names of its sections. */
+    /** The maximum number of keys. It bounds memory, because each flattened key repeats the names of its sections. */
     private static final int KEYS_MAX = 10_000;
 
     private static final int KEY_LENGTH_MAX = 200;
 
     private static final Set<String> NOTHING = Set.of("", "~", "null", "Null", "NULL");
 
-    /** What would end a value in quotation marks, or an item of a list. */
+    /** Characters that would terminate a quoted value or a list item. */
     private static final Pattern UNQUOTABLE = Pattern.compile("[\"“”„;\\n\\r]");
 
     private static final Pattern INDENTATION = Pattern.compile("^\\p{Zs}+");
 
     /**
-     * Blanks after a dash or after the colon of a key, and blanks before a comment. The possessive quantifier keeps the time linear for long runs of
-     * blanks.
+     * Matches whitespace after a dash or a key's colon, and before a comment. The possessive quantifier keeps matching
+     * linear for long runs of whitespace.
      */
     private static final Pattern GAPS = Pattern.compile(
             "(?<=^[\\p{Zs}\\t]{0,99}(?:-|[\\w.\"'-]{1,99}:))[\\p{Zs}\\t]+|(?<![\\p{Zs}\\t])[\\p{Zs}\\t]++(?=#)");
@@ -87,7 +87,10 @@ final class YamlFile {
         return yaml.entries;
     }
 
-    /** Replaces no-break spaces and the like, which editors and web pages insert, by the plain blanks that YAML needs. Tabs in an indentation stay. */
+    /**
+     * Replaces the no-break and other Unicode spaces that editors and web pages insert with plain spaces. Tabs in
+     * indentation are kept.
+     */
     private static String withPlainBlanks(String line) {
         int end = line.length();
         while (end > 0 && TextFile.isBlank(line.charAt(end - 1))) {
@@ -186,7 +189,7 @@ final class YamlFile {
         return String.join(setting != null && setting.type() == Setting.Type.LINES ? "; " : ",", items);
     }
 
-    /** An item that is written as keys with values, in its other form: the values in the order of the parts, each in quotation marks. */
+    /** Converts a list item written as a mapping to its one-line form: the quoted values in field order. */
     private String words(String key, MappingNode item, List<String> parts) {
         Map<String, String> values = new HashMap<>();
         for (NodeTuple pair : item.getValue()) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class Covey implements AutoCloseable {
     private static final String TCP = "tcp";
 
-    /** The scheme of the address, by the type of the listener. */
+    /** The URI scheme for each listener type. */
     private static final Map<String, String> SCHEMES =
             Map.of(TCP, "tcp", "tls", "ssl", "websocket", "ws", "secure-websocket", "wss");
 
@@ -47,16 +47,16 @@ public final class Covey implements AutoCloseable {
         ports.forEach((listener, port) -> values.put("listeners." + listener + ".port", port.toString()));
     }
 
-    /** Starts a broker that lets every client in. Clients can connect when this returns. */
+    /** Starts a broker without authentication. Clients can connect when this method returns. */
     public static Covey start() {
         return start(new CoveyOptions());
     }
 
     /**
-     * Starts a broker with these options. Clients can connect when this returns.
+     * Starts a broker with the given options. Clients can connect when this method returns.
      *
-     * @throws IllegalArgumentException if an option is not allowed; the message says what is
-     * @throws IllegalStateException if the broker cannot start, such as when the options name a port that is in use
+     * @throws IllegalArgumentException if an option is invalid; the message lists the allowed values
+     * @throws IllegalStateException if the broker cannot start, for example because a configured port is in use
      */
     public static Covey start(CoveyOptions options) {
         return new Covey(options.values(), options.passwords());
@@ -73,13 +73,13 @@ public final class Covey implements AutoCloseable {
         }
     }
 
-    /** The port of the listener that is there without options. It stays the same as long as the broker is not closed. */
+    /** Returns the port of the default listener. It does not change until the broker is closed. */
     public int port() {
         return port(TCP);
     }
 
     /**
-     * The port of a listener that the options have added, such as {@code web} after {@code set("listeners.web.type", "websocket")}.
+     * Returns the port of a named listener, such as {@code web} after {@code set("listeners.web.type", "websocket")}.
      *
      * @throws IllegalArgumentException if there is no such listener
      */
@@ -92,18 +92,19 @@ public final class Covey implements AutoCloseable {
     }
 
     /**
-     * The address with {@link #port()} in the form that Paho and Spring take, such as {@code tcp://localhost:40123}. With the option {@code listeners.tcp.type} it
-     * begins with {@code ssl}, {@code ws} or {@code wss}.
+     * Returns the URI of the default listener in the form that Paho and Spring expect, such as
+     * {@code tcp://localhost:40123}. Depending on {@code listeners.tcp.type}, the scheme is {@code tcp}, {@code ssl},
+     * {@code ws} or {@code wss}.
      */
     public String uri() {
         return SCHEMES.get(values.getOrDefault("listeners.tcp.type", TCP)) + "://localhost:" + port();
     }
 
     /**
-     * Closes a client's connection without a DISCONNECT, as a lost network does. The client may connect again at once. Its will is published, and its session goes
-     * on, as MQTT demands.
+     * Closes a client's connection without a DISCONNECT, to simulate a network failure. As MQTT requires, the will is
+     * published and a persistent session is kept. The client may reconnect immediately.
      *
-     * @throws IllegalStateException if no client with this client id is connected
+     * @throws IllegalStateException if no client with this id is connected
      */
     public void disconnect(String clientId) {
         EmbeddedNode node = node();
@@ -114,10 +115,10 @@ public final class Covey implements AutoCloseable {
     }
 
     /**
-     * Waits until somebody has subscribed to a topic, so that a publish to it reaches them. Sessions count whose client is away.
+     * Waits until a subscription matches the topic, so that a publish will reach it. Offline sessions count too.
      *
-     * @param topic a Topic Name, which any subscription may match, also one with wildcards
-     * @throws IllegalStateException if nobody has after this time
+     * @param topic a topic name; wildcard subscriptions that match it count
+     * @throws IllegalStateException on timeout
      */
     public void awaitSubscriber(String topic, Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
@@ -142,7 +143,10 @@ public final class Covey implements AutoCloseable {
         return running;
     }
 
-    /** Stops the broker, until {@link #restart}: clients are disconnected, and cannot connect. Does nothing if it is stopped already. */
+    /**
+     * Stops the broker until {@link #restart}. Clients are disconnected and cannot connect. Does nothing if the broker
+     * is already stopped.
+     */
     public synchronized void stop() {
         if (running != null) {
             running.stop();
@@ -152,8 +156,8 @@ public final class Covey implements AutoCloseable {
     }
 
     /**
-     * Starts the broker again on the same port, after it was stopped or while it runs. It still has its sessions with their messages, and its retained messages, as a
-     * broker with a disk has.
+     * Restarts a running or stopped broker on the same port. Sessions, queued messages and retained messages are
+     * preserved, as on a broker with persistent storage.
      *
      * @throws IllegalStateException if the broker is closed, or if another program has taken its port in the meantime
      */
@@ -166,14 +170,14 @@ public final class Covey implements AutoCloseable {
         stopped = null;
     }
 
-    /** The same as {@link #restart}, but the broker has forgotten all sessions and retained messages. */
+    /** Restarts the broker on the same port, and discards all sessions and retained messages. */
     public synchronized void reset() {
         stop();
         stopped = null;
         restart();
     }
 
-    /** Stops the broker for good. */
+    /** Stops the broker permanently. */
     @Override
     public synchronized void close() {
         closed = true;

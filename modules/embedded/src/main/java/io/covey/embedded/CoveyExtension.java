@@ -31,20 +31,20 @@ public final class CoveyExtension
     private final CoveyOptions options;
     private volatile @Nullable Covey broker;
 
-    /** For brokers that let every client in. */
+    /** Creates an extension whose brokers require no authentication. */
     public CoveyExtension() {
         this(new CoveyOptions());
     }
 
-    /** For brokers with these options. */
+    /** Creates an extension whose brokers use the given options. */
     public CoveyExtension(CoveyOptions options) {
         this.options = options;
     }
 
     /**
-     * The broker of the test that runs.
+     * Returns the broker of the current test.
      *
-     * @throws IllegalStateException if no test runs
+     * @throws IllegalStateException if no test is running
      */
     public Covey broker() {
         Covey running = broker;
@@ -65,7 +65,7 @@ public final class CoveyExtension
         start(context);
     }
 
-    /** Starts a broker, unless one runs already for the class or a class around it. */
+    /** Starts a broker, unless one is already running for the test class or an enclosing class. */
     private void start(ExtensionContext context) {
         if (of(context) == null) {
             Covey started = Covey.start(options);
@@ -88,7 +88,7 @@ public final class CoveyExtension
         stop(context);
     }
 
-    /** Closes the broker that was started for just this context. */
+    /** Closes the broker if it was started for this context. */
     private void stop(ExtensionContext context) {
         Covey own = context.getStore(BROKERS).remove(this, Covey.class);
         if (own != null) {

@@ -18,14 +18,15 @@ public final class CoveyOptions {
     private final Map<String, String> values = new LinkedHashMap<>();
     private final Map<String, String> passwords = new LinkedHashMap<>();
 
-    /** The defaults: a free port on localhost, and every client may connect. */
+    /** Creates the default options: a free port on localhost and no authentication. */
     public CoveyOptions() {}
 
     /**
-     * Sets a key of Covey's configuration, as {@code key: value} does in {@code covey.yaml}. The keys that begin with {@code cluster}, {@code storage},
-     * {@code management} and {@code log} are not allowed.
+     * Sets a configuration key, like {@code key: value} in {@code covey.yaml}. Keys in the sections {@code cluster},
+     * {@code storage}, {@code management} and {@code log} are not allowed.
      *
-     * @param value a text, a number or a boolean; a text with commas where the key takes a list
+     * @param value a number, a boolean, a {@link Duration}, or a string such as {@code "30s"}, {@code "2MB"} or a
+     *     comma-separated list
      * @return these options
      */
     public CoveyOptions set(String key, Object value) {
@@ -39,7 +40,7 @@ return seconds.stripTrailingZeros().toPlainString() + "s";
 }
 
     /**
-     * Adds a user. A broker with users refuses everybody else, unless {@code auth.allow-anonymous} is set to true.
+     * Adds a user. A broker with users refuses all other clients, unless {@code auth.allow-anonymous} is set to true.
      *
      * @return these options
      */

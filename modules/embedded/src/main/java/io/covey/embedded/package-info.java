@@ -1,3 +1,3 @@
-/** An MQTT broker for tests, in the same Java virtual machine. {@link io.covey.embedded.Covey} is where to begin. */
+/** An embedded MQTT broker for tests. Start with {@link io.covey.embedded.Covey}. */
 @org.jspecify.annotations.NullMarked
 package io.covey.embedded;

@@ -32,7 +32,7 @@ public final class HttpEndpoint implements AutoCloseable {
     private static final int QUEUED_MAX = 100_000;
     private static final long CA_RELOAD_MILLIS = 10_000;
 
-    /** Node and uvicorn close idle connections after 5 s. Closing first avoids a race with the next request. */
+    /** Node.js and uvicorn close idle connections after 5 s. Closing first avoids a race with the next request. */
     private static final int IDLE_SECONDS = 4;
 
     private final HttpSettings settings;

@@ -35,8 +35,7 @@ proxy = proxy(configuration, keys.proxy());
     }
 
     /**
-     * Reads a URL and the keys {@code timeout}, {@code ca-file}, {@code proxy} and, if the section has it,
-     * {@code authorization} from the same section.
+     * Reads and validates the keys of one endpoint.
      *
      * @throws ConfigurationException if a value is invalid or the CA file is unusable
      */

@@ -66,7 +66,7 @@ record HttpUrl(URI uri, boolean tls, String host, int port, String userInfo) {
         return uri.getRawQuery() == null ? path : path + "?" + uri.getRawQuery();
     }
 
-    /** Returns the host as the Host header has it. */
+    /** Returns the host in the form used in the Host header. */
     String uriHost() {
         return host.indexOf(':') < 0 ? host : "[" + host + "]";
     }

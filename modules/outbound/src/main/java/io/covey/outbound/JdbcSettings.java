@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 /**
  * The configuration of one database. Reading it starts no thread and contacts no server.
  *
- * @param url in the form that the driver accepts
- * @param user empty if the URL has it
+ * @param url the JDBC URL in the form that the driver accepts
+ * @param user the database user, or the empty string if it is part of the URL
  * @param connections the size of the pool
  * @param timeoutMillis the deadline of one call, including the wait for a connection
  */
@@ -25,7 +25,7 @@ public record JdbcSettings(String url, String user, Secret password, int connect
     private static final Pattern SUPPORTED = Pattern.compile("jdbc:(postgresql|mariadb):[^@?]+(\\?.*)?");
 
     /**
-     * Reads the keys {@code url}, {@code user}, {@code password}, {@code connections} and {@code timeout} of a section.
+     * Reads and validates the {@code auth.sql} connection settings.
      *
      * @throws ConfigurationException if no driver accepts the URL
      */
@@ -68,7 +68,9 @@ public record JdbcSettings(String url, String user, Secret password, int connect
         return (timeoutMillis + 999) / 1_000;
     }
 
-    /** Returns when a connection is given up: a second after the driver has asked the server to cancel the query. */
+    /**
+     * Returns the time after which a connection is aborted: one second after the driver has tried to cancel the query.
+     */
     int abortSeconds() {
         return timeoutSeconds() + 1;
     }

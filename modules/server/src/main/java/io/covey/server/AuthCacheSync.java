@@ -15,15 +15,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the other nodes which passwords this one has compared, and a node that comes all that this one remembers. So devices whose node has ended get in at another one without
- * a comparison. News may get lost; then a password is compared again. Owned by the event loop of the management port.
+ * Replicates the cache of verified passwords: broadcasts new entries, and sends the whole cache to each joining node.
+ * Clients that fail over from a dead node can then authenticate without another expensive hash comparison. Delivery is
+ * best effort; a lost entry only costs one comparison. Confined to the management event loop.
  */
 final class AuthCacheSync {
     private static final int INTERVAL_MILLIS = 1_000;
     private static final String KIND = "passwords";
     private static final String MACS = "macs";
 
-    /** Sets the key apart from the MACs by which nodes prove the secret. */
+    /** Separates the derived cache key from the MACs with which nodes prove that they know the cluster secret. */
     private static final byte PURPOSE = 4;
 
     private final VerifiedPasswordCache passwords;
@@ -31,14 +32,17 @@ final class AuthCacheSync {
     private final Supplier<List<Long>> nodes;
     private final Set<Long> met = new HashSet<>();
 
-    /** @param nodes tells the incarnations of the cluster's nodes; none while this node does not serve */
+    /** @param nodes supplies the incarnations of all cluster nodes; empty while this node is not serving */
     AuthCacheSync(VerifiedPasswordCache passwords, ClusterRpc questions, Supplier<List<Long>> nodes) {
         this.passwords = passwords;
         this.questions = questions;
         this.nodes = nodes;
     }
 
-    /** What the log-in of a node remembers. Nodes share it by keys that only those with {@code cluster.secret} can make. */
+    /**
+     * Creates the node's password cache. Its keys are derived from {@code cluster.secret}, so only cluster nodes can
+     * share entries.
+     */
     static VerifiedPasswordCache passwords(@Nullable ClusterSettings cluster) {
         List<byte[]> keys = new ArrayList<>();
         if (cluster != null && cluster.secret() != null) {
@@ -74,13 +78,13 @@ final class AuthCacheSync {
         }
         met.retainAll(present);
         for (long node : present) {
-            if (questions.hasAnswered(node) && met.add(node)) { // one that has not answered yet would miss it
+            if (questions.hasAnswered(node) && met.add(node)) { // a node that has not responded yet would miss the transfer
                 tell(node, passwords.all().iterator());
             }
         }
     }
 
-    /** Tells a node one part after the other, as long as it answers. */
+    /** Sends the chunks to a node one at a time, and stops at the first chunk that it does not acknowledge. */
     private void tell(long node, Iterator<byte[]> parts) {
         if (parts.hasNext()) {
             questions.ask(node, KIND, message(parts.next()), readinessProbe -> {

@@ -11,79 +11,83 @@ import io.vertx.core.Vertx;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the buckets of this process, and the link to other nodes. It stays when the node begins a new incarnation, and so do its copies of buckets. The
- * server's thread calls these methods, which may block.
+ * Hosts the buckets of this process and the link to other nodes. The backend and its bucket replicas outlive the
+ * incarnations of the node. Unless a method says otherwise, it is called on the server thread and may block.
  */
 interface Backend {
-    /** Sets the node's incarnation. The first call comes before {@link #start}, later ones when the incarnation before has ended. */
+    /** Sets the node's incarnation. Called once before {@link #start}, and again whenever an incarnation has ended. */
     void begin(long incarnation);
 
-    /** Starts the backend and joins the cluster. Returns the Vert.x instance for clients. To be called once. */
+    /** Starts the backend and joins the cluster. Returns the Vert.x instance that serves clients. Called once. */
     Vertx start();
 
-    /** The cluster's time, by which sessions and messages expire. Any thread may ask. */
+    /** Returns the cluster clock, which determines when sessions and messages expire. Thread-safe. */
     SteadyClock clock();
 
-    /** Lets the disk remember how far this machine's clock is ahead of {@link #clock}. May block. */
+    /** Persists how far the system clock is ahead of {@link #clock}. May block. */
     void recordClockAhead(long millis);
 
     /**
-     * The random name that this cluster, or this node without one, got when its data began; the empty string without a disk. Is known once the node serves. May
-     * block.
+     * Returns the random id that was assigned when the cluster or standalone node first created its data, or the empty
+     * string without a data directory. Available once the node is serving. May block.
      */
     String formation();
 
-    /** The gateway through which the shard of this event loop sends batches to buckets. */
+    /** Returns the gateway through which the shard on this event loop sends batches to buckets. */
     BucketGateway gateway(EventLoop loop);
 
-    /** Sends messages to other nodes. */
+    /** Returns the link that sends messages to other nodes. */
     NodeLink link();
 
-    /** How many messages from and to other nodes were dropped since the start. Any thread may ask. */
+    /** Returns the number of inter-node messages dropped since startup. Thread-safe. */
     long linkDropped();
 
-    /** How many connections of other nodes were refused for this reason since the start. Any thread may ask. */
+    /** Returns the number of connections from other nodes refused for this reason since startup. Thread-safe. */
     default long refusedNodes(RefusedMembers.Reason reason) {
         return 0;
     }
 
-    /** How many partitions this node owns. Any thread may ask. */
+    /** Returns the number of partitions that this node owns. Thread-safe. */
     int ownedPartitions();
 
-    /** How many of the owned partitions lack a backup, or have one that is not up to date. Any thread may ask. */
+    /** Returns the number of owned partitions with a missing or lagging backup. Thread-safe. */
     int underReplicatedPartitions();
 
     /**
-     * Starts the node of the present incarnation. From now on it learns of members, of the partitions that it owns, and of messages.
+     * Starts the current incarnation of the node, and delivers membership changes, partition ownership and messages to
+     * it.
      */
     void attach(Node node);
 
-    /** What the buckets of this node wait for, as a text for the operator, or the empty string. Any thread may ask. */
+    /**
+     * Describes what this node's buckets are waiting for, or returns the empty string if they are available.
+     * Thread-safe.
+     */
     String waitsFor();
 
     /**
-     * The copies of buckets that are missing or not up to date, as a text for the operator, or the empty string. Only those count that involve this node.
+     * Describes the missing or lagging replicas that involve this node, or returns the empty string if there are none.
      * Blocks for up to two seconds.
      */
     default String replicasBehind() {
         return "";
     }
 
-    /** The part of a backup with the bucket of this partition, or null while nobody has it. Blocks. */
+    /** Returns the backup file section for a partition, or null while its bucket is unavailable. Blocks. */
     byte @Nullable [] backupOf(int partition) throws InterruptedException;
 
-    /** Moves the buckets to other nodes; null for a node without a cluster. */
+    /** Returns the object that migrates this node's buckets to other nodes, or null for a standalone node. */
     default @Nullable PartitionDrain handOver() {
         return null;
     }
 
-    /** Tells the cluster that this drained node does not come back, so that the cluster counts one node less. Blocks. */
+    /** Notifies the cluster that this drained node will not return, which reduces the cluster size by one. Blocks. */
     default void leaveForGood() throws InterruptedException {}
 
     /**
-     * Leaves the cluster, after the remaining buckets have moved to other nodes.
+     * Leaves the cluster after the remaining buckets have migrated to other nodes.
      *
-     * @param millisMax how long to wait for that
+     * @param millisMax the timeout for the migration
      */
     void stop(long millisMax);
 }

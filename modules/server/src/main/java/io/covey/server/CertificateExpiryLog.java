@@ -8,7 +8,7 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Warns in the log of each certificate of this node once when it expires soon, and once when it has expired. From any thread. */
+/** Logs a warning once when a certificate is about to expire, and once more when it has expired. Thread-safe. */
 final class CertificateExpiryLog {
     private static final Duration SOON = Duration.ofDays(14);
     private static final Logger LOG = LoggerFactory.getLogger(CertificateExpiryLog.class);
@@ -21,10 +21,10 @@ final class CertificateExpiryLog {
     }
 
     /**
-     * Looks at a certificate that is in use. To be called again and again.
+     * Checks the expiry of a certificate that is in use. Called periodically.
      *
-     * @param owner whose certificate it is, such as "listener tls"
-     * @param refusal who refuses the certificate once it has expired, as the end of a sentence
+     * @param owner what uses the certificate, such as "listener tls"
+     * @param refusal the consequence of the expiry, for the log message
      */
     synchronized void look(String owner, String files, Instant expires, String refusal) {
         Instant now = clock.instant();

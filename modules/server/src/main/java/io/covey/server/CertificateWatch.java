@@ -4,9 +4,9 @@ import io.covey.observability.BrokerMetrics;
 import io.vertx.core.Vertx;
 import java.time.InstantSource;
 
-/** Follows the files of the node's certificates while it runs: new connections get renewed ones, and operators hear of those that expire. */
+/** Reloads renewed certificates for new connections while the node runs, and warns about expiring ones. */
 final class CertificateWatch {
-    /** How often the files are compared with what is in use. */
+    /** The interval at which certificate files are checked for changes. */
     private static final long LOOK_MILLIS = 10_000;
 
     private final ServerSettings settings;
@@ -18,7 +18,7 @@ final class CertificateWatch {
         this.bridges = bridges;
     }
 
-    /** Begins to watch. Blocks on the disk for the first look. */
+    /** Starts the periodic check. The first check runs on the calling thread and blocks on disk I/O. */
     static void begin(ServerSettings settings, NodeBridges bridges, BrokerMetrics metrics, Vertx timers) {
         ListenerCertificates.show(settings.listeners(), metrics);
         EventBusCertificate.show(settings.cluster(), metrics);
@@ -36,7 +36,7 @@ final class CertificateWatch {
         ListenerCertificates.refresh(settings.listeners());
         ListenerCertificates.warn(settings.listeners(), log);
         EventBusCertificate.warn(settings.cluster(), settings.configuration(), log);
-        settings.management().warn(log); // its port reads the files
+        settings.management().warn(log); // ManagementPort reloads this certificate
         bridges.refresh(log);
     }
 }

@@ -8,16 +8,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares this machine's clock with the cluster's time, by which sessions and messages expire [no wall clock counts]. Tells the operator when they differ,
- * and lets the disk remember how far. Otherwise the next start could take a corrected clock for time that has passed.
+ * Compares the system clock with the cluster clock, which determines when sessions and messages expire
+ * [no wall clock counts]. Logs any skew and persists it, so that the next startup does not mistake a clock correction
+ * for elapsed time.
  */
 final class ClockSkewMonitor {
-    /** A smaller difference is ignored. */
+    /** A skew below this threshold is ignored. */
     static final long OFF_MILLIS = 2_000;
 
     static final long LOOK_MILLIS = 1_000;
     private static final long TELL_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
-    /** If the clock says that the node was down for longer, the clock is probably wrong. */
+    /** The longest plausible downtime. If the system clock implies a longer one, the clock is assumed to be wrong. */
     private static final long DOWN_MILLIS_MAX = TimeUnit.DAYS.toMillis(30);
 
     private static final Logger LOG = LoggerFactory.getLogger(ClockSkewMonitor.class);
@@ -27,15 +28,15 @@ final class ClockSkewMonitor {
     private final LongSupplier nanos;
     private final LongConsumer ahead;
     private volatile long offMillis;
-    /** The difference that was logged last, less what the cluster's time has caught up since. */
+    /** The skew that was last logged, adjusted for gradual drift since then. */
     private long toldMillis;
 
     private long toldNanos;
 
     /**
-     * @param wallMillis this machine's clock
-     * @param countedMillis the cluster's time
-     * @param ahead learns how far this machine's clock is ahead whenever that has changed much; it may block
+     * @param wallMillis the system clock
+     * @param countedMillis the cluster clock
+     * @param ahead receives how far the system clock is ahead after each check; may block
      */
     ClockSkewMonitor(LongSupplier wallMillis, LongSupplier countedMillis, LongSupplier nanos, LongConsumer ahead) {
         this.wallMillis = wallMillis;
@@ -46,11 +47,11 @@ final class ClockSkewMonitor {
     }
 
     /**
-     * The time with which a node begins: the machine's clock, less what it was ahead before. But the time is never earlier than the latest one on the disk, and
-     * at most 30 days later: a clock that is years ahead must not let all sessions expire.
+     * Returns the initial cluster time: the system clock minus its last known lead. The result is never earlier than
+     * the latest stored time and at most 30 days later, so that a clock that is years ahead cannot expire all sessions.
      *
-     * @param aheadMillis how far the clock was ahead of the cluster's time when the disk noted it last
-     * @param storedMillis the latest time on the disk, or 0 if there is none
+     * @param aheadMillis the last persisted lead of the system clock over the cluster clock
+     * @param storedMillis the latest time found on disk, or 0 if there is none
      */
     static long startMillis(long wallMillis, long aheadMillis, long storedMillis) {
         long millis = wallMillis - Math.max(0, aheadMillis);
@@ -59,7 +60,7 @@ final class ClockSkewMonitor {
                 : millis - storedMillis > DOWN_MILLIS_MAX ? storedMillis : Math.max(millis, storedMillis);
     }
 
-    /** Compares the two clocks. To be called every {@link #LOOK_MILLIS}, by one thread at a time. */
+    /** Compares the two clocks. Call it every {@link #LOOK_MILLIS}, from one thread at a time. */
     void look() {
         long before = offMillis;
         long off = wallMillis.getAsLong() - countedMillis.getAsLong();
@@ -96,12 +97,15 @@ final class ClockSkewMonitor {
                 + " the time by which this node counts what expires";
     }
 
-    /** How far this machine's clock is ahead of the cluster's time, or behind if negative. Any thread may ask. */
+    /** Returns how far the system clock is ahead of the cluster clock; negative if it is behind. Thread-safe. */
     double offsetSeconds() {
         return offMillis / 1_000.0;
     }
 
-    /** A condition that is always met and only informs the operator, since a wrong clock harms nobody. Any thread may ask. */
+    /**
+     * Returns an informational health condition. It is always met, because clock skew does not affect clients.
+     * Thread-safe.
+     */
     Health.Condition condition() {
         long off = offMillis;
         return new Health.Condition("clock", true, isRight(off) ? "right" : describe(off) + "; nobody is affected");

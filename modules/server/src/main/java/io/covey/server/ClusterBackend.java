@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The backend of a node in a cluster: its buckets are in Hazelcast's partitions, and messages to other nodes go over Vert.x's event bus. */
+/**
+ * The backend of a clustered node: buckets live in Hazelcast partitions, and messages to other nodes use the Vert.x
+ * event bus.
+ */
 final class ClusterBackend implements Backend {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterBackend.class);
     private static final int HALTED = 70;
@@ -174,7 +177,10 @@ final class ClusterBackend implements Backend {
         member().attach(departure -> state.bucketTerm(System.nanoTime() / 1_000_000, departure), new Feed(node));
     }
 
-    /** Passes the cluster's events to one incarnation of the node, and starts it when the buckets exist. Messages come on any thread, other events on one. */
+    /**
+     * Forwards cluster events to one incarnation of the node, and starts it once the buckets exist. Messages arrive on
+     * any thread; all other events arrive on a single thread.
+     */
     private static final class Feed implements ClusterListener {
         private final Node node;
         private @Nullable MembershipView newest;
@@ -225,7 +231,7 @@ final class ClusterBackend implements Backend {
 
         @Override
         public void restart(String reason) {
-            // The node itself must end. If it went on until it lost its lease, it would end the next incarnation too.
+            // End this incarnation now. If it ran until its lease expired, it would restart the next incarnation too.
             node.incarnationOver(reason);
         }
 

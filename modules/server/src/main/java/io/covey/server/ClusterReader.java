@@ -12,11 +12,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads from the configuration how the node takes part in a cluster: who its members are, how many it needs, and how they know each other. */
+/** Reads and validates the cluster settings: members, quorum and node authentication. */
 final class ClusterReader {
     private static final int PORT_MAX = 65_535;
 
-    /** Somebody who sees two nodes connect can try shorter secrets one after the other. */
+    /** A shorter secret could be brute-forced by an attacker who captures the handshake between two nodes. */
     private static final int SECRET_LENGTH_MIN = 16;
 
     private static final Pattern MEMBER =
@@ -34,7 +34,7 @@ final class ClusterReader {
         }
         for (Key<?> key : List.<Key<?>>of(ClusterKeys.PORT, ClusterKeys.EVENT_BUS_PORT, ClusterKeys.NAME)) {
             String value = configuration.text(key);
-            if (value.isEmpty() || value.equals("0") && !key.name().endsWith("name")) { // other nodes must know the port
+            if (value.isEmpty() || value.equals("0") && !key.name().endsWith("name")) { // port 0 picks a random port, which other nodes could not know
                 throw new ConfigurationException(key + ": '" + value + "' (from " + configuration.source(key)
                         + ") is not allowed in a cluster; it takes " + (value.isEmpty() ? "a name" : "1 to 65535"));
             }
@@ -82,7 +82,7 @@ final class ClusterReader {
         return secret.isEmpty() ? null : secret;
     }
 
-    /** The nodes that a key lists. Refuses one that is listed twice, since it would count as two nodes. */
+    /** Returns the node addresses that a key lists. Rejects duplicates, because each would count as a separate node. */
     private static List<String> members(Configuration configuration, Key<List<String>> key) {
         List<String> members = new ArrayList<>();
         for (String member : configuration.get(key)) {
@@ -104,8 +104,9 @@ final class ClusterReader {
     }
 
     /**
-     * The least number of nodes that the cluster has, until its nodes agree on their number. Two parts of the cluster must not form two clusters. With
-     * {@code cluster.dns} the number of nodes is unknown, since addresses come and go, so the operator must set {@code cluster.minimum-members}.
+     * Returns the minimum cluster size to assume until the nodes have agreed on the actual size. This prevents a split
+     * brain at startup. With {@code cluster.dns} the number of addresses varies, so {@code cluster.minimum-members} is
+     * required.
      */
     static int expectedMembers(Configuration configuration) {
         int listed = configuration.get(ClusterKeys.MEMBERS).size();

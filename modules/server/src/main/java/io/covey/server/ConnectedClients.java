@@ -15,21 +15,23 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The connections of an embedded node by client id, so that a test can break one. From any thread. */
+/** Tracks the connections of an embedded node by client id, so that a test can close one. Thread-safe. */
 final class ConnectedClients {
     private final Map<String, Connected> clients = new ConcurrentHashMap<>();
 
-    /** Passes a new connection to the node, and notes it when its CONNECT comes. Runs on the shard's loop. */
+    /**
+     * Passes a new connection to the node, and registers it when its CONNECT arrives. Runs on the shard's event loop.
+     */
     ClientInput accept(Node node, int shard, List<EventLoop> loops, ClientConnection wire) {
         return new Connected(node.connect(shard, wire), loops.get(shard), wire);
     }
 
-    /** The client ids that are connected. Those that the node has assigned are missing. */
+    /** Returns the ids of the connected clients, except ids that the broker assigned. */
     Set<String> ids() {
         return new TreeSet<>(clients.keySet());
     }
 
-    /** Closes the network connection of a client, who is not told why. Returns false if there is none. */
+    /** Closes a client's network connection without a DISCONNECT. Returns false if the client is not connected. */
     boolean disconnect(String clientId) {
         Connected client = clients.get(clientId);
         if (client != null) {

@@ -4,12 +4,12 @@ import io.covey.observability.BrokerMetrics;
 import io.covey.wire.ConnectionGate;
 import java.util.Locale;
 
-/** Tells operators which connections the gate refuses or closes, and which clients it slows: in the metrics and in the log. From any thread. */
+/** Records refused, closed and throttled connections in the metrics and the log. Thread-safe. */
 final class ConnectionReport implements ConnectionGate.Observer {
     private final BrokerMetrics metrics;
     private final Runnable descriptorsUsedUp;
 
-    /** @param descriptorsUsedUp is told when a connection was refused for want of a file descriptor, and writes the log line */
+    /** @param descriptorsUsedUp logs that a connection was refused because no file descriptor was available */
     ConnectionReport(BrokerMetrics metrics, Runnable descriptorsUsedUp) {
         this.metrics = metrics;
         this.descriptorsUsedUp = descriptorsUsedUp;

@@ -38,14 +38,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node from its start to its stop: creates all parts, runs one incarnation of the node after the other, and stops the parts in order. {@link #run} has a
- * thread for itself. Other threads put their events into a queue for it.
+ * Manages the lifecycle of a node: creates its components, runs successive incarnations, and stops the components in
+ * order. {@link #run} occupies one thread, the server thread; other threads send it events through a queue.
  */
 final class CoveyServer implements Drain, Reload.Target {
     private static final Logger LOG = LoggerFactory.getLogger(CoveyServer.class);
     private static final long START_SECONDS_MAX = 60;
 
-    /** How long the node may take to stop after SIGTERM. Kubernetes and systemd kill it after 30 s or more. */
+    /** The time allowed for shutdown after SIGTERM. Kubernetes and systemd kill the process after 30 s or more. */
     private static final Duration STOP_TIME = Duration.ofSeconds(22);
 
     private static final int STOP_GRACE_SECONDS = 4;
@@ -64,7 +64,7 @@ final class CoveyServer implements Drain, Reload.Target {
     private final ServerSettings settings;
     private final Environment environment;
     private final BrokerMetrics metrics = new BrokerMetrics();
-    /** Has an event loop of its own, so that requests to the management port do not delay clients. */
+    /** A separate Vert.x instance, so that requests to the management port do not delay clients. */
     private final Vertx managementVertx;
 
     private final BucketLoad load;
@@ -129,7 +129,7 @@ final class CoveyServer implements Drain, Reload.Target {
         descriptors.refused();
     }
 
-    /** Runs the node until {@link #stop}. Throws if the node cannot start or go on. */
+    /** Runs the node until {@link #stop} is called. Throws if the node fails to start or cannot continue. */
     void run() {
         runner = Thread.currentThread();
         figures.show(health, readinessProbe);
@@ -140,7 +140,7 @@ final class CoveyServer implements Drain, Reload.Target {
             logIn = byMethods;
             long incarnation = random.nextLong() >>> 1;
             backend.begin(incarnation);
-            if (environment.hasManagementPort()) { // first, so that operators can see why the next steps take long
+            if (environment.hasManagementPort()) { // opened first, so that operators can diagnose a slow startup
                 await(management.open(
                         descriptors.managementConnectionsMax(),
                         health,
@@ -150,7 +150,7 @@ final class CoveyServer implements Drain, Reload.Target {
                         new NodeBackup(settings.partitions(), backend, running)));
             }
             if (settings.cluster() != null) {
-                environment.waitsForOthers(); // whoever starts several nodes in turn is not to wait here
+                environment.waitsForOthers(); // do not block a caller that starts several nodes sequentially
             }
             managementVertx.setPeriodic(REPETITIONS_MILLIS, timer -> metrics.logRepetitions());
             Vertx vertx = backend.start();
@@ -165,7 +165,7 @@ final class CoveyServer implements Drain, Reload.Target {
             figures.publishFromNowOn(vertx);
             watchClock();
             managementVertx.setPeriodic(ReadinessProbe.LOOK_MILLIS, timer -> {
-                if (gracefulLeave.takesClients()) { // a node that leaves refuses its own test too
+                if (gracefulLeave.takesClients()) { // a draining node would refuse its own probe
                     readinessProbe.look();
                 }
             });
@@ -185,8 +185,7 @@ final class CoveyServer implements Drain, Reload.Target {
             }
             LOG.info("told to stop before it was ready: {}", failure.toString());
         } finally {
-            gracefulLeave.hurry(STOP_TIME); // sets a deadline if the node ends without SIGTERM
-            // Until its port closes, the management interface still asks event loops and members that end now.
+            gracefulLeave.hurry(STOP_TIME); // Sets a deadline in case the node exits without SIGTERM. Until its port closes, the management API still queries event loops and members that are stopping.
             managementVertx.exceptionHandler(late -> LOG.debug("something was asked too late; the node ends", late));
             backend.stop(Math.max(1_000, gracefulLeave.millisLeft()));
             close();
@@ -255,12 +254,12 @@ final class CoveyServer implements Drain, Reload.Target {
         return backend.clock().millis();
     }
 
-    /** Lets the management port show and change settings here. To be called before {@link #run}. */
+    /** Enables viewing and changing settings through the management port. Call it before {@link #run}. */
     void changeBy(RunningSettings changed) {
         management.changeBy(changed);
     }
 
-    /** Reads the files of users at once, if they have changed. */
+    /** Reloads the user files immediately if they have changed. */
     @Override
     public void readUsersAgain() {
         management.refresh();
@@ -276,7 +275,7 @@ final class CoveyServer implements Drain, Reload.Target {
         settings.management().check(settings.configuration());
     }
 
-    /** Uses the bridges of a configuration that was read again. */
+    /** Applies the bridge settings of a reloaded configuration. */
     @Override
     public void follow(Configuration now) {
         NodeBridges opened = bridges;
@@ -305,28 +304,28 @@ final class CoveyServer implements Drain, Reload.Target {
         }
     }
 
-    /** What operators may ask about the node. */
+    /** Returns the node's health state. */
     NodeHealth health() {
         return health;
     }
 
-    /** Whether the node could not start, or not go on. */
+    /** Returns whether the node failed to start or stopped with an error. */
     boolean hasFailed() {
         return failed;
     }
 
-    /** Asks {@link #run} to end. */
+    /** Requests a shutdown without waiting for it. */
     void tellToStop() {
         running.markStopping();
         gracefulLeave.hurry(STOP_TIME);
         events.add(Event.STOP);
         Thread main = runner;
         if (!health.hasStarted() && main != null) {
-            main.interrupt(); // the thread may wait for other nodes that never come
+            main.interrupt(); // the server thread may be waiting for nodes that never start
         }
     }
 
-    /** Asks {@link #run} to end, and waits for it. Returns whether it has ended in time. */
+    /** Requests a shutdown and waits for it. Returns false on timeout. */
     boolean stop() {
         tellToStop();
         boolean inTime = false;
@@ -341,7 +340,7 @@ final class CoveyServer implements Drain, Reload.Target {
         return inTime;
     }
 
-    /** Runs one incarnation of the node. Returns true if another one must follow. */
+    /** Runs one incarnation of the node. Returns true if the node must restart with a new incarnation. */
     private boolean runIncarnation(long incarnation, Authenticator authenticator, VertxEventLoops loops)
             throws InterruptedException {
         MqttListeners listeners = null;
@@ -373,7 +372,7 @@ final class CoveyServer implements Drain, Reload.Target {
                 drain(current, listeners);
             } else if (event == Event.STOP || !gracefulLeave.isDrained()) {
                 endIncarnation(event, current, listeners);
-                // Drops late events of this incarnation, which would confuse the next one.
+                // Discard stale events of this incarnation, so that the next one does not act on them.
                 events.removeIf(late -> late != Event.STOP && late != Event.DRAIN);
                 return event == Event.RESTART && !running.isStopping();
             }
@@ -388,7 +387,7 @@ final class CoveyServer implements Drain, Reload.Target {
                         settings.node().membership().minimumMembers(),
                         cluster.buckets().backupCount() + 1);
         if (gracefulLeave.drain(
-                current, listeners, nodesMin, bridges()::rest)) { // another node goes on with the bridges
+                current, listeners, nodesMin, bridges()::rest)) { // another node takes over the bridges
             health.listening(false);
             readinessProbe.ask(null);
             stop(current);
@@ -446,7 +445,10 @@ final class CoveyServer implements Drain, Reload.Target {
         environment.ready(settings, listeners::port, management.address(), figures.uptimeMillis());
     }
 
-    /** Ends an incarnation. Before a stop it disconnects clients and lets buckets record that; without a lease that is not allowed. */
+    /**
+     * Ends an incarnation. On shutdown, it first disconnects clients and persists the disconnects. A restart skips that
+     * step, because a node without a lease must not write.
+     */
     private void endIncarnation(Event event, Node incarnation, @Nullable MqttListeners listeners)
             throws InterruptedException {
         health.listening(false);

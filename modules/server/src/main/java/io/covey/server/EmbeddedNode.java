@@ -26,13 +26,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node inside another program: alone, in memory, and without a management port. It changes nothing that belongs to the whole program. The module embedded
- * offers it to authors of tests. From any thread.
+ * A standalone, in-memory node without a management port that runs inside another program. It changes no JVM-wide
+ * state. The module {@code embedded} exposes it to test authors. Thread-safe.
  */
 public final class EmbeddedNode {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedNode.class);
 
-    /** The parts of the configuration that mean nothing here. */
+    /** The configuration sections that an embedded node rejects, each with the reason. */
     private static final Map<String, String> NOT_HERE = Map.of(
             "cluster", "it runs alone",
             "storage", "it keeps everything in memory",
@@ -55,10 +55,10 @@ public final class EmbeddedNode {
     /**
      * Starts a node, and returns when clients can connect.
      *
-     * @param values keys of the configuration with their values
-     * @param passwords the password of each user; without users everybody may connect
-     * @param before a node that has stopped, whose sessions and retained messages the new one gets; or null
-     * @throws ConfigurationException for a key or a value that is not allowed
+     * @param values configuration keys and their values
+     * @param passwords the password of each user; if empty, anonymous clients may connect
+     * @param before a stopped node whose sessions and retained messages the new node inherits, or null
+     * @throws ConfigurationException if a key or value is invalid
      */
     public static EmbeddedNode start(
             Map<String, String> values, Map<String, String> passwords, @Nullable EmbeddedNode before) {
@@ -83,7 +83,7 @@ public final class EmbeddedNode {
     private static Configuration configuration(Map<String, String> values) {
         Map<String, String> all = new LinkedHashMap<>();
         all.put("storage.durability", "memory");
-        all.put("management.port", "0"); // is not opened, and so collides with no listener
+        all.put("management.port", "0"); // never opened; 0 avoids a conflict with a listener
         all.put("node.event-loops", "1");
         all.put("listeners.tcp.port", "0");
         values.forEach((key, value) -> {
@@ -110,27 +110,27 @@ public final class EmbeddedNode {
         }
     }
 
-    /** The port of each listener, by its name. */
+    /** Returns the port of each listener by listener name. */
     public Map<String, Integer> ports() {
         return ports.join();
     }
 
-    /** Stops the node. Clients are told that the server shuts down. Returns when nothing runs any more. */
+    /** Stops the node and waits until it has stopped. Clients are disconnected with Server shutting down. */
     public void stop() {
         server.stop();
     }
 
-    /** The client ids that are connected, without those that the broker has assigned. */
+    /** Returns the ids of the connected clients, except ids that the broker assigned. */
     public Set<String> clients() {
         return clients.ids();
     }
 
-    /** Closes the network connection of a client without a DISCONNECT. Returns false if this client is not connected. */
+    /** Closes a client's network connection without a DISCONNECT. Returns false if the client is not connected. */
     public boolean disconnect(String clientId) {
         return clients.disconnect(clientId);
     }
 
-    /** Whether any session would get what is published to this topic now. */
+    /** Returns whether any session has a subscription that matches this topic. */
     public boolean hasSubscriber(String topic) {
         Node current = node;
         RouteSink anyone = new RouteSink() {
@@ -166,7 +166,7 @@ public final class EmbeddedNode {
         }
 
         @Override
-        public void waitsForOthers() {} // there are none
+        public void waitsForOthers() {} // an embedded node has no cluster
 
         @Override
         public void ready(ServerSettings same, ToIntFunction<String> portOf, String management, long millis) {

@@ -8,29 +8,32 @@ import io.covey.wire.ConnectionAcceptor;
 import java.util.List;
 import java.util.function.ToIntFunction;
 
-/** The program in which a node runs: a process of its own ({@link ServerProcess}), or any other program ({@link EmbeddedNode}). The server's thread calls it. */
+/**
+ * The program that hosts a node: a dedicated process ({@link ServerProcess}) or another application
+ * ({@link EmbeddedNode}). Called on the server thread.
+ */
 interface Environment {
-    /** Makes what has the node's buckets, which is not started yet. */
+    /** Creates the backend that hosts the node's buckets, without starting it. */
     Backend backend(ServerSettings settings, BucketLoad load, BrokerMetrics metrics);
 
-    /** Whether operators and Prometheus can ask the node over HTTP. */
+    /** Returns whether the node opens the management port. */
     boolean hasManagementPort();
 
-    /** Serves the connections that the listeners of this incarnation accept. */
+    /** Returns the handler for connections that the listeners of this incarnation accept. */
     ConnectionAcceptor acceptor(Node incarnation, List<EventLoop> loops);
 
-    /** The node begins to wait for the other nodes of its cluster. */
+    /** Signals that the node has started waiting for the other cluster nodes. */
     void waitsForOthers();
 
     /**
-     * Clients can connect now. Called for each incarnation.
+     * Signals that clients can connect. Called once per incarnation.
      *
-     * @param ports the port of each listener, by its name
+     * @param ports the port of each listener by listener name
      * @param management the address of the management port
-     * @param millis the time since the node began to start
+     * @param millis the time since startup began
      */
     void ready(ServerSettings settings, ToIntFunction<String> ports, String management, long millis);
 
-    /** Takes a line about how the node ends. */
+    /** Logs a progress message about the shutdown or drain. */
     void tell(String line);
 }

@@ -24,20 +24,23 @@ import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The certificate by which a node is known on the event bus. It is read once: Vert.x offers no way to renew the event bus's certificate. */
+/**
+ * Loads the certificate that authenticates this node on the event bus. It is read only at startup, because Vert.x
+ * cannot reload it.
+ */
 final class EventBusCertificate {
-    /** In the place of a listener's name, which has no dot. */
+    /** The value of the metric's listener label. It cannot collide with a listener name, which never contains a dot. */
     private static final String METRIC_LABEL = "cluster.event-bus";
 
     private static final Key<String> CERTIFICATE = ClusterKeys.EVENT_BUS_CERTIFICATE_FILE;
 private static final Key<String> AUTHORITIES = ClusterKeys.EVENT_BUS_CA_FILE;
 
-    /** The purpose of a certificate for servers; connections between nodes begin on either side. */
+    /** The OID of the serverAuth extended key usage. Every node acts as both TLS client and TLS server. */
     private static final String SERVER_AUTHENTICATION = "1.3.6.1.5.5.7.3.1";
 
     private EventBusCertificate() {}
 
-    /** How the event bus speaks TLS; null where the operator names no certificate. */
+    /** Returns the TLS settings of the event bus, or null if no certificate is configured. */
     static ClusterSettings.@Nullable EventBusTls of(Configuration configuration) {
         if (configuration.text(CERTIFICATE).isEmpty()) {
             for (Key<String> key : List.of(ClusterKeys.EVENT_BUS_KEY_FILE, AUTHORITIES)) {
@@ -58,7 +61,7 @@ private static final Key<String> AUTHORITIES = ClusterKeys.EVENT_BUS_CA_FILE;
         return stores(Objects.requireNonNull(certificate.getPrivateKey(alias)), chain, authorities);
     }
 
-    /** Adds to the metrics when the certificate expires. */
+    /** Registers the metric for the certificate's expiry. */
     static void show(@Nullable ClusterSettings cluster, BrokerMetrics metrics) {
         ClusterSettings.EventBusTls tls = cluster == null ? null : cluster.tls();
         if (tls != null) {
@@ -66,7 +69,7 @@ private static final Key<String> AUTHORITIES = ClusterKeys.EVENT_BUS_CA_FILE;
         }
     }
 
-    /** Has the log warn of a certificate that expires soon, or has expired. */
+    /** Logs a warning if the certificate has expired or expires soon. */
     static void warn(@Nullable ClusterSettings cluster, Configuration configuration, CertificateExpiryLog log) {
         ClusterSettings.EventBusTls tls = cluster == null ? null : cluster.tls();
         if (tls != null) {
@@ -112,7 +115,7 @@ private static final Key<String> AUTHORITIES = ClusterKeys.EVENT_BUS_CA_FILE;
         return null;
     }
 
-    /** Refuses at the start what the other nodes would refuse at each connection. */
+    /** Fails at startup if the other nodes would reject this certificate on every connection. */
     private static void check(Configuration configuration, X509Certificate[] chain, ClientTrustManager authorities) {
         String why;
         try {

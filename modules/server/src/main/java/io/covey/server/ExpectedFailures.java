@@ -11,53 +11,53 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
 
 /**
- * A filter for the log, which logback.xml names. When members come and go, libraries log some normal events as errors with a stack trace. The filter hides
- * these unless the log level is DEBUG. It knows each by its logger, its exception and, if that is not enough, the class that threw it.
+ * A Logback filter, registered in logback.xml. When members join or leave, libraries log some normal events as errors
+ * with a stack trace. This filter lowers those to DEBUG. It identifies each by its logger, its exception and, where
+ * needed, the class that threw it.
  */
 public final class ExpectedFailures extends TurboFilter {
-    /** How many lines of a stack trace are searched for the class that threw the exception. */
+    /** The number of stack frames searched for the class that threw the exception. */
     private static final int FRAMES_MAX = 12;
 
     private static final List<Expected> EXPECTED = List.of(
-            // After a split is healed, both halves answer an earlier operation, and the second answer comes too late.
-            // The logger is that of the operation.
+            // After a network partition heals, both sides respond to an earlier operation, and the second response is
+            // rejected. Each operation has its own logger.
             new Expected("com.hazelcast.", failure -> failure.getClass()
                     .getName()
                     .equals("com.hazelcast.spi.exception.ResponseAlreadySentException")),
-            // A partition is sent to a member that is not ready yet, and is sent again later.
+            // A partition migrates to a member that is not ready yet. The migration is retried.
             new Expected(
                     "com.hazelcast.internal.partition.operation.",
                     failure -> failure instanceof IllegalStateException
                             && String.valueOf(failure.getMessage())
                                     .startsWith("Migration operation is received before startup is completed")),
-            // After a split a member tries to lead although it was expelled; it joins again.
+            // After a network partition, an expelled member claims to be the master. It then rejoins.
             new Expected(
                     "com.hazelcast.internal.cluster.impl.operations.FetchMembersViewOp",
                     failure -> failure instanceof IllegalArgumentException
                             && String.valueOf(failure.getMessage())
                                     .endsWith(" claims mastership but it is not a member!")),
-            // SIGTERM comes while the member looks for the others, or these refuse it. The start ends with a line that
-            // says why.
+            // SIGTERM arrives during discovery, or the other members refuse this one. Covey logs its own error.
             new Expected(
                     "com.hazelcast.internal.cluster.impl.DiscoveryJoiner",
                     failure -> failure instanceof InterruptedException
                             || failure.getClass()
                                     .getName()
                                     .equals("com.hazelcast.core.HazelcastInstanceNotActiveException")),
-            // The configured address does not belong to this machine. The start ends with a line that says so.
+            // The configured address does not belong to this machine. Covey logs its own error.
             new Expected(
                     "com.hazelcast.instance.AddressPicker", failure -> failure.getClass() == RuntimeException.class),
-            // A client connects just when a listener closes.
+            // A client connects while a listener is closing.
             new Expected(
                     "io.netty.bootstrap.ServerBootstrap",
                     failure -> failure instanceof IllegalStateException
                             && isThrownIn(failure, "io.vertx.core.net.impl.VertxEventLoopGroup")),
-            // A connection cannot be accepted for want of file descriptors, of which FileDescriptors warns.
+            // A connection cannot be accepted because file descriptors ran out. FileDescriptors logs that.
             new Expected(
                     "io.netty.channel.DefaultChannelPipeline",
                     failure -> failure instanceof IOException
                             && String.valueOf(failure.getMessage()).startsWith("Too many open files")),
-            // A message to a member that has just left fails, and fails again when the connection is closed.
+            // Sending to a member that has just left fails, and fails a second time when the connection closes.
             new Expected(
                     "io.vertx.core.impl.ContextImpl",
                     failure -> failure instanceof IllegalStateException

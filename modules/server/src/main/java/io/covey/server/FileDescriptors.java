@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reserves some of the process's file descriptors, so that clients cannot use up all of them. The storage, links to other nodes and the management port need
- * new ones at any time. Any thread may use this class.
+ * Reserves some of the process's file descriptors, so that clients cannot exhaust them. Storage, links to other nodes
+ * and the management port may need new descriptors at any time. Thread-safe.
  */
 final class FileDescriptors {
     private static final int RESERVE_MIN = 64;
@@ -21,7 +21,7 @@ final class FileDescriptors {
     /** The reserve is 1/8 of all descriptors, within the two bounds above. */
     private static final int RESERVE_SHARE = 8;
 
-    /** How many connections a node should be able to accept if its operator sets no limit. */
+    /** The number of connections that a node should be able to accept if no limit is configured. */
     private static final int CONNECTIONS_WANTED = 10_000;
 
     private static final long POLL_MILLIS = 1_000;
@@ -36,8 +36,8 @@ final class FileDescriptors {
     private long reportedNanos = System.nanoTime() - REPORTED_EVERY_NANOS;
 
     /**
-     * @param open how many descriptors the process uses
-     * @param max how many it may use
+     * @param open supplies the number of open descriptors
+     * @param max the descriptor limit of the process
      */
     FileDescriptors(ConnectionGate gate, LongSupplier open, long max) {
         this.gate = gate;
@@ -45,7 +45,7 @@ final class FileDescriptors {
         this.max = max;
     }
 
-    /** The descriptors of this process. */
+    /** Creates an instance that monitors the current process. */
     static FileDescriptors ofProcess(ConnectionGate gate) {
         return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
                 ? new FileDescriptors(gate, () -> OpenFiles.count(unix), unix.getMaxFileDescriptorCount())
@@ -56,26 +56,29 @@ final class FileDescriptors {
         return Math.max(RESERVE_MIN, Math.min(RESERVE_MAX, max / RESERVE_SHARE));
     }
 
-    /** How many connections the management port may have: at most half of the reserve. */
+    /** Returns the connection limit of the management port, which is half of the reserve. */
     int managementConnectionsMax() {
         return (int) reserve() / 2;
     }
 
-    /** Counts the descriptors, and lets clients use those that are neither in use elsewhere nor reserved. Before Linux 6.2 that takes longer the more are open. */
+    /**
+     * Counts the open descriptors, and makes the unused, unreserved ones available to clients. Before Linux 6.2, the
+     * cost grows with the number of open descriptors.
+     */
     void measure() {
         int clients = gate.sockets();
         long all = open.getAsLong();
         long others = Math.max(0, all - clients);
         gate.affordable((int) Math.max(1, Math.min(Integer.MAX_VALUE, max - reserve() - others)));
         if (all > max - reserve() / 2) {
-            tell(0); // so many clients came at once that none was left to refuse one
+            tell(0); // a burst of connections used up the reserve before any could be refused
         }
     }
 
     /**
-     * Counts the descriptors again from time to time. Warns the operator if there are too few for the configured number of clients.
+     * Recounts the descriptors periodically. Warns if the limit is too low for the configured number of connections.
      *
-     * @param connectionsMax the configured number of clients
+     * @param connectionsMax the configured connection limit
      */
     void watch(Vertx vertx, int connectionsMax) {
         warnWhereFew(connectionsMax);
@@ -103,7 +106,7 @@ final class FileDescriptors {
         }
     }
 
-    /** Logs, at most once a minute, that a connection was refused for want of descriptors. */
+    /** Records a connection that was refused for lack of descriptors. Logs at most once a minute. */
     void refused() {
         tell(1);
     }

@@ -10,8 +10,8 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has clients wait before they connect that fight over one client id: each CONNECT ends the other's connection, and both come back at once. Other clients do not
- * wait.
+ * Delays the CONNECT of clients that share a client id and keep taking over each other's session. Other clients are not
+ * affected.
  */
 final class FlappingThrottle implements Authenticator {
     private static final int WAIT_SECONDS_MAX = 10;
@@ -22,15 +22,15 @@ final class FlappingThrottle implements Authenticator {
     private final Consumer<Peer> slowed;
     private final Authenticator next;
 
-    /** Runs a task after a while, on any thread. */
+    /** Runs a task after a delay, on any thread. */
     interface Timer {
         void after(int seconds, Runnable task);
     }
 
     /**
-     * @param perMinuteMax takeovers of one client id in a minute; after more its clients wait, each time a second longer
-     * @param takeovers how often a client id was taken over lately
-     * @param slowed hears of each client that has to wait
+     * @param perMinuteMax the takeovers per minute allowed for one client id; each further one adds a second of delay
+     * @param takeovers returns the number of recent takeovers of a client id
+     * @param slowed is notified of each delayed client
      */
     FlappingThrottle(
             int perMinuteMax, ToIntFunction<String> takeovers, Timer timer, Consumer<Peer> slowed, Authenticator next) {

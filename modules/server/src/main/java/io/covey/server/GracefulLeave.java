@@ -16,33 +16,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a node leave its cluster, after SIGTERM or for a drain. The node refuses new clients, disconnects the others, and moves its buckets to other nodes
- * while it still serves them. When the other nodes have confirmed all copies, nothing depends on this node any more.
+ * Removes a node from its cluster, on SIGTERM or for a drain. The node refuses new clients, disconnects the connected
+ * ones, and migrates its buckets to other nodes while still serving those buckets. Once the other nodes have confirmed
+ * all replicas, nothing depends on this node.
  *
- * <p>Each step gets a part of the time that is left. After SIGTERM the next step follows even if one does not end in time. A drain fails if the buckets
- * cannot be moved.
+ * <p>Each step gets a share of the remaining time. After SIGTERM, the next step runs even if one times out. A drain
+ * fails if the buckets cannot be migrated.
  *
- * <p>The server's thread runs the steps. Any thread may call {@link #progress} and {@link #hurry}.
+ * <p>The steps run on the server thread. Any thread may call {@link #progress} and {@link #hurry}.
  */
 final class GracefulLeave {
-    /** How long a drain takes at most to disconnect all clients. */
+    /** The longest period over which a drain spreads the client disconnects. */
     private static final long SPREAD_MILLIS_MAX = 30_000;
 
     /**
-     * How long it takes at most after SIGTERM. Docker kills the process after 10 s, and the node needs that time to record and move data. A client that is
-     * disconnected early loses nothing.
+     * The longest period over which client disconnects are spread after SIGTERM. Docker kills the process after 10 s,
+     * and the node needs that time to persist and migrate data. A client loses nothing by being disconnected early.
      */
     private static final long HURRIED_SPREAD_MILLIS_MAX = 2_000;
 
-    /** Disconnecting clients may take a quarter of the time that is left. */
+    /** Disconnecting clients may take a quarter of the remaining time. */
     private static final int SPREAD_SHARE = 4;
 
-    /** The time that is kept for the steps after the buckets have moved. */
+    /** The time reserved for the steps that follow the migration. */
     private static final long RESERVE_MILLIS = 6_000;
 
     private static final long POLL_MILLIS = 100;
 
-    /** How often a node that moves its data looks whether others still stay. */
+    /** The interval at which a migrating node checks that a target node remains. */
     private static final long HEIRS_MILLIS = 1_000;
 
     private static final String NO_HEIR = "there is no other node that could take the data";
@@ -66,19 +67,19 @@ final class GracefulLeave {
     private volatile int missing;
     private String reported = "";
 
-    /** @param log gets a line about each step, for the operator */
+    /** @param log receives a progress message for each step */
     GracefulLeave(Backend backend, IntSupplier connections, Consumer<String> log) {
         this.backend = backend;
         this.connections = connections;
         this.log = log;
     }
 
-    /** Whether the node may accept clients. Not after it has begun to disconnect them. */
+    /** Returns whether the node may accept clients. False once it has started to disconnect them. */
     boolean takesClients() {
         return !disconnected && state != State.DRAINED;
     }
 
-    /** The name of the state for operators. */
+    /** Returns the state name that the REST API shows. */
     String state() {
         return state.name().toLowerCase(Locale.ROOT);
     }
@@ -87,7 +88,7 @@ final class GracefulLeave {
         return state == State.DRAINED;
     }
 
-    /** Begins a drain that may take this time. Returns false if one runs or has ended. */
+    /** Starts a drain with the given timeout. Returns false if a drain is running or has completed. */
     synchronized boolean begin(Duration time) {
         if (state != State.SERVING && state != State.FAILED) {
             return false;
@@ -98,7 +99,7 @@ final class GracefulLeave {
         return true;
     }
 
-    /** Brings the deadline forward, so that all steps together take at most this time. */
+    /** Shortens the deadline, so that all remaining steps together take at most the given time. */
     void hurry(Duration time) {
         long sooner = System.nanoTime() + time.toNanos();
         if (state == State.SERVING || sooner - deadlineNanos < 0) {
@@ -122,10 +123,10 @@ final class GracefulLeave {
     }
 
     /**
-     * Drains the node. Returns false if that fails: then the node keeps its remaining buckets and serves them. If it fails because too few nodes would be
-     * left, the node also keeps its clients, and nothing has changed.
+     * Drains the node. Returns false on failure; the node then keeps serving its remaining buckets. If the drain fails
+     * because too few nodes would remain, the node also keeps its clients and nothing has changed.
      *
-     * @param begins runs before the clients are sent away
+     * @param begins runs before the clients are disconnected
      */
     boolean drain(Node node, @Nullable MqttListeners listeners, int nodesMin, Runnable begins)
             throws InterruptedException {
@@ -139,7 +140,7 @@ final class GracefulLeave {
         if (!problem.isEmpty()) {
             detail = problem;
             state = State.FAILED;
-            if (!problem.equals(reported)) { // a node that waits for others tries again and again
+            if (!problem.equals(reported)) { // log once, because a node that waits for others retries
                 LOG.warn("the drain has failed: {}", problem);
             }
             reported = problem;
@@ -167,14 +168,14 @@ final class GracefulLeave {
         return handOver.announce(nodesMin);
     }
 
-    /** Notes that the drain has ended. */
+    /** Records that the drain has completed. */
     void markDrained() {
         detail = "no client and no data depend on this node";
         state = State.DRAINED;
         LOG.info("drained; the process may end");
     }
 
-    /** Closes the listeners and disconnects all clients, not at once but over some time, so that other nodes are not flooded. */
+    /** Closes the listeners and disconnects all clients gradually, to avoid a reconnect storm on the other nodes. */
     void sendAway(Node node, @Nullable MqttListeners listeners) throws InterruptedException {
         if (disconnected) {
             return;
@@ -182,13 +183,13 @@ final class GracefulLeave {
         disconnected = true;
         PartitionDrain handOver = backend.handOver();
         if (state == State.SERVING && handOver != null) {
-            handOver.announce(); // nodes that stop together know of each other before they would move data
+            handOver.announce(); // so that nodes stopping together do not migrate data to each other
         }
         long spreadMax = state == State.DRAINING ? SPREAD_MILLIS_MAX : HURRIED_SPREAD_MILLIS_MAX;
         long spread = Math.min(spreadMax, millisLeft() / SPREAD_SHARE);
         beginStep("sends clients away; over at most " + spread + " ms");
         if (listeners != null) {
-            // Refuses new clients at once. Connected ones stay until the node disconnects them below.
+            // Refuses new clients immediately. Connected clients stay until they are disconnected below.
             var unused = listeners.close(Duration.ofMillis(spread + RESERVE_MILLIS));
         }
         CountDownLatch gone = new CountDownLatch(1);
@@ -198,11 +199,14 @@ final class GracefulLeave {
         }
     }
 
-    /** Moves all buckets to other nodes, and waits until these have confirmed them. Returns why that has failed, or the empty string. */
+    /**
+     * Migrates all buckets to other nodes and waits for their confirmation. Returns the reason for a failure, or the
+     * empty string on success.
+     */
     String moveData() throws InterruptedException {
         PartitionDrain handOver = backend.handOver();
         if (handOver == null) {
-            return ""; // without a cluster the data stays on this disk
+            return ""; // a standalone node keeps its data on disk
         }
         handOver.announce();
         if (handOver.heirs() == 0) {
@@ -218,7 +222,7 @@ final class GracefulLeave {
         return waitUntil(() -> handOver.behind().isEmpty()) ? "" : handOver.behind();
     }
 
-    /** Returns why the partitions have not moved, or the empty string. */
+    /** Waits for the migration. Returns the reason for a failure, or the empty string on success. */
     private String awaitMoved(PartitionDrain handOver) throws InterruptedException {
         long lookedMillis = millisLeft();
         while (!handOver.isWithoutData()) {
@@ -228,7 +232,7 @@ final class GracefulLeave {
             if (millisLeft() < RESERVE_MILLIS) {
                 return handOver.partitionsHere() + " partitions have not moved in time";
             }
-            // A drain has the time to wait for other nodes, and a node that is told to stop has not.
+            // A drain can wait for a target node to appear, but a shutdown cannot.
             if (state == State.SERVING && lookedMillis - millisLeft() > HEIRS_MILLIS) {
                 if (handOver.heirs() == 0) {
                     return NO_HEIR;

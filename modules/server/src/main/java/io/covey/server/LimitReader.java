@@ -14,7 +14,10 @@ import io.covey.wire.ConnectionGate;
 import java.util.List;
 import java.util.Locale;
 
-/** Reads from the configuration what sessions, connections, clients and buckets may take. A running node takes changes of the first three. */
+/**
+ * Reads the limits for sessions, connections, clients and buckets from the configuration. All but the bucket limits can
+ * be applied to a running node.
+ */
 final class LimitReader {
     private static final long MIB = 1 << 20;
 
@@ -101,7 +104,10 @@ final class LimitReader {
                 configuration.get(MqttKeys.CLIENT_TOO_FAST).toUpperCase(Locale.ROOT));
     }
 
-    /** What the broker refuses by itself; the wire holds clients to the same limits in other ways. */
+    /**
+     * Returns the rate limit for the action {@code refuse}, which the session enforces. The network layer enforces the
+     * other actions.
+     */
     private static SessionSettings.Rate refusedBeyond(Configuration configuration) {
         return tooFast(configuration) == ClientLimits.TooFast.REFUSE
                 ? new SessionSettings.Rate(
@@ -110,7 +116,7 @@ final class LimitReader {
                 : SessionSettings.Rate.UNLIMITED;
     }
 
-    /** The bound for output, which is in direct memory, beside what clients send. */
+    /** Returns the limit for buffered output, which shares direct memory with buffered input. */
     static long outputLimit(Configuration configuration) {
         long configured = configuration.get(MqttKeys.OUTPUT_BYTES);
         return configured > 0
@@ -148,12 +154,12 @@ final class LimitReader {
         return QueueOverflow.valueOf(name.replace('-', '_').toUpperCase(Locale.ROOT));
     }
 
-    /** The part of a cluster's limit that one partition may use, rounded up. A limit of 0 means no limit. */
+    /** Returns one partition's share of a cluster-wide limit, rounded up. A limit of 0 means no limit. */
     private static long share(long limit, int partitions, long unlimited) {
         return limit == 0 ? unlimited : (limit + partitions - 1) / partitions;
     }
 
-    /** The memory for all buckets of this node. */
+    /** Returns the memory limit for all buckets of this node. */
     static long bucketMemory(Configuration configuration) {
         long configured = configuration.get(MqttKeys.MEMORY_LIMIT);
         return configured > 0 ? configured : Runtime.getRuntime().maxMemory() / 2;

@@ -7,8 +7,8 @@ import java.net.UnknownHostException;
 import java.util.List;
 
 /**
- * Finds the addresses for a listener's host. For {@code localhost} these are 127.0.0.1 and ::1, whatever /etc/hosts says, since some clients try only one of
- * them. Without IPv6 it is 127.0.0.1 alone.
+ * Maps a configured host to the addresses to listen on. {@code localhost} always means both 127.0.0.1 and ::1,
+ * regardless of /etc/hosts, because some clients try only one of them. Without IPv6 it means 127.0.0.1.
  */
 final class ListenAddresses {
     static final String IPV4_LOOPBACK = "127.0.0.1";
@@ -18,7 +18,7 @@ final class ListenAddresses {
 
     private ListenAddresses() {}
 
-    /** The addresses to listen on. IPv6 addresses are in brackets. */
+    /** Returns the addresses to listen on. IPv6 addresses are in brackets. */
     static List<String> of(String host) {
         return of(host, HAS_IPV6);
     }
@@ -31,12 +31,12 @@ final class ListenAddresses {
         return hasIpv6 ? List.of(IPV4_LOOPBACK, IPV6_LOOPBACK) : List.of(IPV4_LOOPBACK);
     }
 
-    /** The address at which a program on this machine reaches a listener with this host. */
+    /** Returns the address that a local program uses to connect to a listener with this host. */
     static String reachedAt(String host) {
         return isAny(host) || isLocalhost(host) ? IPV4_LOOPBACK : host;
     }
 
-    /** Whether this host means all addresses of the machine. */
+    /** Returns whether the host is the wildcard address. */
     static boolean isAny(String host) {
         return host.equals("0.0.0.0") || host.equals("[::]");
     }
@@ -45,7 +45,7 @@ final class ListenAddresses {
         return host.equalsIgnoreCase("localhost");
     }
 
-    /** Whether IPv6 can be used. The kernel, the container's network or the options of the JVM may exclude it. */
+    /** Returns whether IPv6 is available. The kernel, the container network or a JVM option may disable it. */
     private static boolean hasIpv6() {
         try {
             return NetworkInterface.getByInetAddress(InetAddress.getByName(IPV6_LOOPBACK)) != null;

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The certificates of listeners with TLS: reads them at the start, and again while the node runs. */
+/** Loads the certificates of TLS listeners at startup, and reloads them while the node runs. */
 final class ListenerCertificates {
     private static final Logger LOG = LoggerFactory.getLogger(ListenerCertificates.class);
 
@@ -34,13 +34,13 @@ final class ListenerCertificates {
 
     private ListenerCertificates() {}
 
-    /** How a listener speaks TLS; null for one without TLS. */
+    /** Returns the TLS settings of a listener, or null if it does not use TLS. */
     static @Nullable TlsSettings of(Configuration configuration, Configuration.Listener listener) {
         String name = listener.name();
         String certificate = configuration.get(ListenerKeys.CERTIFICATE_FILE.named(name));
         String key = configuration.get(ListenerKeys.KEY_FILE.named(name));
         if (!SECURE_TYPES.contains(listener.type())) {
-            // Somebody who names a certificate expects TLS, and must not get a listener that anybody can read.
+            // An operator who configures a certificate expects TLS, and must not silently get a plaintext listener.
             for (Key<?> file : List.<Key<?>>of(ListenerKeys.CERTIFICATE_FILE, ListenerKeys.KEY_FILE, ListenerKeys.CERTIFICATES, ListenerKeys.CLIENT_CA_FILE, ListenerKeys.CRL_FILE)) {
 refuseWithoutTls(configuration, file.named(name), listener);
 }
@@ -64,7 +64,7 @@ refuseWithoutTls(configuration, file.named(name), listener);
                 () -> javaTls || (authorities != null && authorities.hasEdDsaOrP521Key()));
     }
 
-    /** What clients are named by their certificates; null if they name themselves. */
+    /** Returns how client certificates map to user names and client ids, or null if the values in CONNECT are used. */
     private static @Nullable CertificateIdentity identity(Configuration configuration, String name) {
         String named = configuration.get(ListenerKeys.CERTIFICATE_IDENTITY.named(name));
         if (named.equals("none")) {
@@ -88,7 +88,10 @@ refuseWithoutTls(configuration, file.named(name), listener);
                 part::of);
     }
 
-    /** What clients of a listener without TLS are named by certificates that its proxies have verified; null if they name themselves. */
+    /**
+     * Returns the identity mapping for certificates that a TLS-terminating proxy has verified, or null if the values in
+     * CONNECT are used.
+     */
     static @Nullable CertificateIdentity ofProxies(Configuration configuration, Configuration.Listener listener) {
         String name = listener.name();
         String named = configuration.get(ListenerKeys.CERTIFICATE_IDENTITY.named(name));
@@ -162,7 +165,7 @@ throw new ConfigurationException(key + ": '" + configuration.text(key) + "' (fro
         }
     }
 
-    /** The certificates of all listeners with TLS, by the listener's name. */
+    /** Returns the certificates of all TLS listeners by listener name. */
     private static Map<String, ServerCertificates> certificates(List<ListenerSettings> listeners) {
         Map<String, ServerCertificates> certificates = new LinkedHashMap<>();
         for (ListenerSettings listener : listeners) {
@@ -174,7 +177,7 @@ throw new ConfigurationException(key + ": '" + configuration.text(key) + "' (fro
         return certificates;
     }
 
-    /** Has the log warn of certificates that expire soon, or have expired. */
+    /** Logs a warning for each certificate that has expired or expires soon. */
     static void warn(List<ListenerSettings> listeners, CertificateExpiryLog log) {
         certificates(listeners).forEach((listener, certificates) -> {
             for (ServerCertificate each : certificates.each()) {
@@ -192,7 +195,7 @@ throw new ConfigurationException(key + ": '" + configuration.text(key) + "' (fro
         }
     }
 
-    /** Adds to the metrics when certificates and revocation lists expire. */
+    /** Registers the metrics for the expiry of certificates and revocation lists. */
     static void show(List<ListenerSettings> listeners, BrokerMetrics metrics) {
         certificates(listeners)
                 .forEach((listener, certificates) -> metrics.addCertificate(listener, certificates::expires));
@@ -217,7 +220,7 @@ throw new ConfigurationException(key + ": '" + configuration.text(key) + "' (fro
         return revision;
     }
 
-    /** Reads the files again, and uses those that have changed. Blocks on the disk. */
+    /** Reloads the certificate files that have changed. Blocks on disk I/O. */
     static void refresh(List<ListenerSettings> listeners) {
         certificates(listeners).values().forEach(ServerCertificates::refresh);
         for (ListenerSettings listener : listeners) {

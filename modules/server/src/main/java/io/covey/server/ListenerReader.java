@@ -14,9 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Reads from the configuration where clients reach the node, and refuses listeners that anybody could use without the operator's word. */
+/**
+ * Reads the listener settings from the configuration, and rejects listeners that would be open to the network by
+ * accident.
+ */
 final class ListenerReader {
-    /** What browsers send of a page's URL. It is null for a page from a file. */
+    /** The format of the Origin header. Browsers send "null" for a page loaded from a file. */
     private static final Pattern ORIGIN = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*://[^\\s/?#]+|null");
 
     /** A URL path without a query. */
@@ -24,7 +27,7 @@ final class ListenerReader {
 
     private ListenerReader() {}
 
-    /** All listeners that are turned on. */
+    /** Returns the settings of all enabled listeners. */
     static List<ListenerSettings> read(Configuration configuration) {
         ListenerSettings.Limits limits = ListenerSettings.Limits.DEFAULT.withPackets(
                 configuration.get(MqttKeys.MAX_PACKET_SIZE),
@@ -80,7 +83,9 @@ final class ListenerReader {
         return configuration.get(key);
     }
 
-    /** Refuses to listen for clients of other machines unless the operator has decided who may connect. */
+    /**
+     * Rejects a non-loopback listener unless authentication is configured or anonymous access is explicitly allowed.
+     */
     static void refuseUnprotected(Configuration configuration, List<ListenerSettings> listeners) {
         boolean anonymousByDefault = configuration.get(AuthKeys.ALLOW_ANONYMOUS)
                 && configuration.source(AuthKeys.ALLOW_ANONYMOUS).startsWith("default");

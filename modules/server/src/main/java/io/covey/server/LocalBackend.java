@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The backend of a node without a cluster: its buckets are in this process, and it opens no ports to other nodes. */
+/** The backend of a standalone node: all buckets are in this process, and no cluster ports are opened. */
 final class LocalBackend implements Backend {
     private static final Logger LOG = LoggerFactory.getLogger(LocalBackend.class);
     private static final int CLOSE_SECONDS_MAX = 5;
@@ -44,9 +44,10 @@ final class LocalBackend implements Backend {
     private volatile long incarnation;
 
     /**
-     * @param kept the buckets of a node without a disk, one for each partition. They have everything when this backend has stopped
-     * @param mayPause as for {@link #vertx}
-     * @param haltSwitch ends the node after a defect
+     * @param kept the buckets of an in-memory node, one per partition; they hold the full state after this backend
+     *     stops
+     * @param mayPause see {@link #vertx}
+     * @param haltSwitch stops the node after an internal error
      */
     LocalBackend(
             ServerSettings settings,
@@ -63,7 +64,7 @@ final class LocalBackend implements Backend {
         this.haltSwitch = haltSwitch;
     }
 
-    /** New buckets for a node without a disk. */
+    /** Creates empty buckets for an in-memory node. */
     static List<Bucket> emptyBuckets(ServerSettings settings) {
         return Stream.generate(() -> new Bucket(settings.buckets()))
                 .limit(settings.partitions())
@@ -71,9 +72,9 @@ final class LocalBackend implements Backend {
     }
 
     /**
-     * A Vert.x instance that makes no files and does not keep the JVM alive.
+     * Creates a Vert.x instance that writes no files and does not keep the JVM alive.
      *
-     * @param mayPause whether the program may stand still, as at a breakpoint. Then Vert.x does not warn of loops that do not go on
+     * @param mayPause whether the JVM may be paused, for example at a breakpoint; disables the blocked-thread warnings
      */
     static Vertx vertx(int eventLoops, int workers, boolean mayPause) {
         long executeNanosMax = mayPause ? Long.MAX_VALUE : VertxOptions.DEFAULT_MAX_EVENT_LOOP_EXECUTE_TIME;
@@ -87,7 +88,7 @@ final class LocalBackend implements Backend {
                         new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false)));
     }
 
-    /** Closes a Vert.x instance, and waits for it. */
+    /** Closes a Vert.x instance and waits until it is closed. */
     static void close(Vertx vertx) {
         try {
             vertx.close().toCompletionStage().toCompletableFuture().get(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
@@ -184,7 +185,7 @@ final class LocalBackend implements Backend {
 
     @Override
     public int underReplicatedPartitions() {
-        return 0; // a node without a cluster has no backups
+        return 0; // a standalone node has no backups
     }
 
     @Override

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Opens the management port, and reads its users and its certificate again when they change. */
+/** Opens the management port, and reloads its users and certificate when they change. */
 final class ManagementPort {
     private static final Logger LOG = LoggerFactory.getLogger(ManagementPort.class);
 
@@ -50,8 +50,8 @@ final class ManagementPort {
     private volatile int port;
 
     /**
-     * @param vertx the event loop of the port
-     * @param passwords what the node's log-in remembers
+     * @param vertx the Vert.x instance that serves the port
+     * @param passwords the node's cache of verified passwords
      */
     ManagementPort(Vertx vertx, ServerSettings settings, BrokerMetrics metrics, VerifiedPasswordCache passwords) {
         this.passwords = passwords;
@@ -61,12 +61,12 @@ final class ManagementPort {
         this.localToken = new LocalToken(settings.configuration());
     }
 
-    /** Shows and changes the node's settings here. To be called before {@link #open}. */
+    /** Enables the routes that show and change settings. Call it before {@link #open}. */
     void changeBy(RunningSettings changed) {
         changeable = changed;
     }
 
-    /** @param connectionsMax how many connections the port takes at a time */
+    /** @param connectionsMax the maximum number of concurrent connections */
     Future<ManagementServer> open(
             int connectionsMax,
             Health health,
@@ -183,12 +183,12 @@ final class ManagementPort {
         return ListenAddresses.of(settings.configuration().get(ManagementKeys.HOST));
     }
 
-    /** The first address of the port, once it is open. */
+    /** Returns the first address of the port. Valid once the port is open. */
     String address() {
         return hosts().get(0) + ":" + port;
     }
 
-    /** Reads the users at once, if their files have changed. Blocks on the disk. */
+    /** Reloads the user and token files immediately if they have changed. Blocks on disk I/O. */
     void refresh() {
         ManagementUsers opened = users;
         if (opened != null) {

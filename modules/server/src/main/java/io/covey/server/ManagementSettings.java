@@ -21,15 +21,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may use the management port from other machines.
+ * The authentication and TLS settings of the management port.
  *
- * @param usersFile users and the hashes of their passwords, or null
- * @param operators the users who may change something
- * @param tokensFile tokens of programs, or null
- * @param metricsOpen whether metrics need no credentials
+ * @param usersFile the password file, or null
+ * @param operators the users with write access
+ * @param tokensFile the API token file, or null
+ * @param metricsOpen whether the metrics can be read without credentials
  * @param localTrust whether requests from this host need credentials
- * @param hosts names of this machine
- * @param certificate what the port shows, or null if it speaks HTTP
+ * @param hosts the accepted host names of this machine
+ * @param certificate the server certificate, or null for plain HTTP
  */
 record ManagementSettings(
         @Nullable Path usersFile,
@@ -72,7 +72,7 @@ record ManagementSettings(
                 : LocalTrust.TRUSTED;
     }
 
-    /** The name that this machine gives itself, where the system tells it without a look-up over the network. */
+    /** Returns this machine's host name if it is available without a DNS lookup; otherwise an empty set. */
     private static Set<String> hostName() {
         try {
             return Set.of(Files.readString(HOST_NAME).strip().toLowerCase(Locale.ROOT));
@@ -85,14 +85,14 @@ record ManagementSettings(
         return new ManagementAccess(users, hosts, metricsOpen, localTrust, certificate);
     }
 
-    /** Reads the certificate again if it has changed. Blocks on the disk. */
+    /** Reloads the certificate if it has changed. Blocks on disk I/O. */
     void refreshCertificate() {
         if (certificate != null) {
             certificate.refresh();
         }
     }
 
-    /** Adds to the metrics when the certificate expires. */
+    /** Registers the metric for the certificate's expiry. */
     void show(BrokerMetrics metrics) {
         ServerCertificate shown = certificate;
         if (shown != null) {
@@ -100,7 +100,7 @@ record ManagementSettings(
         }
     }
 
-    /** Has the log warn of a certificate that expires soon, or has expired. */
+    /** Logs a warning if the certificate has expired or expires soon. */
     void warn(CertificateExpiryLog log) {
         if (certificate != null) {
             log.look(
@@ -111,7 +111,7 @@ record ManagementSettings(
         }
     }
 
-    /** What other machines may ask for, for the log. */
+    /** Describes what remote clients can access, for the log. */
     String open(Operators users) {
         String withoutCredentials = metricsOpen ? "health and metrics" : "health";
         return users.areNamed()
@@ -119,7 +119,7 @@ record ManagementSettings(
                 : withoutCredentials + " only, until management.users-file or management.tokens-file is set";
     }
 
-    /** Reads the files, to find mistakes. */
+    /** Validates the user and token files. */
     void check(Configuration configuration) {
         try {
             if (usersFile != null) {

@@ -15,12 +15,15 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The users and tokens of the management port, from their files. Passwords are compared by a thread of their own, as those of clients are. */
+/**
+ * Authenticates users and API tokens on the management port. As for MQTT clients, passwords are verified on a separate
+ * thread.
+ */
 final class ManagementUsers implements Operators {
-    /** How often the files are compared with what is in use. */
+    /** The interval at which the files are checked for changes. */
     static final long LOOK_MILLIS = 2_000;
 
-    /** How many passwords may wait to be compared. */
+    /** The maximum number of pending password verifications. */
     private static final int WAITING_MAX = 16;
 
     private final @Nullable AuthenticatorChain users;
@@ -39,7 +42,7 @@ final class ManagementUsers implements Operators {
         this.tokens = tokens;
     }
 
-    /** Reads the files, in which {@link ManagementSettings#check} has found no mistake. */
+    /** Loads the files, which {@link ManagementSettings#check} has already validated. */
     static ManagementUsers open(ManagementSettings settings, LocalToken localToken) {
         try {
             return new ManagementUsers(
@@ -95,7 +98,7 @@ final class ManagementUsers implements Operators {
         };
     }
 
-    /** Reads the files again if they have changed. Blocks on the disk. */
+    /** Reloads the files if they have changed. Blocks on disk I/O. */
     void refresh() {
         if (users != null) {
             users.refresh();

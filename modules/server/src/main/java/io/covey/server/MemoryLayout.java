@@ -4,39 +4,39 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.ManagementFactory;
 
 /**
- * How a node divides its memory.
+ * The memory budget of a node.
  *
- * @param allMib the memory of the machine or of the node's container; 0: unknown
- * @param heapMib the heap at most
- * @param buffersMib the buffers of the network at most
- * @param storedMib sessions and messages at most, which are in the heap
+ * @param allMib the memory of the machine or container, or 0 if unknown
+ * @param heapMib the maximum heap size
+ * @param buffersMib the maximum direct memory, which holds the network buffers
+ * @param storedMib the limit for sessions and messages, which are part of the heap
  */
 record MemoryLayout(long allMib, long heapMib, long buffersMib, long storedMib) {
-    /** What a node needs beside heap and buffers with 1,000 clients: the program itself, threads, and files that it reads again and again. */
+    /** The memory needed outside the heap and buffers with 1,000 clients: code, threads and frequently read files. */
     private static final long REST_MIB = 80;
 
-    /** The least in which a node serves 1,000 clients that use what they may. */
+    /** The minimum memory in which a node serves 1,000 clients that use their full limits. */
     private static final long ENOUGH_MIB = 256;
 
-    /** Below this, some clients more or a larger message end the node. */
+    /** Below this, a few more clients or one large message can run the node out of memory. */
     private static final long TOO_LITTLE_MIB = 192;
 
     static MemoryLayout of(ServerSettings settings) {
         return new MemoryLayout(
-                Long.getLong("covey.memory", 0), // bin/covey reads it from the control groups
+                Long.getLong("covey.memory", 0), // bin/covey reads the value from the cgroup limits
                 Runtime.getRuntime().maxMemory() >> 20,
                 buffersBytesMax() >> 20,
                 settings.bucketMemoryBytes() >> 20);
     }
 
-    /** How much memory this JVM gives for buffers of the network. */
+    /** Returns the JVM's direct memory limit, which bounds the network buffers. */
     static long buffersBytesMax() {
         HotSpotDiagnosticMXBean options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         long given = Long.parseLong(options.getVMOption("MaxDirectMemorySize").getValue());
-        return given > 0 ? given : Runtime.getRuntime().maxMemory(); // what the JVM does without the option
+        return given > 0 ? given : Runtime.getRuntime().maxMemory(); // the JVM's default without the option
     }
 
-    /** For operators, with what changes each part. */
+    /** Describes the budget for the log, with the setting that controls each part. */
     String sentence() {
         String heap = heapMib + " MiB heap (COVEY_JAVA_OPTS=-Xmx), in it up to " + storedMib
                 + " MiB of sessions and messages (mqtt.memory-limit); " + buffersMib
@@ -51,7 +51,7 @@ record MemoryLayout(long allMib, long heapMib, long buffersMib, long storedMib) 
         return allMib - heapMib - buffersMib;
     }
 
-    /** What is wrong with the division; empty where nothing is. */
+    /** Returns a warning if the budget is unsafe, or else the empty string. */
     String warning() {
         if (allMib > 0 && allMib < TOO_LITTLE_MIB) {
             return allMib + " MiB of memory are too little: under load the system may end this node at any time. "

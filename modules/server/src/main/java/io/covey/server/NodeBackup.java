@@ -4,7 +4,7 @@ import io.covey.management.BackupRoutes;
 import io.covey.storage.BackupFile;
 import org.jspecify.annotations.Nullable;
 
-/** Makes a backup of the cluster while it runs, bucket by bucket. */
+/** Supplies the content of an online backup, one bucket at a time. */
 final class NodeBackup implements BackupRoutes.Source {
     private final int partitions;
     private final Backend backend;
@@ -32,7 +32,7 @@ final class NodeBackup implements BackupRoutes.Source {
             return backend.backupOf(partition);
         } catch (RuntimeException failure) {
             if (running.isStopping()) {
-                return null; // the buckets leave this node just now
+                return null; // the buckets are migrating off this node
             }
             throw failure;
         }

@@ -27,11 +27,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The bridges of a node: puts them together with its event loops and metrics, and lets them follow the configuration. From any thread. */
+/**
+ * Connects the bridges to the node's event loops and metrics, and applies configuration changes to them. Thread-safe.
+ */
 final class NodeBridges {
     private static final Logger LOG = LoggerFactory.getLogger(NodeBridges.class);
 
-    /** Stands before a bridge's name in the place of a listener's name, which has no dot. */
+    /**
+     * Prefixes the bridge name in the metric's listener label. Listener names contain no dot, so they cannot collide.
+     */
     private static final String CERTIFICATE_LABEL = "bridges.";
 
     /** Long enough for another node to take over a bridge whose first node is not serving. */
@@ -54,7 +58,7 @@ final class NodeBridges {
         showCertificates(List.of(), present);
     }
 
-    /** @param timers looks regularly which bridges this node has to run */
+    /** @param timers runs the periodic check of which bridges this node is responsible for */
     static NodeBridges open(
             ServerSettings settings, Backend backend, VertxEventLoops deployed, BrokerMetrics metrics, Vertx timers) {
         List<EventLoop> loops = deployed.loops();
@@ -68,7 +72,10 @@ final class NodeBridges {
         return new NodeBridges(settings, backend, bridges, metrics);
     }
 
-    /** Reads passwords and certificates again, for the next connections, and has the log warn of certificates that expire. Blocks on the disk. */
+    /**
+     * Reloads passwords and certificates for future connections, and warns about expiring certificates. Blocks on disk
+     * I/O.
+     */
     void refresh(CertificateExpiryLog log) {
         bridges.refresh();
         for (BridgeSettings bridge : present) {
@@ -93,7 +100,7 @@ final class NodeBridges {
      */
     void serve(Node incarnation) throws InterruptedException {
         synchronized (this) {
-            use(configuration); // its client ids are not complete before the node serves
+            use(configuration); // default client ids need the cluster's random id, which is known only now
             bridges.serve(incarnation);
         }
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(SUBSCRIBE_SECONDS_MAX);
@@ -110,15 +117,15 @@ final class NodeBridges {
         }
     }
 
-    /** The node serves no clients any more. */
+    /** Suspends the bridges, because the node has stopped serving clients. */
     void rest() {
         bridges.rest();
     }
 
     /**
-     * Uses the bridges of a configuration that was read again. Those whose settings are the same go on. May block.
+     * Applies the bridge settings of a reloaded configuration. Unchanged bridges keep running. May block.
      *
-     * @throws io.covey.config.ConfigurationException for the first mistake; then all bridges go on
+     * @throws io.covey.config.ConfigurationException if a setting is invalid; no bridge is changed then
      */
     synchronized void follow(Configuration now) {
         BridgeChanges changes = use(now);
@@ -128,13 +135,16 @@ final class NodeBridges {
         }
     }
 
-    /** Always met: a node whose bridge is not connected serves its clients all the same. */
+    /**
+     * Returns an informational health condition. It is always met, because a disconnected bridge does not affect
+     * clients.
+     */
     Health.Condition condition() {
         String states = bridges.states();
         return new Health.Condition("bridges", true, states.isEmpty() ? "none" : states);
     }
 
-    /** The bridges as the management interface shows them. */
+    /** Returns the status of all bridges for the REST API. */
     List<BridgeStatus> list() {
         List<BridgeStatus> list = new ArrayList<>();
         bridges.statesByBridge().forEach((bridge, state) -> list.add(status(bridge, state)));
@@ -168,7 +178,7 @@ final class NodeBridges {
         return changes;
     }
 
-    /** Shows in the metrics when the certificates of these bridges expire, and no longer those of the bridges before. */
+    /** Replaces the certificate expiry metrics of the previous bridges with those of the current ones. */
     private void showCertificates(List<BridgeSettings> before, List<BridgeSettings> now) {
         before.forEach(bridge -> metrics.removeCertificate(CERTIFICATE_LABEL + bridge.name()));
         for (BridgeSettings bridge : now) {

@@ -6,7 +6,10 @@ import io.covey.observability.Health;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Tells operators and balancers whether the node lives, and which conditions it does not meet yet. The server's thread reports to it; any thread may ask. */
+/**
+ * Tracks the liveness and readiness conditions of the node for operators and load balancers. Updated by the server
+ * thread; readable from any thread.
+ */
 final class NodeHealth implements Health {
     private static final String NOT_JOINED = "not joined yet";
 
@@ -28,7 +31,7 @@ final class NodeHealth implements Health {
         this.readinessProbe = readinessProbe;
     }
 
-    /** The event loops run from now on. */
+    /** Records that the event loops have started. */
     void loopsRun(List<EventLoop> ofShards) {
         loops = ofShards;
     }
@@ -41,12 +44,12 @@ final class NodeHealth implements Health {
         bridges = ofNode;
     }
 
-    /** An incarnation begins, and has no replicas yet. */
+    /** Records that a new incarnation has started and has no replicas yet. */
     void joins() {
         replicasBehind = NOT_JOINED;
     }
 
-    /** Takes what is missing until the node has its replicas, or the empty string. */
+    /** Records which replicas are still missing. The empty string means none. */
     void replicasBehind(String missing) {
         replicasBehind = missing;
     }
@@ -55,7 +58,7 @@ final class NodeHealth implements Health {
         return replicasBehind.isEmpty();
     }
 
-    /** Clients can connect from now on, or cannot any more. */
+    /** Records whether the listeners are open. */
     void listening(boolean now) {
         listening = now;
         if (now) {
@@ -63,7 +66,7 @@ final class NodeHealth implements Health {
         }
     }
 
-    /** Whether this node has the right to serve clients. */
+    /** Returns whether this node holds its lease, which it needs to serve clients. */
     boolean isLeased() {
         Node current = running.node();
         return current != null && current.state().holdsLease(System.nanoTime() / 1_000_000);
@@ -107,7 +110,10 @@ final class NodeHealth implements Health {
                 opened == null ? new Condition("bridges", true, "not begun yet") : opened.condition());
     }
 
-    /** A node with a full disk stays ready: it still delivers messages, and clients would not publish elsewhere with more success. */
+    /**
+     * Describes the storage state. A full disk leaves the node ready: it still delivers messages, and publishes would
+     * fail on other nodes too.
+     */
     private static String storage(@Nullable Node current) {
         return current != null && current.state().storageFull()
                 ? "all buckets are there; the disk of a node is full: messages of QoS 1 and 2 are refused"
@@ -116,7 +122,7 @@ final class NodeHealth implements Health {
 
     private Condition runningCondition() {
         boolean stopping = running.isStopping();
-        boolean draining = !gracefulLeave.takesClients(); // a node that refused to be drained serves on
+        boolean draining = !gracefulLeave.takesClients(); // a node that rejected a drain keeps serving
         return new Condition(
                 "running",
                 !stopping && !draining,

@@ -15,7 +15,7 @@ import io.vertx.core.Vertx;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
-/** Shows what the node does in figures: to Prometheus as metrics, and to clients as messages below $SYS. */
+/** Exposes the node's statistics as Prometheus metrics and as messages under $SYS. */
 final class NodeStatistics {
     private final ServerSettings settings;
     private final BrokerMetrics metrics;
@@ -44,12 +44,12 @@ final class NodeStatistics {
         publishSeconds = settings.configuration().seconds(MqttKeys.SYS_TOPICS_INTERVAL);
     }
 
-    /** The time since the node began to start. */
+    /** Returns the time since startup began. */
     long uptimeMillis() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos);
     }
 
-    /** Adds the values of this process to the metrics. */
+    /** Registers the process-wide metrics. */
     void show(Health health, ReadinessProbe readinessProbe) {
         metrics.addBuckets(load::owned, this::oldestQueuedSeconds, load::bytes, load.bytesMax());
         metrics.addListeners(gate::halfOpen, gate::outputBytes);
@@ -64,7 +64,7 @@ final class NodeStatistics {
         metrics.lookUpSessionsIn(running);
     }
 
-    /** Adds the traffic of the event loops to the metrics. */
+    /** Registers the traffic and lag metrics of the event loops. */
     void show(VertxEventLoops deployed) {
         for (int shard = 0; shard < settings.shards(); shard++) {
             LoopTraffic traffic = deployed.traffic(shard);
@@ -74,14 +74,14 @@ final class NodeStatistics {
         }
     }
 
-    /** Publishes the messages below $SYS from now on, if the operator wants them. */
+    /** Starts publishing the $SYS messages periodically, if they are enabled. */
     void publishFromNowOn(Vertx vertx) {
         if (publishSeconds > 0) {
             vertx.setPeriodic(TimeUnit.SECONDS.toMillis(publishSeconds), timer -> publish());
         }
     }
 
-    /** Publishes the messages below $SYS, after the members have exchanged their figures. */
+    /** Exchanges statistics with the other nodes, then publishes the $SYS messages. */
     void publish() {
         Node current = running.node();
         if (publishSeconds > 0 && current != null && !running.isStopping()) {

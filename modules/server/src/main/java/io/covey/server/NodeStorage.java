@@ -25,11 +25,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The disk of this process. It is opened before the cluster or the listeners start, so that an unusable directory ends the start early. */
+/**
+ * The node's data directory and journal. Opened before the cluster and the listeners start, so that an unusable
+ * directory fails the startup early.
+ */
 final class NodeStorage implements StorageEvents, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeStorage.class);
 
-    /** The exit status of the process, the same as after other fatal errors. */
+    /** The exit status after a disk failure. Other fatal errors use the same value. */
     private static final int DISK_FAILED = 70;
 
     private final ServerSettings settings;
@@ -71,7 +74,10 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
                         .count());
     }
 
-    /** Logs what the directory has. So the operator notices a wrong path or a missing volume, which would look like lost data. */
+    /**
+     * Logs a summary of the recovered data, so that an operator notices a wrong path or a missing volume, which would
+     * look like data loss.
+     */
     private void logContents(Path path) {
         BucketStatistics held = BucketStatistics.NONE;
         for (RecoveredReplica copy : copies) {
@@ -87,7 +93,7 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
                 held.retained().messages());
     }
 
-    /** Sets the time of this process, before any part uses it. */
+    /** Initializes the process clock from the recovered data, before any component uses it. */
     private void beginTime() {
         long storedMillis = copies.stream()
                 .map(RecoveredReplica::bucket)
@@ -98,7 +104,7 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
                 .set(ClockSkewMonitor.startMillis(System.currentTimeMillis(), directory.clockAhead(), storedMillis));
     }
 
-    /** Writes to the disk how far this machine's clock is ahead of the cluster's time, if that has changed much. */
+    /** Persists how far the system clock is ahead of the cluster clock, if that has changed significantly. */
     void recordClockAhead(long millis) {
         try {
             if (Math.abs(millis - directory.clockAhead()) >= ClockSkewMonitor.OFF_MILLIS) {
@@ -109,7 +115,7 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
         }
     }
 
-    /** The random name of the data. A node without a cluster, where nothing else needs one, draws and writes it here. */
+    /** Returns the random id of the stored data. A standalone node generates and persists it on first use. */
     synchronized String formation() {
         if (settings.cluster() == null && directory.formation().isEmpty()) {
             directory.recordFormation(UUID.randomUUID().toString());
@@ -118,9 +124,9 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
     }
 
     /**
-     * Opens the configured directory. Returns null if buckets are in memory only.
+     * Opens the configured directory. Returns null if buckets are kept in memory only.
      *
-     * @param startStep gets the present step as a text for the operator, on any thread
+     * @param startStep receives a description of the current startup step, on any thread
      */
     static @Nullable NodeStorage open(ServerSettings settings, BrokerMetrics metrics, Consumer<String> startStep) {
         StorageSettings storage = settings.storage();
@@ -132,8 +138,8 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
     }
 
     /**
-     * The buckets of a node without a cluster. There is no other copy, so a damaged bucket prevents the start, unless the operator has set
-     * {@code storage.recovery=salvage}.
+     * Returns the recovered buckets of a standalone node. There is no other replica, so a corrupt bucket fails the
+     * startup unless {@code storage.recovery=salvage} is set.
      */
     List<Bucket> buckets() {
         List<Bucket> buckets = new ArrayList<>();
@@ -156,13 +162,16 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
         return buckets;
     }
 
-    /** The storage of a node in a cluster. The cluster decides what to do about damaged buckets, since other nodes may have intact copies. */
+    /**
+     * Returns the storage of a clustered node. The cluster decides how to handle corrupt buckets, because other nodes
+     * may have intact replicas.
+     */
     ClusterStorage clusterStorage() {
         return new ClusterStorage(
                 directory, journal, copies, storage.durability(), recoveryMembers(settings), salvages(settings));
     }
 
-    /** The storage of a node in a cluster that writes nothing to disk. */
+    /** Returns the storage of a clustered node that writes nothing to disk. */
     static ClusterStorage inMemory(ServerSettings settings) {
         return ClusterStorage.inMemory(recoveryMembers(settings), salvages(settings));
     }
@@ -175,17 +184,17 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
         return settings.configuration().get(StorageKeys.RECOVERY).equals("salvage");
     }
 
-    /** Adds whether the start still waits for buckets to the metrics. */
+    /** Registers the metric that shows whether startup is still waiting for buckets. */
     void watchRecovery(BooleanSupplier waits) {
         metrics.watchRecovery(waits);
     }
 
-    /** Adds how many partitions have no bucket to the metrics. */
+    /** Registers the metric for the number of partitions whose bucket is lost. */
     void watchLost(IntSupplier partitions) {
         metrics.watchLost(partitions);
     }
 
-    /** Sets who learns whether the disk is full: at once, and at each change. */
+    /** Registers the listener for the disk-full state. It is called immediately, and again on every change. */
     synchronized void listenForFull(Consumer<Boolean> told) {
         onFull = told;
         told.accept(full);
@@ -229,7 +238,7 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
         metrics.renewing(now);
     }
 
-    /** Why this node acknowledges nothing at the moment, for the operator, or the empty string. Any thread may ask. */
+    /** Returns why this node currently acknowledges nothing, or the empty string. Thread-safe. */
     String trouble() {
         return renewing
                 ? "a sync of the disk has failed: nothing is acknowledged until all buckets are written anew"

@@ -9,7 +9,7 @@ import io.covey.config.ConfigurationException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds ports that two keys of the configuration claim for the same address. */
+/** Detects configuration keys that use the same port on the same address. */
 final class PortConflicts {
     private PortConflicts() {}
 
@@ -22,7 +22,7 @@ final class PortConflicts {
         }
     }
 
-    /** Refuses the first port that two keys claim. */
+    /** Throws a configuration error for the first port that two keys use. */
     static void refuse(Configuration configuration) {
         List<Taken> ports = new ArrayList<>();
         for (Configuration.Listener listener : configuration.listeners()) {

@@ -8,11 +8,11 @@ import io.covey.config.ConfigurationException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The proxies from which a listener accepts the PROXY protocol. */
+/** Reads the addresses from which a listener accepts the PROXY protocol. */
 final class ProxyAddresses {
     private ProxyAddresses() {}
 
-    /** Empty for a listener to which clients connect without the PROXY protocol. */
+    /** Returns the trusted proxy addresses, or an empty list if the listener does not use the PROXY protocol. */
     static List<AddressRange> of(Configuration configuration, Configuration.Listener listener) {
         String name = listener.name();
 Key<List<String>> key = ListenerKeys.PROXY_ADDRESSES.named(name);
@@ -30,7 +30,7 @@ Key<List<String>> key = ListenerKeys.PROXY_ADDRESSES.named(name);
             return List.of();
         }
         if (ranges.isEmpty()) {
-            // Anybody could tell any address.
+            // Without a list of trusted proxies, any client could spoof its address.
             throw new ConfigurationException(key + ": missing while " + ListenerKeys.PROXY_PROTOCOL.named(name) + " is true (from "
                     + configuration.source(ListenerKeys.PROXY_PROTOCOL.named(name))
                     + "); it takes the addresses of the proxies, such as 10.0.0.7 or 10.0.0.0/8, separated by commas");

@@ -14,31 +14,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks whether this node answers clients [ready means served]. Every few seconds it connects and publishes to itself, each time at another event loop and
- * for another partition.
+ * Checks that this node really serves clients [ready means served]. Every few seconds it connects and publishes to
+ * itself, rotating through the event loops and partitions.
  *
- * <p>The node stays ready as long as some tests are answered. If a single partition does not answer, its clients wait at every node. If all nodes called
- * themselves not ready because of that, the other clients would lose service too.
+ * <p>The node stays ready as long as some probes succeed. An unresponsive partition affects its clients on every node;
+ * if all nodes became unready for that reason, the other clients would lose service too.
  */
 final class ReadinessProbe {
-    /** How often {@link #look} must be called. */
+    /** The interval at which {@link #look} must be called. */
     static final long LOOK_MILLIS = 1_000;
 
     /**
-     * After this time without any answer the node is not ready. Shorter waits are normal: when another node fails, clients that depend on it are served again
-     * within 20 s.
+     * The node becomes unready after this long without a successful probe. Shorter gaps are normal, because failover
+     * from another node takes up to 20 s.
      */
     static final int PATIENCE_SECONDS = 30;
 
     private static final long ASK_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** The time between two tests while an answer is missing. */
+    /** The interval between probes while one is outstanding. */
     private static final long ASK_SOON_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** How many tests may wait for an answer at a time. One more gives up the oldest. */
+    /** The maximum number of outstanding probes. Starting another one cancels the oldest. */
     private static final int OPEN_MAX = 3;
 
-    /** Of the time between two looks, only so much counts: a process that was paused could not answer. */
+    /** Caps the time counted between two polls, because a paused process had no chance to respond. */
     private static final long COUNTED_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
     private static final Logger LOG = LoggerFactory.getLogger(ReadinessProbe.class);
@@ -57,12 +57,12 @@ final class ReadinessProbe {
         this.nanos = nanos;
     }
 
-    /** Begins to test this incarnation of the node, or stops testing if it is null. Any thread may call this and the other methods. */
+    /** Starts probing this incarnation of the node, or stops probing if it is null. All methods are thread-safe. */
     void ask(@Nullable Node incarnation) {
         askBy(incarnation == null ? null : incarnation::test);
     }
 
-    /** @param test begins the test with the given number */
+    /** @param test starts the probe with the given sequence number */
     synchronized void askBy(@Nullable LongFunction<SelfTest> test) {
         open.forEach(SelfTest::giveUp);
         open.clear();
@@ -74,7 +74,7 @@ final class ReadinessProbe {
         look();
     }
 
-    /** Looks for answers, and begins a new test when it is time. */
+    /** Collects completed probes, and starts a new one when it is due. */
     synchronized void look() {
         LongFunction<SelfTest> asked = node;
         if (asked == null) {
@@ -124,17 +124,17 @@ final class ReadinessProbe {
         return open.stream().map(SelfTest::toString).collect(Collectors.joining(", "));
     }
 
-    /** Whether the present incarnation has answered any test. */
+    /** Returns whether any probe of the current incarnation has succeeded. */
     synchronized boolean hasAnswered() {
         return answered;
     }
 
-    /** For how long no test has been answered. */
+    /** Returns how long probes have been outstanding without any success. */
     synchronized double silentSeconds() {
         return silentNanos / 1e9;
     }
 
-    /** The condition of readiness, with the tests that have no answer. */
+    /** Returns the readiness condition, which lists the outstanding probes. */
     synchronized Health.Condition condition() {
         boolean met = answered && silentSeconds() < PATIENCE_SECONDS;
         String detail = node == null

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes what a running node takes changes of: after SIGHUP, which {@code systemctl reload} and log rotation send, and by the management port. Other changes
- * in the configuration need a restart; a log line names them.
+ * Applies reloadable settings to a running node, on SIGHUP (sent by {@code systemctl reload} and log rotation) or
+ * through the management port. Changes to other keys need a restart, and are listed in a log message.
  */
 final class Reload implements Runnable, RunningSettings {
     private static final Logger LOG = LoggerFactory.getLogger(Reload.class);
@@ -37,35 +37,35 @@ final class Reload implements Runnable, RunningSettings {
     /** The file that the node authenticates against, even if the configuration names another one by now. */
     private final String passwordFile;
 
-    /** The access rules that are in force, and all else with which the node has started. */
+    /** The active value of each key: the startup value, except for the ACL keys, which a reload updates. */
     private final Map<String, String> started = new HashMap<>();
 
-    /** What operators have changed by the management port. */
+    /** The runtime overrides that were set through the management port. */
     private Map<String, String> changes = Map.of();
 
     private volatile Configuration inForce;
 
-    /** The node whose settings change. */
+    /** The node to which changed settings are applied. */
     interface Target {
-        /** Reads the users again. */
+        /** Reloads the user files. */
         void readUsersAgain();
 
         /** Throws a {@link ConfigurationException} if a file with users, keys or tokens is invalid. */
         void checkUsers();
 
-        /** Uses the bridges of a configuration, or throws a {@link ConfigurationException}. */
+        /** Applies the bridge settings, or throws a {@link ConfigurationException}. */
         void follow(Configuration now);
 
-        /** Uses the access rules of a configuration, or throws a {@link ConfigurationException}. */
+        /** Applies the ACL rules, or throws a {@link ConfigurationException}. */
         void changeRules(Configuration now);
 
-        /** Uses the limits of a configuration for connections that begin from now on. */
+        /** Applies the limits to new connections. */
         void changeLimits(Configuration now);
     }
 
     /**
-     * @param source reads the configuration again, with these values stronger than all others
-     * @param started the configuration with which the node has started
+     * @param source loads the configuration again, with the given overrides on top
+     * @param started the configuration that the node started with
      */
     Reload(Function<Map<String, String>, Configuration> source, Target target, Configuration started) {
         this.source = source;
@@ -89,7 +89,7 @@ final class Reload implements Runnable, RunningSettings {
         try {
             reload();
         } catch (ConfigurationException invalid) {
-            LOG.debug("reload after SIGHUP failed", invalid); // reload has logged the warning
+            LOG.debug("reload after SIGHUP failed", invalid); // reload() has already logged a warning
         }
     }
 
@@ -139,7 +139,7 @@ final class Reload implements Runnable, RunningSettings {
         }
     }
 
-    /** Uses everything but the bridges. The access rules come last, since they alone may have a mistake. */
+    /** Applies everything except the bridges. The ACL rules come last, because only they can fail. */
     private void use(Configuration now, boolean rereadRules) {
         setLevel(now);
         target.changeLimits(now);

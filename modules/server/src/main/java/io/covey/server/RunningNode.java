@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes requests of operators and Prometheus to the present incarnation of the node. Any thread may use it. */
+/** Forwards management and metrics requests to the current incarnation of the node. Thread-safe. */
 final class RunningNode implements Sessions, RunningBroker, TraceSource {
     private static final String NOT_SERVING = "this node does not serve at the moment";
     private static final Logger LOG = LoggerFactory.getLogger(RunningNode.class);
@@ -36,8 +36,8 @@ final class RunningNode implements Sessions, RunningBroker, TraceSource {
     private volatile boolean stopping;
 
     /**
-     * @param buckets takes who hears what becomes of messages in this node's buckets
-     * @param clusterMillis the cluster's time
+     * @param buckets installs the observer of message events in this node's buckets
+     * @param clusterMillis the cluster clock
      */
     RunningNode(int minimumMembers, Consumer<@Nullable QueueObserver> buckets, LongSupplier clusterMillis) {
         this.minimumMembers = minimumMembers;
@@ -78,12 +78,15 @@ final class RunningNode implements Sessions, RunningBroker, TraceSource {
         return clusterMillis.getAsLong();
     }
 
-    /** Answers questions of operators from here, in this incarnation of the node and all later ones. To be called before the first. */
+    /** Sets the RPC handler for all incarnations of the node. Call it before the first incarnation starts. */
     void answerBy(RpcHandler answering) {
         respondent = answering;
     }
 
-    /** Asks one node of the cluster, or all. While this node does not serve, the result has no answers. */
+    /**
+     * Sends an RPC request to one node, or to all if {@code wanted} is null. The result is empty while this node is not
+     * serving.
+     */
     void ask(@Nullable Long wanted, byte[] question, int millisMax, Consumer<ScatterGatherResult> done) {
         Node current = serving();
         if (current == null) {
@@ -93,13 +96,13 @@ final class RunningNode implements Sessions, RunningBroker, TraceSource {
         }
     }
 
-    /** The present incarnation, or null before the first. */
+    /** Returns the current incarnation, or null before the first one starts. */
     @Nullable
     Node node() {
         return node;
     }
 
-    /** Notes that the process stops. No further incarnation follows, and requests get no answer. */
+    /** Records that the process is stopping. No further incarnation starts, and requests are no longer served. */
     void markStopping() {
         stopping = true;
     }

@@ -20,7 +20,7 @@ import java.util.function.ToIntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The process that {@code covey start} makes for a node. It ends with the node, and the node with it. */
+/** Runs a node as a dedicated process, for {@code covey start}. The process exits when the node stops. */
 public final class ServerProcess {
     private static final Logger LOG = LoggerFactory.getLogger(CoveyServer.class);
     private static final int HALTED = 70;
@@ -71,7 +71,7 @@ public boolean hasStarted() { return server.health().hasStarted(); }
 /** Stops the node and waits for it, without exiting the process. */
 public void stop() { server.stop(); }
 
-    /** Runs the node until {@link #shutDown}. Throws if the node cannot start or go on. */
+    /** Runs the node until {@link #shutDown}. Throws if the node fails to start or cannot continue. */
     public void run() {
         LOG.info(
                 "starting; version={} commit={} node={} pid={} java={} processors={} heapMaxMiB={}",
@@ -91,7 +91,10 @@ public void stop() { server.stop(); }
         server.run();
     }
 
-    /** Begins an orderly stop, after a drain where the operator wants one. A repeat ends the drain. */
+    /**
+     * Starts a graceful shutdown, after a drain if {@code cluster.drain-on-stop} is set. A second call aborts the
+     * drain.
+     */
     public void stopBecause(String cause) {
         LOG.info("told to stop by {}", cause);
         int drainSeconds = settings.configuration().seconds(ClusterKeys.DRAIN_ON_STOP);
@@ -106,11 +109,11 @@ public void stop() { server.stop(); }
         System.exit(0); // runs the shutdown hook, which calls shutDown
     }
 
-    /** Stops the node, then ends the process with status 0. Runs in the JVM's shutdown hook. */
+    /** Stops the node and exits with status 0, or 1 on timeout. Runs in the JVM's shutdown hook. */
     public void shutDown() {
         boolean inTime = server.stop();
         if (!server.hasFailed()) {
-            // After a signal the JVM would exit with the signal's number, but operators expect 0 for an orderly stop.
+            // After a signal the JVM would exit with 128 plus the signal number, but a graceful stop should return 0.
             Runtime.getRuntime().halt(inTime || !server.health().hasStarted() ? 0 : NOT_IN_ORDER);
         }
     }

@@ -30,17 +30,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the configuration into the settings of each part of a node.
+ * The settings of all components of a node, derived from the configuration.
  *
- * @param shards how many event loops serve clients
- * @param turnIntervalMicros the least time between two turns of an event loop with many connections
+ * @param shards the number of event loops that serve clients
+ * @param turnIntervalMicros the minimum time between two iterations of an event loop with many connections
  * @param partitions the number of partitions
- * @param connections how many connections the node accepts
- * @param clients what one client or one address may do
- * @param bucketMemoryBytes the memory for all buckets on this node
- * @param storage the settings of the disk, or null if buckets are in memory only
- * @param cluster the settings of the cluster, or null for a node without one
- * @param bridges the bridges to other brokers, as far as they are known without {@link Backend#formation}
+ * @param connections the node-wide connection limits
+ * @param clients the limits per client and per address
+ * @param bucketMemoryBytes the memory limit for all buckets on this node
+ * @param storage the disk settings, or null if buckets are kept in memory only
+ * @param cluster the cluster settings, or null for a standalone node
+ * @param bridges the bridges; their default client ids are provisional until {@link Backend#formation} is known
  */
 record ServerSettings(
         Configuration configuration,
@@ -65,7 +65,7 @@ record ServerSettings(
         return of(configuration, Map.of());
     }
 
-    /** @param passwords the passwords of users who may log in beside those of the configuration */
+    /** @param passwords additional users and their passwords, supplied by an embedding program */
     static ServerSettings of(Configuration configuration, Map<String, String> passwords) {
         PortConflicts.refuse(configuration);
         List<ListenerSettings> listeners = ListenerReader.read(configuration);
@@ -84,13 +84,13 @@ record ServerSettings(
                 configuration,
                 name.isEmpty() ? defaultName(configuration) : name,
                 loops,
-                // Without a cluster, longer turns save nothing: there are no messages to other nodes to put together.
+                // A standalone node has no inter-node messages to batch, so it gains nothing from a minimum interval.
                 configuration.get(ClusterKeys.ENABLED) ? configuration.micros(ClusterKeys.BATCH_TURN_INTERVAL) : 0,
                 partitions,
                 listeners,
                 LimitReader.connections(configuration),
                 LimitReader.clients(configuration),
-                // Half of the limit is for waiting QoS 0 messages, which are not yet bytes for a socket.
+                // Half of the output limit is for queued QoS 0 messages that have not been encoded yet.
                 node(configuration)
                         .withUnreadBytesMax(LimitReader.outputLimit(configuration) / 2 / loops)
                         .with(new NodeSettings.Queue(buckets.queueMessagesMax(), buckets.queueBytesMax())),
@@ -110,7 +110,7 @@ record ServerSettings(
             return null;
         }
         if (configuration.get(StorageKeys.DIRECTORY).isEmpty()) {
-            // An empty path would mean the directory in which the process was started.
+            // An empty path would silently mean the working directory.
             throw new ConfigurationException("storage.directory: '' (from " + configuration.source(StorageKeys.DIRECTORY)
                     + ") is not allowed; it takes the path of a directory");
         }
@@ -136,7 +136,7 @@ record ServerSettings(
     }
 
     private static NodeSettings timed(NodeSettings node, Configuration configuration) {
-        // Without a cluster, batches need no messages to other nodes, so waiting to put changes together saves nothing.
+        // A standalone node sends no batches over the network, so it gains nothing from lingering.
         int lingerMicros = node.membership().single() ? 0 : configuration.micros(ClusterKeys.BATCH_LINGER);
         return node.withLingering(lingerMicros, configuration.micros(ClusterKeys.BATCH_LAZY_LINGER))
                 .withWaitingBytesMax(configuration.get(MqttKeys.WAITING_BYTES))
@@ -144,7 +144,7 @@ record ServerSettings(
                 .withStuckAfter(configuration.millis(MqttKeys.SESSION_STUCK_AFTER));
     }
 
-    /** The limits that operators reach most often, for the log. */
+    /** Returns the most commonly reached limits as key=value pairs, for the startup log. */
     String limits() {
         return Stream.<Key<?>>of(MqttKeys.CONNECTIONS,
                         MqttKeys.MAX_PACKET_SIZE,
@@ -155,10 +155,10 @@ record ServerSettings(
                 .collect(Collectors.joining(" ", "", " mqtt.memory-limit=" + bucketMemoryBytes));
     }
 
-    /** What the node does with messages of clients without a connection when memory is short. */
+    /** Returns the policy for evicting messages of offline clients when memory is low. */
     BucketLoad.Upkeep sessionUpkeep(Consumer<OfflineDropCounts> lost) {
-        // An operator who refuses publishes instead of dropping messages from a full queue does not want messages
-        // dropped for want of memory either.
+        // An operator who chose to reject publishes to a full queue does not want messages evicted under memory
+        // pressure either.
         boolean makesRoom = configuration.get(MqttKeys.MEMORY_OVERFLOW).equals("drop-longest-absent")
                 && buckets.queueOverflow() != QueueOverflow.REFUSE;
         return new BucketLoad.Upkeep(

@@ -6,13 +6,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drains the node after a signal to stop ({@code cluster.drain-on-stop}). Where too few nodes would stay while others are down, the node serves on until these
- * are back or its time is over. So a rolling update does not take the majority away.
+ * Drains the node after a termination signal ({@code cluster.drain-on-stop}). If too few nodes would remain because
+ * others are down, the node keeps serving until they return or the timeout expires. A rolling update therefore does not
+ * lose quorum.
  */
 final class ShutdownDrain {
     private static final long POLL_MILLIS = 100;
     private static final long AGAIN_MILLIS = 1_000;
-    /** A drain that begins with less time would not end in time. */
+    /** No drain is attempted with less time than this, because it could not complete. */
     private static final long SECONDS_MIN = 5;
 
     private static final Logger LOG = LoggerFactory.getLogger(ShutdownDrain.class);
@@ -23,7 +24,7 @@ final class ShutdownDrain {
         this.drain = drain;
     }
 
-    /** Returns when nothing depends on the node any more, when it cannot be drained, or when the time is over. */
+    /** Returns when the drain has completed, is impossible, or has timed out. */
     void run(int seconds) throws InterruptedException {
         long limit = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         long left = seconds;

@@ -9,13 +9,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells systemd how far this node is, where a unit with {@code Type=notify} started it. systemd listens on a socket for datagrams, which Java cannot write to,
- * but a program of systemd's can.
+ * Reports the node's state to systemd when it runs in a unit with {@code Type=notify}. Calls {@code systemd-notify},
+ * because Java cannot write to Unix datagram sockets.
  */
 final class SystemdNotifier {
     private static final Logger LOG = LoggerFactory.getLogger(SystemdNotifier.class);
 
-    /** What a stop takes at most after a drain. */
+    /** The maximum duration of the shutdown that follows a drain. */
     private static final int STOP_SECONDS = 40;
 
     private final boolean isWanted;
@@ -30,12 +30,15 @@ final class SystemdNotifier {
         this.program = program;
     }
 
-    /** Ends the wait of {@code systemctl start}. The text stands in {@code systemctl status} until the next notice. */
+    /**
+     * Reports readiness, which lets {@code systemctl start} return. {@code systemctl status} shows the text until the
+     * next notification.
+     */
     void ready(String status) {
         tell("--ready", "--status=" + status);
     }
 
-    /** Asks for the time that a drain takes before the stop: the unit does not know how long the operator allows for it. */
+    /** Extends systemd's stop timeout by the drain timeout, which the unit file does not know. */
     void drains(int secondsMax) {
         long micros = TimeUnit.SECONDS.toMicros((long) secondsMax + STOP_SECONDS);
         tell("--status=hands its sessions over before it stops", "EXTEND_TIMEOUT_USEC=" + micros);

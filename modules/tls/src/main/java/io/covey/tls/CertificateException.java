@@ -2,7 +2,7 @@ package io.covey.tls;
 
 import io.covey.config.UnusableFileException;
 
-/** A certificate or key cannot be used. The message tells the operator why, and what the file has to have. */
+/** Thrown when a certificate or key file is unusable. The message states the cause and the expected content. */
 public final class CertificateException extends UnusableFileException {
     private final boolean ofKeyFile;
 
@@ -11,7 +11,7 @@ public final class CertificateException extends UnusableFileException {
         this.ofKeyFile = ofKeyFile;
     }
 
-    /** Whether the mistake is in the file of the private key, not in that of the certificate. */
+    /** Returns true if the error is in the private key file, and false if it is in the certificate file. */
     public boolean isOfKeyFile() {
         return ofKeyFile;
     }

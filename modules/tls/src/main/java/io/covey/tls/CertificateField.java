@@ -13,9 +13,9 @@ import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.jspecify.annotations.Nullable;
 
-/** A part of a client certificate that says who the client is. */
+/** A field of a client certificate that identifies the client. */
 public enum CertificateField {
-    /** The Common Name of the subject; the most specific one of several. */
+    /** The Common Name of the subject. If there are several, the most specific one is used. */
     COMMON_NAME {
         @Override
         @Nullable
@@ -77,10 +77,10 @@ public enum CertificateField {
 
     abstract @Nullable String read(X509Certificate certificate);
 
-    /** The text in this part of a certificate, or null if there is none that MQTT could carry. */
+    /** Returns the value of this field, or null if it is missing or not a valid MQTT string. */
     public @Nullable String of(X509Certificate certificate) {
         String text = read(certificate);
-        // An authority may have checked only what stands before a null character.
+        // Reject NUL characters: the CA may have validated only the text before one.
         return text == null || text.isEmpty() || text.indexOf('\0') >= 0 ? null : text;
     }
 

@@ -12,17 +12,17 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where an operator keeps the certificate of a listener.
+ * The files of a certificate and its private key.
  *
- * @param certificate PEM or PKCS#12: the listener's certificate, and the ones that lead from it to the authority, in any order
- * @param key PEM; null if the private key is in the file of the certificate
- * @param password for an encrypted key or a PKCS#12 file; empty for none
+ * @param certificate a PEM or PKCS#12 file with the certificate and its intermediates, in any order
+ * @param key a PEM file, or null if the private key is in the certificate file
+ * @param password the password of an encrypted key or a PKCS#12 file; empty for none
  */
 public record CertificateFiles(Path certificate, @Nullable Path key, String password) {
     /**
-     * Finds out which certificates and private keys belong together.
+     * Pairs each private key with its certificate.
      *
-     * @param files in any order; a file may have both
+     * @param files the files in any order; one file may contain both
      */
     static List<CertificateFiles> pairs(List<Path> files, String password) throws CertificateException {
         Map<Path, CertificateReader> read = new LinkedHashMap<>();
@@ -60,7 +60,7 @@ public record CertificateFiles(Path certificate, @Nullable Path key, String pass
         return null;
     }
 
-    /** Without the password. */
+    /** Returns the file names, without the password. */
     @Override
     public String toString() {
         return key == null ? certificate.toString() : certificate + " and " + key;

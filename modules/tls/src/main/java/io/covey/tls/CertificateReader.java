@@ -33,17 +33,17 @@ import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
 import org.bouncycastle.pkcs.PKCSException;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the certificates and the private key from one file's bytes. */
+/** Parses the certificates and the private key in one file. */
 final class CertificateReader {
-    /** The first byte of a DER sequence, with which PKCS#12 files and binary certificates begin. */
+    /** The tag of a DER sequence, which is the first byte of PKCS#12 files and DER certificates. */
     private static final byte SEQUENCE = 0x30;
 
-    /** The first byte of Java's own key stores (JKS), which are no text either. */
+    /** The first byte of a Java key store (JKS). */
     private static final byte JKS = (byte) 0xFE;
 
     private static final byte JKS_SECOND = (byte) 0xED;
 
-    /** Far above any chain of certificates. */
+    /** The maximum file size, which is far larger than any certificate chain. */
     private static final int BYTES_MAX = 4 << 20;
 
     private final boolean isKeyFile;
@@ -65,7 +65,7 @@ final class CertificateReader {
         return key;
     }
 
-    /** A file's bytes. */
+    /** Reads the content of a certificate or key file. */
     static byte[] bytes(Path file, boolean ofKey) throws CertificateException {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(BYTES_MAX + 1);
@@ -78,7 +78,11 @@ final class CertificateReader {
         }
     }
 
-    /** @throws CertificateException if the bytes are neither PEM, nor PKCS#12, nor a binary certificate */
+    /**
+     * Parses the content of a file.
+     *
+     * @throws CertificateException if it is not PEM, PKCS#12, JKS or a DER certificate
+     */
     void read(Path file, byte[] bytes) throws CertificateException {
         try {
             if (bytes.length > 1 && bytes[0] == JKS && bytes[1] == JKS_SECOND) {
@@ -133,7 +137,7 @@ final class CertificateReader {
         }
     }
 
-    /** The private key in a part of a PEM file, or null if the part is something else, such as the parameters of a curve. */
+    /** Returns the private key in a PEM object, or null for another kind of object, such as EC parameters. */
     private @Nullable PrivateKeyInfo keyOf(Object part)
             throws IOException, OperatorCreationException, CertificateException {
         if (part instanceof PrivateKeyInfo plain) {
@@ -148,7 +152,7 @@ final class CertificateReader {
         if (password.isEmpty()) {
             throw mistake("the private key is encrypted, and takes a password");
         }
-        // Only here, since it takes half a second: the JDK's own providers do everything else.
+        // Created only for encrypted keys, because it takes half a second. The JDK's providers handle everything else.
         BouncyCastleProvider provider = new BouncyCastleProvider();
         try {
             return part instanceof PEMEncryptedKeyPair pair

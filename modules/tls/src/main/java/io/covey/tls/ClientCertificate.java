@@ -10,8 +10,8 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The certificate that this node shows the servers that it connects to, where they ask for one. {@link #refresh} reads the files again; connections that exist
- * go on. Two of them are equal if they have the same files. From any thread.
+ * The client certificate that this node presents to servers for mutual TLS. {@link #refresh} reloads the files without
+ * affecting existing connections. Two instances are equal if they use the same files. Thread-safe.
  */
 public final class ClientCertificate extends X509ExtendedKeyManager {
     private final CertificateFiles files;
@@ -22,27 +22,27 @@ public final class ClientCertificate extends X509ExtendedKeyManager {
         this.certificate = certificate;
     }
 
-    /** Reads the files. */
+    /** Loads the certificate and its private key. */
     public static ClientCertificate read(CertificateFiles files) throws CertificateException {
         return new ClientCertificate(files, ServerCertificate.read(files));
     }
 
-    /** Reads the files again, and uses what has changed for new connections. Blocks on the disk. */
+    /** Reloads the files. Changes apply to new connections. Blocks on disk I/O. */
     public void refresh() {
         certificate.refresh();
     }
 
-    /** When the certificate expires. */
+    /** Returns when the certificate expires. */
     public Instant expires() {
         return certificate.expires();
     }
 
-    /** The files, for the log. */
+    /** Returns the file names, for log messages. */
     public String files() {
         return files.toString();
     }
 
-    /** The server's list of issuers makes no difference: the operator has chosen the certificate for this server. */
+    /** Ignores the server's list of issuers, because the certificate was configured for this specific server. */
     @Override
     public @Nullable String chooseClientAlias(
             String[] keyTypes, Principal @Nullable [] issuers, @Nullable Socket socket) {

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The authorities whose certificates a listener accepts from clients, and what they have revoked. {@link #refresh} reads the files again, and
- * {@link #revocation} applies the changes to connected clients. From any thread.
+ * Verifies client certificates against a listener's CA file and revocation lists. {@link #refresh} reloads the files,
+ * and {@link #revocation} checks connected clients against the changes. Thread-safe.
  */
 public final class ClientTrustManager extends X509ExtendedTrustManager {
     private static final Logger LOG = LoggerFactory.getLogger(ClientTrustManager.class);
@@ -42,7 +42,7 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
     private boolean outdated;
     private int expiredAnchors;
 
-    /** The mistake that the log has told last for each file, so that it is not repeated with each look. */
+    /** The last error logged for each file, so that it is not repeated on every refresh. */
     private final Map<Path, String> told = new HashMap<>();
 
     private ClientTrustManager(Path file, @Nullable Path listsFile, Clock clock) throws CertificateException {
@@ -54,7 +54,7 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
         this.readLists = NOTHING;
     }
 
-    /** Reads the certificates of the authorities: PEM, in any order. */
+    /** Loads CA certificates from a PEM file, in any order. */
     public static ClientTrustManager read(Path file) throws CertificateException {
         return read(file, Clock.systemUTC());
     }
@@ -63,7 +63,10 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
         return new ClientTrustManager(file, null, clock);
     }
 
-    /** The same authorities, whose revocation lists are in a file: PEM, or one list as DER. */
+    /**
+     * Returns a trust manager with the same CAs that also checks the revocation lists in a file (PEM, or one list as
+     * DER).
+     */
     public ClientTrustManager withRevocationLists(Path of) throws CertificateException {
         return withRevocationLists(of, clock);
     }
@@ -76,12 +79,12 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
         return checking;
     }
 
-    /** Changes when clients that were accepted before may be refused now. */
+    /** Returns a number that changes whenever previously accepted clients may have become invalid. */
     public int revision() {
         return revision.get();
     }
 
-    /** When the first of the revocation lists expires; null without lists, or where they do not. */
+    /** Returns when the first revocation list expires, or null if there is no list with an expiry. */
     public @Nullable Instant listsExpire() {
         RevocationLists present = lists;
         Date next = present == null ? null : present.nextUpdate();
@@ -118,7 +121,10 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
                 : null;
     }
 
-    /** Reads the files again, and uses what has changed for new connections. A file that cannot be used is logged, and what it had before stays. Blocks on the disk. */
+    /**
+     * Reloads the files. Changes apply to new connections. An unusable file is logged, and its previous content stays
+     * active. Blocks on disk I/O.
+     */
     public synchronized void refresh() {
         refresh(file, "the authorities that were read before stay in use", bytes -> {
             if (!Arrays.equals(bytes, read)) {
@@ -164,7 +170,7 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
         expiredAnchors = count;
     }
 
-    /** Uses the bytes of a file. */
+    /** Applies the content of a reloaded file. */
     private interface Use {
         void of(byte[] bytes) throws CertificateException;
     }

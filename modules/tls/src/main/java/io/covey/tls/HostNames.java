@@ -13,7 +13,9 @@ record HostNames(Set<String> names) {
     private static final Integer DNS_NAME = 2;
     private static final String WILDCARD = "*";
 
-    /** Reads the Subject Alternative Names; the Common Name where there is none of a host, as old certificates have it. */
+    /**
+     * Reads the DNS Subject Alternative Names. Falls back to the Common Name for legacy certificates that have none.
+     */
     static HostNames of(X509Certificate certificate) {
         Set<String> names = new TreeSet<>();
         try {
@@ -33,7 +35,7 @@ record HostNames(Set<String> names) {
         return new HostNames(Set.copyOf(names));
     }
 
-    /** Whether one of the names is that of the host; an asterisk stands for its first part. */
+    /** Returns whether a name matches the host. A wildcard matches only the first label. */
     boolean contain(String host) {
         String name = host.toLowerCase(Locale.ROOT);
         int dot = name.indexOf('.');

@@ -9,14 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A private key with its certificate chain, the key's own certificate first. */
+/** A private key and its certificate chain, starting with the leaf certificate. */
 record KeyWithChain(PrivateKey key, List<X509Certificate> chain) {
     private static final byte[] PROBE = {1, 2, 3};
 
     /**
-     * Finds the certificate of a key, and puts the others behind it in the order in which each is signed by the next.
+     * Finds the certificate of a key, and orders the chain so that each certificate is followed by its issuer.
      *
-     * @throws CertificateException if none of the certificates belongs to the key
+     * @throws CertificateException if no certificate matches the key
      */
     static KeyWithChain of(PrivateKey key, List<X509Certificate> certificates) throws CertificateException {
         List<X509Certificate> others = new ArrayList<>(certificates);

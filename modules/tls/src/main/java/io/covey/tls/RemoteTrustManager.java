@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The authorities whose certificates this node accepts from the servers that it connects to. {@link #refresh} reads the file again; connections that exist go
- * on. Two of them are equal if they have the same file. From any thread.
+ * Verifies the servers that this node connects to against a CA file. {@link #refresh} reloads the file without
+ * affecting existing connections. Two instances are equal if they use the same file. Thread-safe.
  */
 public final class RemoteTrustManager extends X509ExtendedTrustManager {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteTrustManager.class);
@@ -28,12 +28,12 @@ public final class RemoteTrustManager extends X509ExtendedTrustManager {
         this.trusted = TrustAnchors.read(file, read, Clock.systemUTC());
     }
 
-    /** Reads the certificates of the authorities, or of the servers themselves: PEM, in any order. */
+    /** Loads CA certificates or pinned server certificates from a PEM file, in any order. */
     public static RemoteTrustManager read(Path file) throws CertificateException {
         return new RemoteTrustManager(file);
     }
 
-    /** Reads the file again, and uses what has changed for new connections. Blocks on the disk. */
+    /** Reloads the file. Changes apply to new connections. Blocks on disk I/O. */
     public synchronized void refresh() {
         byte[] bytes = read;
         try {
@@ -45,7 +45,7 @@ public final class RemoteTrustManager extends X509ExtendedTrustManager {
         } catch (CertificateException mistake) {
             LOG.warn("{}: {}; the authorities that were read before stay in use", file, mistake.getMessage());
         }
-        read = bytes; // also where they cannot be used, so that the log tells of them once
+        read = bytes; // also for an invalid file, so that the error is logged only once
     }
 
     @Override

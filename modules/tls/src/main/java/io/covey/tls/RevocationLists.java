@@ -24,19 +24,19 @@ import org.bouncycastle.cert.jcajce.JcaX509CRLConverter;
 import org.bouncycastle.openssl.PEMParser;
 import org.jspecify.annotations.Nullable;
 
-/** The lists in which authorities name the certificates that they have revoked. Immutable. */
+/** A set of certificate revocation lists (CRLs). Immutable. */
 final class RevocationLists {
-    /** A list with this extension has only what is new since another list. */
+    /** The OID of the extension that marks a delta CRL. */
     private static final String DELTA = "2.5.29.27";
 
     private static final byte SEQUENCE = 0x30;
 
-    /** The newest first. */
+    /** The lists, newest first. */
     private final List<Signed> lists;
 
     private final Clock clock;
 
-    /** A list, and the key that is known to have signed it. */
+    /** A revocation list, and the cached key that verified its signature. */
     private static final class Signed {
         private final X509CRL list;
         private volatile @Nullable PublicKey by;
@@ -67,7 +67,7 @@ final class RevocationLists {
         this.clock = clock;
     }
 
-    /** Reads any number of lists as PEM, or one as DER. */
+    /** Parses any number of revocation lists as PEM, or a single one as DER. */
     static RevocationLists read(Path file, byte[] bytes, Clock clock) throws CertificateException {
         try {
             List<X509CRL> lists = new ArrayList<>();
@@ -98,7 +98,7 @@ final class RevocationLists {
         }
     }
 
-    /** When the first of the lists is to be replaced by a newer one, or null if no list says so. */
+    /** Returns the earliest nextUpdate date of the lists, or null if none has one. */
     @Nullable
     Date nextUpdate() {
         return lists.stream()
@@ -109,9 +109,10 @@ final class RevocationLists {
     }
 
     /**
-     * Checks the certificates of a client, its own first. There has to be a list of the authority that has signed its own. For the others there may be one.
+     * Checks a client's certificate chain, leaf first. The issuer of the leaf must have a revocation list; for the
+     * other certificates a list is optional.
      *
-     * @param authorities who may have signed the last one
+     * @param authorities the trusted CAs, one of which may have signed the last certificate
      */
     void check(X509Certificate[] chain, Collection<X509Certificate> authorities)
             throws java.security.cert.CertificateException {

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The certificate that a listener shows its clients. {@link #refresh} reads the files again, since certificates are renewed every few weeks; connections that
- * exist go on. From any thread.
+ * The server certificate of a listener. {@link #refresh} loads a renewed certificate without affecting existing
+ * connections. Thread-safe.
  */
 public final class ServerCertificate extends X509ExtendedKeyManager {
     private static final Logger LOG = LoggerFactory.getLogger(ServerCertificate.class);
@@ -23,14 +23,14 @@ public final class ServerCertificate extends X509ExtendedKeyManager {
     private final CertificateFiles files;
     private volatile Loaded loaded;
 
-    /** The bytes of a version of the files that cannot be used, so that the log tells of it once. */
+    /** The content of the last invalid version of the files, so that its error is logged only once. */
     private byte @Nullable [] refused;
 
     /**
-     * What the files had at one time.
+     * One loaded version of the certificate.
      *
-     * @param alias names this version; a handshake that has begun with it asks for its key and its chain
-     * @param before the version before this one, for handshakes that have begun with that
+     * @param alias identifies this version; a handshake uses it to look up the key and the chain
+     * @param before the previous version, kept for handshakes that are still in progress
      */
     private record Loaded(String alias, KeyWithChain identity, HostNames names, byte[] bytes, @Nullable Loaded before) {
         Loaded(String alias, KeyWithChain identity, byte[] bytes, @Nullable Loaded before) {
@@ -43,7 +43,7 @@ public final class ServerCertificate extends X509ExtendedKeyManager {
         this.loaded = loaded;
     }
 
-    /** Reads the files. */
+    /** Loads the certificate and its private key. */
     public static ServerCertificate read(CertificateFiles files) throws CertificateException {
         byte[] certificate = CertificateReader.bytes(files.certificate(), false);
         byte[] key = keyBytes(files);
@@ -87,10 +87,10 @@ public final class ServerCertificate extends X509ExtendedKeyManager {
     }
 
     /**
-     * Reads the files again, and uses what has changed for new connections. Files that cannot be used are logged, and the certificate stays. Blocks on the
-     * disk.
+     * Reloads the files. Changes apply to new connections. Unusable files are logged, and the previous certificate
+     * stays active. Blocks on disk I/O.
      *
-     * @return whether there is a new certificate
+     * @return whether a new certificate was loaded
      */
     public synchronized boolean refresh() {
         byte[] bytes = null;
@@ -117,7 +117,7 @@ public final class ServerCertificate extends X509ExtendedKeyManager {
         }
     }
 
-    /** When the certificate expires. */
+    /** Returns when the certificate expires. */
     public Instant expires() {
         return loaded.identity.chain().get(0).getNotAfter().toInstant();
     }
@@ -131,22 +131,22 @@ public final class ServerCertificate extends X509ExtendedKeyManager {
         return null;
     }
 
-    /** The files, for the log. */
+    /** Returns the file names, for log messages. */
     public String files() {
         return files.toString();
     }
 
-    /** Whether the certificate is valid for this host. */
+    /** Returns whether the certificate is valid for this host. */
     boolean isFor(String host) {
         return loaded.names.contain(host);
     }
 
-    /** Whether both certificates are for the same hosts. */
+    /** Returns whether both certificates are valid for the same hosts. */
     boolean hasNamesOf(ServerCertificate other) {
         return loaded.names.equals(other.loaded.names);
     }
 
-    /** Names the certificate in this handshake, or returns null if its key is of another type. */
+    /** Returns the alias of the current version, or null if its key has a different type. */
     @Nullable
     String alias(String keyType) {
         Loaded present = loaded;

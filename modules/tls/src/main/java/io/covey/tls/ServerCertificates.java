@@ -18,11 +18,11 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All certificates of a listener. A client gets the one for the host name that it asks for (SNI), and the first one where it names no host or an unknown one. From
- * any thread.
+ * All certificates of a listener. A client gets the one that matches its requested host name (SNI), or the first one if
+ * it requests no name or an unknown name. Thread-safe.
  */
 public final class ServerCertificates extends X509ExtendedKeyManager {
-    /** Between the number of a certificate and its own alias. */
+    /** Separates the index of a certificate from its version in an alias. */
     private static final char SEPARATOR = ':';
 
     private final List<ServerCertificate> certificates;
@@ -33,9 +33,9 @@ public final class ServerCertificates extends X509ExtendedKeyManager {
     }
 
     /**
-     * Reads the files.
+     * Loads all certificates and their private keys.
      *
-     * @param further files with more certificates and their private keys, in any order
+     * @param further the files of additional certificates and keys, in any order
      */
     public static ServerCertificates read(CertificateFiles first, List<Path> further) throws CertificateException {
         List<ServerCertificate> certificates = new ArrayList<>();
@@ -46,12 +46,12 @@ public final class ServerCertificates extends X509ExtendedKeyManager {
         return new ServerCertificates(certificates);
     }
 
-    /** Each certificate by itself, the default one first. */
+    /** Returns the certificates, starting with the default one. */
     public List<ServerCertificate> each() {
         return certificates;
     }
 
-    /** When the first of the certificates expires. */
+    /** Returns the earliest expiry of all certificates. */
     public Instant expires() {
         return certificates.stream()
                 .map(ServerCertificate::expires)
@@ -59,7 +59,7 @@ public final class ServerCertificates extends X509ExtendedKeyManager {
                 .orElseThrow();
     }
 
-    /** Reads the files again, and uses what has changed for new connections. Blocks on the disk. */
+    /** Reloads the files. Changes apply to new connections. Blocks on disk I/O. */
     public void refresh() {
         for (ServerCertificate each : certificates) {
             if (each.refresh()) {
@@ -68,7 +68,7 @@ public final class ServerCertificates extends X509ExtendedKeyManager {
         }
     }
 
-    /** Another number than before when a file has brought a new certificate, whose key may be of another type. */
+    /** Returns a number that changes whenever a certificate is replaced. The new key may have a different type. */
     public int revision() {
         return revision.get();
     }
@@ -78,7 +78,7 @@ public final class ServerCertificates extends X509ExtendedKeyManager {
         ServerCertificate first = certificates.get(0);
         for (int i = 0; i < certificates.size(); i++) {
             ServerCertificate each = certificates.get(i);
-            // Certificates of one host may differ in the type of their keys, and the client takes what it can.
+            // One host may have certificates with different key types; the client gets one that it supports.
             boolean fits = known && host != null ? each.isFor(host) : each == first || each.hasNamesOf(first);
             String alias = fits ? each.alias(keyType) : null;
             if (alias != null) {
