@@ -1,9 +1,9 @@
-# The configuration of a Covey container. Every key: docs/configuration.md. Variables (COVEY_AUTH__PASSWORD_FILE and so on) are stronger than
-# this file; a file mounted over it replaces it whole and then has to say these addresses itself.
+# The configuration of the Covey container; docs/configuration.md lists all keys. Environment variables such as
+# COVEY_AUTH__PASSWORD_FILE override this file. A file mounted over it must set these addresses itself.
 #
-# Nobody is let in by default, so the node does not start until one of these is said:
-#   auth.password-file: a file that `covey passwd FILE USER` wrote, in the volume or in a directory that is mounted
-#   auth.allow-anonymous: true, for a trial or behind something that asks for credentials
+# Anonymous access is off by default, so the node does not start until one of these is set:
+#   auth.password-file: a file written by `covey passwd FILE USER`, in the volume or a mounted directory
+#   auth.allow-anonymous: true, for a trial or behind an authenticating proxy
 listeners:
   tcp:
     host: 0.0.0.0

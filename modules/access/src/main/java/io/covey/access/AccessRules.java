@@ -24,7 +24,7 @@ public final class AccessRules implements AccessControl {
     /** The maximum size of the ACL file, which is enough for more than a million rules. */
     private static final int BYTES_MAX = 64 << 20;
 
-    private static final String FILE_KIND = "file of access rules";
+    private static final String FILE_KIND = "ACL file";
 
     private volatile Source source;
     private final @Nullable HttpAclService service;
@@ -62,7 +62,8 @@ public final class AccessRules implements AccessControl {
     private AccessRules(Source source, Configuration configuration, DenialListener refusals) {
         this.source = source;
         this.service = configuration.get(AccessKeys.HTTP_URL).isEmpty() ? null : new HttpAclService(configuration);
-        this.endsRefusedPublisher = configuration.get(AccessKeys.REFUSED_PUBLISH).equals("disconnect");
+        this.endsRefusedPublisher =
+                configuration.get(AccessKeys.REFUSED_PUBLISH).equals("disconnect");
         this.refusals = refusals;
     }
 
@@ -170,8 +171,9 @@ public final class AccessRules implements AccessControl {
             if (own.isEmpty() && EmqxRules.isLine(line)) {
                 return EmqxRules.read(lines, file);
             }
-            if (!RuleParser.isLine(line)) { // do not quote the line: the key may point to a file with secrets by mistake
-                throw new ConfigurationException(begin.at(i + 1) + ": not an access rule; it takes " + RuleParser.FORM);
+            if (!RuleParser.isLine(
+                    line)) { // do not quote the line: the key may point to a file with secrets by mistake
+                throw new ConfigurationException(begin.at(i + 1) + ": not an ACL rule; expected " + RuleParser.FORM);
             }
             own.add(RuleParser.parse(line, begin.at(i + 1)));
         }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>If the rules cannot be parsed, the client is denied everything and the reason is logged.
  */
 final class ClientAclParser {
-    private static final RuleLocation PLACE = new RuleLocation("the acl that came with its log-in", 0, "");
+    private static final RuleLocation PLACE = new RuleLocation("the per-client acl", 0, "");
 
     /**
      * The supported fields of a rule. Other EMQX conditions are rejected, because ignoring one would widen the rule.
@@ -165,6 +165,6 @@ final class ClientAclParser {
     }
 
     private static ConfigurationException mistake(String allowed) {
-        return new ConfigurationException("it takes " + allowed);
+        return new ConfigurationException("expected " + allowed);
     }
 }

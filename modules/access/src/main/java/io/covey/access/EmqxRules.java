@@ -41,8 +41,8 @@ final class EmqxRules {
                 || rule.parts().size() > 4
                 || !List.of("allow", "deny").contains(rule.parts().get(0))) {
             throw new ConfigurationException(
-                    place
-                            + ": not an access rule; it takes tuples such as {allow, {username, \"ann\"}, subscribe, [\"news/#\"]}.");
+                    place + ": not an ACL rule; expected tuples such as {allow, {username, \"ann\"}, subscribe,"
+                            + " [\"news/#\"]}.");
         }
         List<Object> parts = rule.parts();
         boolean allTopics = parts.size() < 4 || parts.get(3).equals("all");
@@ -89,7 +89,7 @@ final class EmqxRules {
                 return List.of(" " + condition + " matching " + quoted(pattern, term, place));
             }
         }
-        throw mistake(term, place, "all, username, clientid, ipaddr, ipaddrs, 'and' and 'or' for the clients");
+        throw mistake(term, place, "all, username, clientid, ipaddr, ipaddrs, 'and' or 'or' as the client condition");
     }
 
     private static List<String> both(List<String> some, List<String> others) {
@@ -123,7 +123,7 @@ final class EmqxRules {
                 } else if (pair.size() == 2 && pair.get(0).equals("retain") && !name.equals("subscribe")) {
                     retain = pair.get(1).equals("all") ? "" : " retain " + pair.get(1);
                 } else {
-                    throw mistake(term, place, "qos, and retain for publish, as limits of an action");
+                    throw mistake(term, place, "qos, and retain for publish, as conditions of an action");
                 }
             }
             return limited(actions(name, term, place), limitsQos ? levels : List.of(""), retain);
@@ -170,6 +170,6 @@ final class EmqxRules {
     }
 
     private static ConfigurationException mistake(Term term, RuleLocation place, String takes) {
-        return new ConfigurationException(place + ": '" + term.text() + "' is not allowed; it takes " + takes);
+        return new ConfigurationException(place + ": '" + term.text() + "' is not allowed; expected " + takes);
     }
 }

@@ -91,7 +91,7 @@ final class ErlangTerms {
 
     private Object term(int depth) {
         if (depth > DEPTH_MAX) {
-            throw mistake("fewer terms in terms");
+            throw mistake("less deeply nested terms");
         }
         return switch (sign) {
             case "" -> value;
@@ -118,6 +118,6 @@ final class ErlangTerms {
     }
 
     private IllegalArgumentException mistake(String takes) {
-        return new IllegalArgumentException(" line " + line + ": it takes " + takes);
+        return new IllegalArgumentException(" line " + line + ": expected " + takes);
     }
 }

@@ -77,7 +77,7 @@ final class HttpAclService {
 
     private static Found read(ClientIdentity client, int status, String body) throws IOException {
         if (status != OK && status != NO_CONTENT) {
-            throw new IOException("it answered with the status " + status);
+            throw new IOException("it responded with status " + status);
         }
         if (status == OK && isOtherObject(body)) {
             throw new IOException("its response has no field acl; use status 204 for a client without rules");
@@ -98,9 +98,7 @@ final class HttpAclService {
     /** Logs only the first of consecutive failures, because every connecting client causes another one. */
     private synchronized Found failed(String why) {
         if (!failing) {
-            LOG.warn(
-                    "the service of access.http.url does not tell the rules of clients, which cannot connect now: {}",
-                    why);
+            LOG.warn("the authorization service failed, refusing clients; setting=access.http.url reason={}", why);
         }
         failing = true;
         return UNKNOWN;

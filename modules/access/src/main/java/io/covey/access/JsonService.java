@@ -75,8 +75,8 @@ public final class JsonService implements AutoCloseable {
     private <T> T read(HttpEndpoint.Response response, Reader<T> reader, BiFunction<ReasonCode, String, T> failed) {
         try {
             if (response.status() / 100 == 3) {
-                throw new IOException("it redirects with the status " + response.status() + "; set " + section
-                        + ".url to the final URL");
+                throw new IOException("it redirects with status " + response.status() + "; set " + section
+                        + ".url to the redirect target");
             }
             T result = reader.read(response.status(), response.body());
             breaker.succeeded();

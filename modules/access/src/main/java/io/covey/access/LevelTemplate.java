@@ -53,9 +53,9 @@ record LevelTemplate(List<String> parts) {
                 ? foreign.substring(FOREIGN_ATTRIBUTE.length())
                 : FOREIGN.get(foreign);
         if (name == null) {
-            throw new IllegalArgumentException(
-                    "the placeholder '" + found.group()
-                            + "' is not known; it takes %c for the client id, %u for the user name, and %{name} for an attribute");
+            throw new IllegalArgumentException("the placeholder '" + found.group()
+                    + "' is unknown; expected %c for the client id, %u for the user name, and %{name} for an"
+                    + " attribute");
         }
         return name;
     }

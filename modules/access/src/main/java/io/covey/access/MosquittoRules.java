@@ -23,7 +23,8 @@ final class MosquittoRules {
             Operation.ALL);
 
     private static final String FOR_NOBODY_ELSE =
-            " (before the first 'user' it is for clients without a user name; 'pattern' in place of 'topic' makes it one for all)";
+            " (a 'topic' line before the first 'user' applies only to anonymous clients; use"
+                    + " 'pattern' for all clients)";
 
     private final List<Rule> topicDenials = new ArrayList<>();
     private final List<Rule> topics = new ArrayList<>();
@@ -81,7 +82,7 @@ final class MosquittoRules {
         switch (word(line)) {
             case "user" -> {
                 if (given.isEmpty()) {
-                    throw mistake(place, line, "it takes a user name after 'user'");
+                    throw mistake(place, line, "expected a user name after 'user'");
                 }
                 user = given;
             }
@@ -89,8 +90,8 @@ final class MosquittoRules {
             case "pattern" -> add(line, place, given, true);
             default -> // do not quote the line: the key may point to a file with secrets by mistake
                 throw new ConfigurationException(
-                        place
-                                + ": not an access rule; it takes lines that begin with user, topic, pattern or #, as Mosquitto does");
+                        place + ": not an ACL rule; expected lines that begin with user, topic, pattern or #, as"
+                                + " Mosquitto does");
         }
     }
 
@@ -100,13 +101,13 @@ final class MosquittoRules {
         String filter = hasAccess ? afterWord(given) : given;
         Integer operations = ACCESS.get(access);
         if (operations == null) {
-            throw mistake(place, line, "it takes read, write, readwrite or deny before the topic");
+            throw mistake(place, line, "expected read, write, readwrite or deny before the topic");
         }
         if (!TopicPattern.isFilter(filter)) {
-            throw mistake(place, line, "it takes " + TopicPattern.ALLOWED + "; a comment takes a line of its own");
+            throw mistake(place, line, "expected " + TopicPattern.ALLOWED + "; a comment needs its own line");
         }
         if (pattern && List.of(filter.split("/")).contains("%m")) {
-            throw mistake(place, line, "it takes %c and %u; %m was VerneMQ's mountpoint, which is empty by default");
+            throw mistake(place, line, "expected %c and %u; %m was VerneMQ's mountpoint, which is empty by default");
         }
         boolean allow = !access.equals("deny");
         ClientMatcher who = pattern

@@ -19,9 +19,8 @@ import org.jspecify.annotations.Nullable;
  * expected is therefore rejected, so that it never grants more than intended.
  */
 final class RuleParser {
-    static final String FORM =
-            "allow or deny, then what you need of: user NAME, client ID, address RANGE; publish or subscribe;"
-                    + " qos 0-1; retain true; topics, separated by commas";
+    static final String FORM = "allow or deny, then any of: user NAME, client ID, address RANGE; publish or subscribe;"
+            + " qos 0-1; retain true; topics, separated by commas";
 
     /** Matches a quoted string, a comma, or a word. */
     private static final Pattern TOKEN =
@@ -57,7 +56,7 @@ final class RuleParser {
             tokens.add(quoted != null ? new Token(quoted, true) : new Token(found.group("word"), false));
         }
         if (!text.substring(end).isBlank()) {
-            throw mistake("double quotes in pairs, round a whole name or topic");
+            throw mistake("balanced double quotes around a whole name or topic");
         }
     }
 
@@ -87,7 +86,8 @@ final class RuleParser {
         }
         boolean limited = readOperation();
         if (!allow && limitedQos) {
-            operations &= ~Operation.RECEIVE; // the rule denies subscribing at some QoS levels, not the topics themselves
+            operations &=
+                    ~Operation.RECEIVE; // the rule denies subscribing at some QoS levels, not the topics themselves
         }
         List<TopicPattern> topics = readTopics(allow);
         if (topics.isEmpty()) {
@@ -162,7 +162,7 @@ final class RuleParser {
             operations = Operation.SUBSCRIBE | Operation.RECEIVE;
         }
         if (takes("qos")) {
-            Matcher levels = LEVELS.matcher(value("levels of QoS"));
+            Matcher levels = LEVELS.matcher(value("a QoS or a QoS range"));
             if (!levels.matches()) {
                 throw mistake("0, 1, 2 or a range such as 0-1 after 'qos'");
             }
@@ -195,7 +195,7 @@ final class RuleParser {
             topics.add(pattern(filter, exact && TopicFilters.hasWildcard(filter), allow));
             if (next < tokens.size()) {
                 if (!tokens.get(next).isComma()) {
-                    throw mistake("a comma between topics, and quotes round a topic with blanks, before '"
+                    throw mistake("a comma between topics, and quotes around a topic with spaces, before '"
                             + tokens.get(next).text + "'");
                 }
                 next++;
@@ -240,6 +240,6 @@ final class RuleParser {
     }
 
     private ConfigurationException mistake(String allowed) {
-        return new ConfigurationException(place + ": '" + text + "' is not allowed; it takes " + allowed);
+        return new ConfigurationException(place + ": '" + text + "' is not allowed; expected " + allowed);
     }
 }

@@ -104,7 +104,8 @@ final class RulePermissions implements Permissions {
         if (current == null) {
             return true;
         }
-        if (topic.equals(received)) { // compared by value, because messages from other nodes have their own string objects
+        if (topic.equals(
+                received)) { // compared by value, because messages from other nodes have their own string objects
             return true;
         }
         boolean allowed = current.allow(topic, Operation.RECEIVE);

@@ -20,7 +20,7 @@ record TopicPattern(String filter, boolean placeholders, boolean exact, boolean 
     /** Bounds the memory that a client can claim by putting slashes into its client id. */
     private static final int VALUE_LEVELS_MAX = 16;
 
-    static final String ALLOWED = "a Topic Filter: + and # stand alone between slashes, and # comes last";
+    static final String ALLOWED = "a topic filter in which + and # each occupy a whole level and # comes last";
 
     static boolean isFilter(String text) {
         return TopicFilters.isValidFilter(text) && TopicFilters.levels(text) <= LEVELS_MAX;

@@ -150,10 +150,10 @@ class AccessRulesTest {
         assertThatThrownBy(() -> open("access.file=" + file))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageStartingWith("access.file: '" + file + "' (from --set) cannot be used: " + file
-                        + " line 2: not an access rule; it takes allow or deny");
+                        + " line 2: not an ACL rule; expected allow or deny");
         assertThatThrownBy(() -> open("access.file=" + directory.resolve("none")))
-                .hasMessageEndingWith("cannot be used: cannot read the file of access rules "
-                        + directory.resolve("none") + ": no such file");
+                .hasMessageEndingWith(
+                        "cannot be used: cannot read the ACL file " + directory.resolve("none") + ": no such file");
         assertThatThrownBy(() -> open("access.rules=allow publish a; permit b"))
                 .hasMessageStartingWith("rule 2 of access.rules (--set): 'permit b' is not allowed");
     }

@@ -103,7 +103,7 @@ class EmqxRulesTest {
         assertThatThrownBy(() -> rules(null, "", "%% rules\n\n" + line))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageStartingWith("acl.conf line 3: ")
-                .hasMessageContaining("it takes ")
+                .hasMessageContaining("expected ")
                 .hasMessageNotContaining("\n");
     }
 

@@ -116,7 +116,7 @@ class MosquittoRulesTest {
                 .extracting(Rule::told)
                 .asString()
                 .startsWith(
-                        "acl line 1: topic read news/# (before the first 'user' it is for clients without a user name");
+                        "acl line 1: topic read news/# (a 'topic' line before the first 'user' applies only to anonymous clients");
         assertThat(ann.decide("news/a", Operation.publish(QoS.AT_MOST_ONCE, false))
                         .rule())
                 .isNull();
@@ -154,6 +154,6 @@ class MosquittoRulesTest {
     void aMistakeIsToldWithItsLine(String line) {
         assertThatThrownBy(() -> AccessRules.rulesOf(List.of("# rules", "user ann", line), "/etc/acl"))
                 .isInstanceOf(ConfigurationException.class)
-                .hasMessageStartingWith("/etc/acl line 3: '" + line + "' is not allowed; it takes ");
+                .hasMessageStartingWith("/etc/acl line 3: '" + line + "' is not allowed; expected ");
     }
 }

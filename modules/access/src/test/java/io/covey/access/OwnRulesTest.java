@@ -109,10 +109,7 @@ class OwnRulesTest {
         Permissions own = permissions(acl, "allow all");
 
         assertThat(publishes(own, "a")).isFalse();
-        assertThat(refusals)
-                .singleElement()
-                .asString()
-                .startsWith("the acl that came with its log-in cannot be used: ");
+        assertThat(refusals).singleElement().asString().startsWith("the per-client acl cannot be used: ");
     }
 
     @Test

@@ -172,7 +172,7 @@ class RuleTextTest {
     void whatIsNoRuleIsRefusedInOneLine(String text) {
         assertThatThrownBy(() -> RuleParser.parse(text, RuleLocation.line("covey.yaml", 7)))
                 .isInstanceOf(ConfigurationException.class)
-                .hasMessageStartingWith("covey.yaml line 7: '" + text + "' is not allowed; it takes ")
+                .hasMessageStartingWith("covey.yaml line 7: '" + text + "' is not allowed; expected ")
                 .hasMessageNotContaining("\n");
     }
 

@@ -83,10 +83,10 @@ public final class ApiTokenFile {
             } catch (IllegalArgumentException notHexadecimal) {
                 // Reported below, like a hash of the wrong length.
             }
-            throw new UnusableFileException(place + "what follows sha256: is no hash of 64 hexadecimal digits");
+            throw new UnusableFileException(place + "sha256: must be followed by 64 hexadecimal digits");
         }
         if (token.length() < LENGTH_MIN) {
-            throw new UnusableFileException(place + "the token is too short; it takes " + LENGTH_MIN
+            throw new UnusableFileException(place + "the token is too short; expected " + LENGTH_MIN
                     + " characters or more, such as those of" + " `openssl rand -hex 32`");
         }
         return Digest.of("SHA-256", token.getBytes(StandardCharsets.UTF_8));

@@ -89,7 +89,7 @@ final class Argon2Hash {
     private static Matcher parts(String hash) {
         Matcher parts = FORM.matcher(hash);
         if (!parts.matches()) {
-            throw new IllegalArgumentException("not a hash by Argon2id");
+            throw new IllegalArgumentException("not an Argon2id hash");
         }
         return parts;
     }

@@ -69,7 +69,7 @@ final class AtomicTextFile {
     }
 
     private static Path directoryOf(Path absolute) {
-        return Objects.requireNonNull(absolute.getParent(), "the root is no file");
+        return Objects.requireNonNull(absolute.getParent(), "the root directory is not a file");
     }
 
     private static byte[] text(List<String> lines) {
@@ -94,7 +94,9 @@ final class AtomicTextFile {
             } catch (FileAlreadyExistsException another) {
                 if (System.nanoTime() > limit) {
                     throw new FileSystemException(
-                            next.toString(), null, "somebody else changes it; if nobody does, delete " + next);
+                            next.toString(),
+                            null,
+                            "it is locked by another process; if none is running, delete " + next);
                 }
                 pause();
             } catch (FileSystemException notThere) {
@@ -158,7 +160,7 @@ final class AtomicTextFile {
     private static void changeInPlace(Path file, Change change) throws IOException, PasswordFileException {
         if (!Files.exists(file)) {
             throw new FileSystemException(
-                    file.toString(), null, "this user may not create files in " + directoryOf(file));
+                    file.toString(), null, "no permission to create files in " + directoryOf(file));
         }
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             FileLock untilClosed = channel.lock();

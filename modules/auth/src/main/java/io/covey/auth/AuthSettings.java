@@ -1,12 +1,12 @@
 package io.covey.auth;
 
-import io.covey.config.AuthKeys;
-import io.covey.config.ListenerKeys;
-import io.covey.config.Key;
 import io.covey.access.AccessControl;
 import io.covey.access.JsonService;
+import io.covey.config.AuthKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.config.Key;
+import io.covey.config.ListenerKeys;
 import io.covey.config.UnusableFileException;
 import io.covey.outbound.HttpSettings;
 import io.covey.outbound.JdbcSettings;
@@ -60,7 +60,8 @@ public final class AuthSettings {
         if (chain.isEmpty() && passwords.isEmpty() && !allowAnonymous) {
             throw new ConfigurationException("auth.allow-anonymous: 'false' (from "
                     + configuration.source(AuthKeys.ALLOW_ANONYMOUS)
-                    + ") is not allowed without auth.password-file or another way to log in, since no client could"
+                    + ") is not allowed without auth.password-file or another authentication method, because"
+                    + " no client could"
                     + " connect; set auth.password-file");
         }
         if (chain.isEmpty() && passwords.isEmpty() && configuration.get(AuthKeys.BIND_SESSIONS)) {
@@ -115,7 +116,7 @@ public final class AuthSettings {
         }
         there.removeAll(chain);
         if (!there.isEmpty()) {
-            throw mistake("'" + there.get(0).text() + "' is missing, though there is " + there.get(0).condition);
+            throw mistake("'" + there.get(0).text() + "' is missing, although " + there.get(0).condition + " is set");
         }
         return List.copyOf(chain);
     }
@@ -126,12 +127,13 @@ public final class AuthSettings {
                 return method;
             }
         }
-        throw mistake("'" + name + "' is not allowed; it takes a list of "
+        throw mistake("'" + name + "' is not allowed; expected a list of "
                 + Arrays.stream(Method.values()).map(Method::text).collect(Collectors.joining(", ")));
     }
 
     private ConfigurationException mistake(String what) {
-        return new ConfigurationException(AuthKeys.CHAIN + ": " + what + " (from " + configuration.source(AuthKeys.CHAIN) + ")");
+        return new ConfigurationException(
+                AuthKeys.CHAIN + ": " + what + " (from " + configuration.source(AuthKeys.CHAIN) + ")");
     }
 
     private boolean isSet(Method method) {
@@ -163,7 +165,7 @@ public final class AuthSettings {
     private JwtAuthProvider.Settings tokenSettings() {
         if (has(AuthKeys.JWT_KEY_FILE) && has(AuthKeys.JWT_JWKS_URL)) {
             throw new ConfigurationException(
-                    "auth.jwt.jwks-url: not allowed beside auth.jwt.key-file; set one of them");
+                    "auth.jwt.jwks-url: cannot be combined with auth.jwt.key-file; set one of them");
         }
         if (has(AuthKeys.JWT_JWKS_URL)) {
             HttpSettings.read(configuration, AuthKeys.JWKS);
@@ -245,8 +247,9 @@ public final class AuthSettings {
     public AuthenticatorChain open(AccessControl access, VerifiedPasswordCache verified) {
         AuthThreadPool threads = new AuthThreadPool(passwordThreads(), configuration.get(AuthKeys.PASSWORD_WAITING));
         if (acceptsAnyAudience()) {
-            LOG.warn(
-                    "auth.jwt.jwks-url is set without an audience check: any token that the identity provider signs, even for another application or tenant, authenticates a client; set auth.jwt.audience and auth.jwt.issuer");
+            LOG.warn("auth.jwt.jwks-url is set without an audience check: any token that the identity"
+                    + " provider signs, even for another application or tenant, authenticates a client; set"
+                    + " auth.jwt.audience and auth.jwt.issuer");
         }
         List<AuthProvider> methods = new ArrayList<>();
         if (!passwords.isEmpty()) {
@@ -261,7 +264,8 @@ public final class AuthSettings {
             access.close();
             throw invalid;
         }
-        return new AuthenticatorChain(methods, allowAnonymous, configuration.get(AuthKeys.BIND_SESSIONS), access, threads);
+        return new AuthenticatorChain(
+                methods, allowAnonymous, configuration.get(AuthKeys.BIND_SESSIONS), access, threads);
     }
 
     private int passwordThreads() {

@@ -52,7 +52,8 @@ final class AuthThreadPool implements AutoCloseable {
         try {
             workers.execute(() -> answer.accept(
                     System.nanoTime() - sinceNanos > patienceNanos
-                            ? new AuthResult.Refused(ReasonCode.SERVER_BUSY, "too many clients wait for their log-in")
+                            ? new AuthResult.Refused(
+                                    ReasonCode.SERVER_BUSY, "too many clients are waiting for authentication")
                             : found(verdict)));
         } catch (RejectedExecutionException full) {
             answer.accept(AuthResult.refused(ReasonCode.SERVER_BUSY));
@@ -63,7 +64,7 @@ final class AuthThreadPool implements AutoCloseable {
         try {
             return verdict.get();
         } catch (RuntimeException defect) {
-            LOG.error("a client was refused, because its credentials could not be checked", defect);
+            LOG.error("internal error while verifying credentials; refusing the client", defect);
             return AuthResult.refused(ReasonCode.UNSPECIFIED_ERROR);
         }
     }

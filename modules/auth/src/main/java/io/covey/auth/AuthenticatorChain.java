@@ -122,7 +122,8 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
             access.permit(identity(client, accepted), permissions -> {
                 if (permissions == null) {
                     answer.accept(AuthenticationStep.refused(
-                            ReasonCode.SERVER_UNAVAILABLE, "the service of access.http.url did not return its rules"));
+                            ReasonCode.SERVER_UNAVAILABLE,
+                            "the authorization service (access.http.url) did not return the client's rules"));
                 } else {
                     answer.accept(AuthenticationStep.success(reply.data(), permissions, accepted.validMillis())
                             .identifiedBy(accepted.credential(), sessionUser(accepted)));
@@ -151,7 +152,8 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
                     try {
                         refresh();
                     } catch (RuntimeException defect) {
-                        LOG.error("files with users could not be looked at", defect); // an exception would cancel the timer
+                        // An uncaught exception would cancel the timer.
+                        LOG.error("failed to reload the user and ACL files", defect);
                     }
                 },
                 REFRESH_SECONDS,

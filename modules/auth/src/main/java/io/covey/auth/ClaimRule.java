@@ -25,9 +25,8 @@ record ClaimRule(String claim, String key, List<String> wanted) {
             String claim = rule.substring(0, Math.max(equals, 0)).strip();
             String wanted = rule.substring(equals + 1).strip();
             if (claim.isEmpty() || wanted.isEmpty()) {
-                throw new ConfigurationException(
-                        key + ": '" + rule
-                                + "' is not allowed; it takes claims with their values, such as sub=%u, clientid=%c, iss=factory");
+                throw new ConfigurationException(key + ": '" + rule
+                        + "' is not allowed; expected claim=value pairs, such as sub=%u, clientid=%c, iss=factory");
             }
             parsed.add(new ClaimRule(claim, key, List.of(wanted)));
         }
@@ -50,7 +49,7 @@ record ClaimRule(String claim, String key, List<String> wanted) {
             }
         }
         return "the claim " + claim + " of its token is " + (given == null ? "missing" : "'" + given + "'")
-                + ", and " + key + " wants "
+                + ", and " + key + " requires "
                 + (accepted.isEmpty()
                         ? "a user name, which the client has not sent"
                         : "'" + String.join("' or '", accepted) + "'");

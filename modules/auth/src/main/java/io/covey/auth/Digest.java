@@ -20,7 +20,7 @@ final class Digest {
             }
             return digest.digest();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java platform has " + algorithm, e);
+            throw new IllegalStateException("this JVM does not support " + algorithm, e);
         }
     }
 }

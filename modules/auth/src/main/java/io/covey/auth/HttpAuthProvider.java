@@ -97,37 +97,38 @@ final class HttpAuthProvider implements AuthProvider {
     private AuthResult verdict(AuthRequest client, int status, String body) throws IOException {
         if (status == NO_CONTENT || status == OK && body.isBlank()) {
             if (dialect == Dialect.VERNEMQ || dialect == Dialect.EMQX && status == OK) {
-                throw new IOException("its response has the status " + status + " and no body with a result");
+                throw new IOException("its response has status " + status + " and no body with a result");
             }
             return AuthResult.accepted(client.userName());
         }
         if (status >= FAILED || status == REQUEST_TIMEOUT || status == TOO_MANY_REQUESTS) {
-            throw new IOException("it answered with the status " + status);
+            throw new IOException("it responded with status " + status);
         }
         if (status != OK) {
-            return AuthResult.refused("the service of auth.http.url refuses it, by the status " + status);
+            return AuthResult.refused("the authentication service (auth.http.url) denied it with status " + status);
         }
         try {
             return verdict(client, JsonUtil.parseJson(body));
         } catch (JoseException malformed) {
-            throw new IOException("its answer is no JSON object", malformed);
+            throw new IOException("its response is not a JSON object", malformed);
         }
     }
 
     private static AuthResult verdict(AuthRequest client, Map<String, Object> answer) throws IOException {
         if (answer.get("result") instanceof Map<?, ?> refusal && refusal.get("error") != null) {
-            return AuthResult.refused("the service of auth.http.url refuses it: " + refusal.get("error"));
+            return AuthResult.refused("the authentication service (auth.http.url) denied it: " + refusal.get("error"));
         }
         if (answer.get("modifiers") instanceof Map<?, ?> changes && !Collections.disjoint(changes.keySet(), IDENTITY)) {
-            throw new IOException("its answer changes who the client is, by modifiers, which is not possible here");
+            throw new IOException(
+                    "its response has modifiers that change the client's identity, which Covey does not" + " support");
         }
         return switch (String.valueOf(answer.get("result"))) {
             case "allow", "ok" ->
                 new AuthResult.Accepted(
                         client.userName(), JsonAttributes.ofEmqxFields(answer), validMillis(answer.get("expire_at")));
             case "ignore", "next" -> AuthResult.unknown();
-            case "deny" -> AuthResult.refused("the service of auth.http.url refuses it");
-            default -> throw new IOException("its answer has no result that is allow, deny or ignore");
+            case "deny" -> AuthResult.refused("the authentication service (auth.http.url) denied it");
+            default -> throw new IOException("its response has no result of allow, deny or ignore");
         };
     }
 
@@ -144,7 +145,7 @@ final class HttpAuthProvider implements AuthProvider {
     }
 
     private static AuthResult unreachable(ReasonCode code, String why) {
-        return new AuthResult.Refused(code, "the service of auth.http.url could not be asked: " + why);
+        return new AuthResult.Refused(code, "the request to the authentication service (auth.http.url) failed: " + why);
     }
 
     @Override

@@ -89,7 +89,7 @@ final class JwksKeySource implements JwtKeySource {
     /** Activates the keys of a response. Returns why that failed, or the empty string. */
     private String load(HttpEndpoint.Response response) {
         if (response.status() != OK) {
-            return "the response has the status " + response.status();
+            return "the response has status " + response.status();
         }
         if (published.isEmpty() || !response.body().equals(published)) {
             try {

@@ -55,7 +55,7 @@ final class JwtAuthProvider implements AuthProvider {
     private static final Set<String> METHODS = Set.of("OAUTH2-JWT", "JWT");
 
     private static final AuthResult OTHER_KEY =
-            AuthResult.refused("its token is not signed with a key that auth.jwt names");
+            AuthResult.refused("its token is not signed with a key configured in auth.jwt");
 
     private final JwtKeySource source;
     private final Settings settings;
@@ -155,9 +155,9 @@ final class JwtAuthProvider implements AuthProvider {
         Map<String, String> attributes = JsonAttributes.ofFields(claims.getClaimsMap());
         String user = attributes.get(settings.userClaim);
         if (JsonAttributes.UNUSABLE.equals(user)) {
-            return AuthResult.refused(
-                    "the claim " + settings.userClaim
-                            + " of its token is empty, a list or an object; set auth.jwt.user-claim to a claim with the user name");
+            return AuthResult.refused("the claim " + settings.userClaim
+                    + " of its token is empty, a list or an object; set auth.jwt.user-claim to a claim with"
+                    + " the user name");
         }
         attributes.putAll(JsonAttributes.ofEmqxFields(claims.getClaimsMap()));
         return new AuthResult.Accepted(user, attributes, validMillis(claims.getExpirationTime()));
@@ -176,13 +176,13 @@ final class JwtAuthProvider implements AuthProvider {
     private static String why(Exception invalid) {
         if (invalid instanceof InvalidJwtException token) {
             if (token.hasExpired()) {
-                return "its token has ended; the client needs a new one";
+                return "its token has expired; the client needs a new one";
             }
             if (token.hasErrorCode(ErrorCodes.NOT_YET_VALID)) {
-                return "its token is not valid yet; look at the clocks of this node and of whoever signs tokens";
+                return "its token is not valid yet; check the clocks of this node and of the token issuer";
             }
         }
-        return "its token cannot be read: " + invalid.getMessage();
+        return "its token is malformed: " + invalid.getMessage();
     }
 
     @Override

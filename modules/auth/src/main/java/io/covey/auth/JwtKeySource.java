@@ -32,8 +32,7 @@ interface JwtKeySource {
 
     /** Creates a source that watches a key file. */
     static JwtKeySource file(Path path) throws UnusableFileException {
-        WatchedFile<JwtKeys> file =
-                WatchedFile.open(path, "file of keys for tokens", JwtKeys.BYTES_MAX, JwtKeys::parse);
+        WatchedFile<JwtKeys> file = WatchedFile.open(path, "JWT key file", JwtKeys.BYTES_MAX, JwtKeys::parse);
         return new JwtKeySource() {
             @Override
             public JwtKeys keys() {

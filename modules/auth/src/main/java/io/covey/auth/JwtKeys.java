@@ -84,7 +84,7 @@ final class JwtKeys {
     private static UnusableFileException unusable(String file, Exception cause) {
         return new UnusableFileException("cannot use " + file + " for tokens: "
                 + (cause instanceof IOException unreadable ? TextFile.reason(unreadable) : cause.getMessage())
-                + "; it takes public keys or certificates as PEM, a JSON Web Key Set, or a secret as text");
+                + "; expected public keys or certificates as PEM, a JSON Web Key Set, or a secret as text");
     }
 
     /** Parses a JSON Web Key Set or a single JSON Web Key. */
@@ -93,7 +93,7 @@ final class JwtKeys {
         List<JsonWebKey> keys =
                 isSet ? new JsonWebKeySet(json).getJsonWebKeys() : List.of(JsonWebKey.Factory.newJwk(json));
         if (keys.isEmpty()) {
-            throw new JoseException("there is no key in it that Covey knows");
+            throw new JoseException("it contains no supported key");
         }
         return new JwtKeys(keys);
     }
@@ -114,7 +114,8 @@ final class JwtKeys {
                 .toList();
         if (usable.size() < all.size()) {
             LOG.warn(
-                    "ignoring symmetric and private keys from auth.jwt.jwks-url; ignored={}; put HMAC secrets into auth.jwt.key-file",
+                    "ignoring symmetric and private keys from auth.jwt.jwks-url; ignored={}; put HMAC"
+                            + " secrets into auth.jwt.key-file",
                     all.size() - usable.size());
         }
         return new JwtKeys(usable);
@@ -131,7 +132,7 @@ final class JwtKeys {
             }
         }
         if (keys.isEmpty()) {
-            throw new JoseException("there is no public key in it");
+            throw new JoseException("it contains no public key");
         }
         return new JwtKeys(keys);
     }
@@ -178,7 +179,7 @@ final class JwtKeys {
         byte[] secret = text.getBytes(StandardCharsets.UTF_8);
         if (secret.length < SECRET_BYTES_MIN) {
             throw new JoseException(
-                    "a secret of " + secret.length + " bytes is too short, it takes " + SECRET_BYTES_MIN + " or more");
+                    "a secret of " + secret.length + " bytes is too short; expected " + SECRET_BYTES_MIN + " or more");
         }
         return new JwtKeys(List.of(JsonWebKey.Factory.newJwk(new HmacKey(secret))));
     }
@@ -196,7 +197,7 @@ final class JwtKeys {
                 return candidate.getKey();
             }
         }
-        throw new UnresolvableKeyException("no key fits");
+        throw new UnresolvableKeyException("no matching key");
     }
 
     /** Applies the restrictions that a key declares [RFC 7517, 4.2 to 4.4], and the minimum length of secrets. */

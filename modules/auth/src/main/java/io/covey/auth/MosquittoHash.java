@@ -38,7 +38,7 @@ final class MosquittoHash {
     static boolean matches(byte[] password, String hash) {
         Matcher parts = FORM.matcher(hash);
         if (!parts.matches()) {
-            throw new IllegalArgumentException("not a hash of mosquitto_passwd");
+            throw new IllegalArgumentException("not a mosquitto_passwd hash");
         }
         byte[] salt = Base64.getDecoder().decode(parts.group("salt"));
         byte[] expected = Base64.getDecoder().decode(parts.group("hash"));

@@ -72,16 +72,15 @@ public final class PasswordFile {
             }
             String hash = TextFile.strip(line.substring(colon + 1));
             if (!PasswordHash.isHash(hash)) {
-                throw new PasswordFileException(place + "what follows the colon is no hash that Covey reads: bcrypt"
+                throw new PasswordFileException(place + "unsupported password hash; expected bcrypt"
                         + " ($2a$, $2b$ or $2y$) of cost " + PasswordHash.COST_MAX + " or less, SCRAM-SHA-256, or a"
                         + " hash of mosquitto_passwd ($6$, $argon2id$, or $7$ with " + Pbkdf2.ITERATIONS_MAX
-                        + " iterations or less); scripts/covey passwd sets a new password");
+                        + " iterations or less); set a new password with `covey passwd`");
             }
             String user = TextFile.strip(line.substring(0, colon));
             Integer earlier = places.putIfAbsent(user, i);
             if (earlier != null) {
-                throw new PasswordFileException(
-                        place + "a second line for this user; the first is line " + (earlier + 1));
+                throw new PasswordFileException(place + "duplicate user; first defined in line " + (earlier + 1));
             }
             hashes.put(user, hash);
         }
@@ -118,10 +117,9 @@ public final class PasswordFile {
     void requireRoom(String name, long heapBytes) throws PasswordFileException {
         for (Map.Entry<String, String> user : hashes.entrySet()) {
             if (!PasswordHash.hasRoom(user.getValue(), heapBytes)) {
-                throw new PasswordFileException(
-                        name + ": to compare the password of '" + user.getKey() + "' with its hash by"
-                                + " Argon2id takes more than a quarter of the node's heap; give the node more memory, or set a new"
-                                + " password with scripts/covey passwd");
+                throw new PasswordFileException(name + ": verifying the password of '" + user.getKey()
+                        + "' against its Argon2id hash needs more than a quarter of the node's heap; give the node"
+                        + " more memory, or set a new" + " password with `covey passwd`");
             }
         }
     }
@@ -165,17 +163,17 @@ public final class PasswordFile {
                 && user.chars().noneMatch(c -> c == ':' || Character.isISOControl(c))
                 && user.getBytes(StandardCharsets.UTF_8).length <= USER_BYTES_MAX;
         if (user.indexOf(LOST_LETTER) >= 0) {
-            throw new PasswordFileException(
-                    "the user name '" + user + "' came without some of its letters: the locale is"
-                            + " not one of UTF-8; name one in LC_ALL, such as C.UTF-8");
+            throw new PasswordFileException("the user name '" + user
+                    + "' contains characters that cannot be decoded, because the locale is not UTF-8; set"
+                    + " LC_ALL=C.UTF-8");
         }
         if (!storable) {
             throw new PasswordFileException("the user name '" + user
-                    + "' is not allowed; it takes a text without colons, control characters, blanks at its ends and"
-                    + " # at its beginning");
+                    + "' is not allowed; expected a name without colons, control characters, surrounding"
+                    + " spaces or a leading #");
         }
         if (password.length == 0 || password.length > PasswordHash.PASSWORD_BYTES_MAX) {
-            throw new PasswordFileException("a password of " + password.length + " bytes is not allowed; it takes 1 to "
+            throw new PasswordFileException("a password of " + password.length + " bytes is not allowed; expected 1 to "
                     + PasswordHash.PASSWORD_BYTES_MAX + " bytes");
         }
         return withHash(user, hash.apply(password));

@@ -95,7 +95,7 @@ final class PasswordFileAuthProvider implements AuthProvider {
     }
 
     private AuthResult accepted(@Nullable String user, @Nullable String hash) {
-        String name = Objects.requireNonNull(user, "only a named user has a hash");
+        String name = Objects.requireNonNull(user, "a password hash requires a user name");
         return AuthResult.accepted(name, () -> {
             String current = file.content().file.hashOf(name);
             if (current == null) {

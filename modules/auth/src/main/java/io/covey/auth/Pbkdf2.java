@@ -31,7 +31,7 @@ final class Pbkdf2 {
             }
             return Arrays.copyOf(key.array(), length);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java platform has " + algorithm, e);
+            throw new IllegalStateException("this JVM does not support " + algorithm, e);
         }
     }
 

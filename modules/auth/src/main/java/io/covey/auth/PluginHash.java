@@ -37,7 +37,7 @@ final class PluginHash {
     static boolean matches(byte[] password, String hash) {
         Matcher parts = FORM.matcher(hash);
         if (!parts.matches()) {
-            throw new IllegalArgumentException("not a hash of these plugins");
+            throw new IllegalArgumentException("not a PBKDF2 hash of a Mosquitto auth plugin");
         }
         String mac = "Hmac" + parts.group("algorithm").toUpperCase(Locale.ROOT);
         byte[] expected = decoded(parts.group("hash"));

@@ -43,7 +43,7 @@ final class SecretMac {
             }
             return mac.doFinal(secret);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java platform has " + ALGORITHM, e);
+            throw new IllegalStateException("this JVM does not support " + ALGORITHM, e);
         }
     }
 

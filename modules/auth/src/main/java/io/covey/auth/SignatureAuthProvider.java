@@ -43,10 +43,11 @@ final class SignatureAuthProvider implements AuthProvider {
                     accessKey,
                     () -> secret.equals(keys.content().secretOf(accessKey))
                             ? null
-                            : "its access key was deleted or has another secret key"));
+                            : "its access key was deleted or its secret key has changed"));
         } else {
-            answer.accept(AuthResult.refused("its signature does not fit its client id and access key; the password is"
-                    + " Base64(HMAC-SHA1(secret key, client id or group id))"));
+            answer.accept(
+                    AuthResult.refused("its signature does not match its client id and access key; the password must be"
+                            + " Base64(HMAC-SHA1(secret key, client id or group id))"));
         }
     }
 
@@ -72,7 +73,7 @@ final class SignatureAuthProvider implements AuthProvider {
             mac.init(new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), ALGORITHM));
             return Base64.getEncoder().encodeToString(mac.doFinal(text.getBytes(StandardCharsets.UTF_8)));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java platform has " + ALGORITHM, e);
+            throw new IllegalStateException("this JVM does not support " + ALGORITHM, e);
         }
     }
 

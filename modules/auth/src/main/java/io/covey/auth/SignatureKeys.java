@@ -16,7 +16,7 @@ final class SignatureKeys {
     /** Enough for some 400,000 keys. */
     private static final int BYTES_MAX = 32 << 20;
 
-    private static final String KIND = "file of access keys";
+    private static final String KIND = "access key file";
 
     private final Map<String, String> secrets;
 
@@ -48,7 +48,7 @@ final class SignatureKeys {
                 throw new UnusableFileException(place + "not of the form access-key:secret-key");
             }
             if (secrets.putIfAbsent(key, secret) != null) {
-                throw new UnusableFileException(place + "a second line for the access key '" + key + "'");
+                throw new UnusableFileException(place + "duplicate access key '" + key + "'");
             }
         }
         return new SignatureKeys(secrets);

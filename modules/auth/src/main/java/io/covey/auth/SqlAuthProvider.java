@@ -86,7 +86,8 @@ final class SqlAuthProvider implements AuthProvider {
         } catch (SQLException failed) {
             if (!Thread.currentThread().isInterrupted()) { // else the node is stopping
                 LOG.warn(
-                        "the database of auth.sql.url cannot be asked, and its users cannot log in: {}",
+                        "the authentication database is unavailable, refusing its users; setting=auth.sql.url"
+                                + " reason={}",
                         reason(failed));
             }
         }
@@ -157,7 +158,7 @@ final class SqlAuthProvider implements AuthProvider {
 
     private static AuthResult unavailable(String why) {
         return new AuthResult.Refused(
-                ReasonCode.SERVER_UNAVAILABLE, "the database of auth.sql.url could not be asked: " + why);
+                ReasonCode.SERVER_UNAVAILABLE, "the authentication database (auth.sql.url) is unavailable: " + why);
     }
 
     private static String reason(SQLException failed) {
@@ -166,7 +167,7 @@ final class SqlAuthProvider implements AuthProvider {
 
     private AuthResult verdict(AuthRequest client, List<SqlRow> users) throws SQLException {
         if (users.isEmpty()) {
-            return isLast ? refused(client, 0, "auth.sql.query finds no row for it") : AuthResult.unknown();
+            return isLast ? refused(client, 0, "auth.sql.query returned no row for this client") : AuthResult.unknown();
         }
         SqlRow first = users.get(0);
         if (query.hasPassword()) {
@@ -174,13 +175,13 @@ final class SqlAuthProvider implements AuthProvider {
         }
         String column = StoredPassword.column(first.names());
         return column == null
-                ? unavailable("auth.sql.query has no column password_hash or password in its result, but "
+                ? unavailable("auth.sql.query returned no column named password_hash or password; its columns are "
                         + String.join(", ", first.names()))
                 : compared(client, users.subList(0, Math.min(users.size(), USERS_MAX)), column);
     }
 
     private AuthResult comparedByDatabase(AuthRequest client, SqlRow user) throws SQLException {
-        AuthResult wrong = AuthResult.refused("auth.sql.query says no to its password");
+        AuthResult wrong = AuthResult.refused("auth.sql.query rejected its password");
         boolean named = user.names().contains(AUTHENTICATED);
         if (filtersByPassword && !named) {
             return user.saysNo() ? wrong : accepted(client, user);
@@ -214,7 +215,7 @@ final class SqlAuthProvider implements AuthProvider {
             }
         }
         return kind.isEmpty()
-                ? refused(client, compared, "its password is not the one that auth.sql.query finds")
+                ? refused(client, compared, "its password does not match the result of auth.sql.query")
                 : unreadable(kind);
     }
 
@@ -231,10 +232,10 @@ final class SqlAuthProvider implements AuthProvider {
     }
 
     private AuthResult unreadable(String kind) {
-        String why = "auth.sql.query finds " + kind
-                + ", with which Covey compares no password; docs/log-in.md has those that it reads";
+        String why = "auth.sql.query returned " + kind
+                + ", which Covey cannot verify; see docs/authentication.md for the supported hashes";
         if (unreadable.add(kind)) {
-            LOG.warn("clients cannot log in: {}", why);
+            LOG.warn("SQL authentication is misconfigured, refusing clients; reason={}", why);
         }
         return new AuthResult.Refused(ReasonCode.SERVER_UNAVAILABLE, why);
     }
@@ -298,7 +299,7 @@ final class SqlAuthProvider implements AuthProvider {
             rows.addAll(database.ask(rulesQuery, sent));
         }
         if (rows.size() >= Database.ROWS_MAX) { // a deny rule may be among the truncated rows
-            throw new SQLException("auth.sql.rules-query finds too many rules, " + rows.size() + " or more");
+            throw new SQLException("auth.sql.rules-query returned too many rules, " + rows.size() + " or more");
         }
         return SqlRules.ofRows(rows);
     }

@@ -1,9 +1,9 @@
 package io.covey.auth;
 
-import io.covey.config.Key;
 import io.covey.access.CertificateAttributes;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.config.Key;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -56,7 +56,7 @@ record SqlQuery(String text, List<String> placeholders) {
                 throw configuration.notAllowed(
                         key,
                         found,
-                        placeholder.group() + " outside of quotes; 'dev-' || %c joins texts in PostgreSQL, and"
+                        placeholder.group() + " outside of quotes; 'dev-' || %c concatenates strings in PostgreSQL, and"
                                 + " concat('dev-', %c) in MariaDB and MySQL");
             } else if (found.equals("?") || found.matches("\\$\\d")) {
                 throw configuration.notAllowed(key, found, "%u for the user name and %c for the client id");

@@ -127,10 +127,10 @@ final class StoredPassword {
     /** Describes an unknown hash format for the log, without revealing the hash. */
     static String kind(String hash) {
         if (PasswordHash.isHash(hash.strip())) {
-            return "a hash whose comparison takes more than a quarter of this node's heap";
+            return "a hash whose verification needs more than a quarter of this node's heap";
         }
         Matcher beginning = BEGINNING.matcher(hash.strip());
-        return beginning.matches() ? "a hash that begins with " + beginning.group(1) : "a text that is no hash";
+        return beginning.matches() ? "a hash that begins with " + beginning.group(1) : "a value that is not a hash";
     }
 
     /** Returns the identifier for the password cache. */

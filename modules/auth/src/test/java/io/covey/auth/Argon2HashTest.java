@@ -67,7 +67,7 @@ class Argon2HashTest {
         file.requireRoom("file", 256 << 20);
         assertThatThrownBy(() -> file.requireRoom("file", 108 << 20))
                 .hasMessageStartingWith(
-                        "file: to compare the password of 'anna' with its hash by Argon2id takes more than a"
+                        "file: verifying the password of 'anna' against its Argon2id hash needs more than a"
                                 + " quarter of the node's heap; give the node more memory");
     }
 }

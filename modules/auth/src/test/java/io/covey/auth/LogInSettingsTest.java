@@ -86,14 +86,14 @@ class LogInSettingsTest {
             delimiter = '|',
             value = {
                 "auth.chain=http | 'http' needs auth.http.url",
-                "auth.chain=ldap | it takes a list of certificate, signature, jwt, password-file, sql, http",
-                "auth.sql.url=postgres://db/mqtt | 'postgres://db/mqtt' (from --set) is not allowed; it takes jdbc:postgresql://HOST:PORT/DATABASE,",
+                "auth.chain=ldap | expected a list of certificate, signature, jwt, password-file, sql, http",
+                "auth.sql.url=postgres://db/mqtt | 'postgres://db/mqtt' (from --set) is not allowed; expected jdbc:postgresql://HOST:PORT/DATABASE,",
                 "auth.sql.url=jdbc:postgresql://db:port/mqtt?password=x | 'jdbc:postgresql://db:port/mqtt?password=****' (from --set) is not allowed",
                 "auth.sql.url=jdbc:mariadb://ann:pw@db/mqtt | 'jdbc:mariadb://ann:****@db/mqtt' (from --set) is not allowed",
-                "auth.sql.url=jdbc:oracle:thin:@db | it takes jdbc:postgresql://HOST:PORT/DATABASE, jdbc:mariadb://HOST:PORT/DATABASE or",
+                "auth.sql.url=jdbc:oracle:thin:@db | expected jdbc:postgresql://HOST:PORT/DATABASE, jdbc:mariadb://HOST:PORT/DATABASE or",
                 "auth.http.url=example.org/auth | auth.http.url: 'example.org/auth' (from --set) is not allowed",
-                "auth.jwt.jwks-url=ftp://x | it takes an address that begins with http:// or https://",
-                "auth.jwt.claims=sub | auth.jwt.claims: 'sub' is not allowed; it takes claims with their values"
+                "auth.jwt.jwks-url=ftp://x | expected a URL that starts with http:// or https://",
+                "auth.jwt.claims=sub | auth.jwt.claims: 'sub' is not allowed; expected claim=value pairs"
             })
     void mistakesAreNamedWithWhatIsAllowed(String setting, String message) {
         assertThatThrownBy(() -> AuthSettings.of(ConfigurationLoader.load(null, Map.of(), List.of(setting))))
@@ -106,7 +106,7 @@ class LogInSettingsTest {
         List<String> settings = List.of("auth.chain=signature", "auth.password-file=x", "auth.signature-file=y");
 
         assertThatThrownBy(() -> AuthSettings.of(ConfigurationLoader.load(null, Map.of(), settings)))
-                .hasMessageContaining("'password-file' is missing, though there is auth.password-file");
+                .hasMessageContaining("'password-file' is missing, although auth.password-file is set");
     }
 
     @Test

@@ -37,8 +37,8 @@ class LogInThreadsTest {
 
             assertThat(first.get(TestLogIn.PATIENCE_SECONDS, TimeUnit.SECONDS)).isEqualTo(AuthResult.accepted("first"));
             assertThat(late.get(TestLogIn.PATIENCE_SECONDS, TimeUnit.SECONDS))
-                    .isEqualTo(
-                            new AuthResult.Refused(ReasonCode.SERVER_BUSY, "too many clients wait for their log-in"));
+                    .isEqualTo(new AuthResult.Refused(
+                            ReasonCode.SERVER_BUSY, "too many clients are waiting for authentication"));
             assertThat(looked).isFalse();
         }
     }

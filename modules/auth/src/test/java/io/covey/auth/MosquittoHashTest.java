@@ -105,9 +105,9 @@ class MosquittoHashTest {
                 "$6$rounds=5000$saltsalt$" + "a".repeat(86))) {
             assertThatThrownBy(() -> PasswordFile.parse(List.of("", "anna:" + hash), "file"))
                     .as(hash)
-                    .hasMessage("file line 2: what follows the colon is no hash that Covey reads: bcrypt ($2a$, $2b$ or"
+                    .hasMessage("file line 2: unsupported password hash; expected bcrypt ($2a$, $2b$ or"
                             + " $2y$) of cost 14 or less, SCRAM-SHA-256, or a hash of mosquitto_passwd ($6$, $argon2id$, or $7$ with 1000000"
-                            + " iterations or less); scripts/covey passwd sets a new password");
+                            + " iterations or less); set a new password with `covey passwd`");
         }
     }
 

@@ -97,7 +97,7 @@ class PasswordFileTest {
         Path path = Files.write(directory.resolve("binary"), new byte[] {(byte) 0xC3, 0x28});
 
         assertThatThrownBy(() -> PasswordFile.read(path))
-                .hasMessageEndingWith(": line 1 is not text in UTF-8 (byte 0xC3); save the file as UTF-8");
+                .hasMessageEndingWith(": line 1 is not valid UTF-8 (byte 0xC3); save the file as UTF-8");
     }
 
     /** Editors of several systems have saved the file. A byte-order mark must not become part of the first user's name. */
@@ -198,7 +198,7 @@ class PasswordFileTest {
                 .hasMessageStartingWith("file line 1: ")
                 .hasMessageNotContaining("plain");
         assertThatThrownBy(() -> PasswordFile.parse(List.of("a:" + FOREIGN, "a:" + FOREIGN), "file"))
-                .hasMessage("file line 2: a second line for this user; the first is line 1");
+                .hasMessage("file line 2: duplicate user; first defined in line 1");
         assertThatThrownBy(() -> PasswordFile.parse(List.of("a:" + FOREIGN.replace("$05$", "$31$")), "file"))
                 .hasMessageContaining("cost 14 or less");
         assertThatThrownBy(() -> PasswordFile.read(directory.resolve("none")))

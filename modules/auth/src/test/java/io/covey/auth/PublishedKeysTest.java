@@ -1,9 +1,9 @@
 package io.covey.auth;
 
-import io.covey.config.AuthKeys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.covey.config.AuthKeys;
 import io.covey.config.ConfigurationLoader;
 import io.covey.connection.AuthenticationStep;
 import io.covey.outbound.HttpSettings;
@@ -138,7 +138,7 @@ class PublishedKeysTest {
         assertThat(signedWith(first))
                 .isEqualTo(new AuthResult.Refused(
                         ReasonCode.SERVER_UNAVAILABLE,
-                        "the keys of auth.jwt.jwks-url are not loaded yet: the response has the status 503"));
+                        "the keys of auth.jwt.jwks-url are not loaded yet: the response has status 503"));
 
         status = 200;
 

@@ -53,7 +53,7 @@ class SignatureLogInTest {
         var step = logIn.step("GID_other@@@device1", "LTAI1", OF_CLIENT);
 
         assertThat(step.reason()).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
-        assertThat(step.why()).contains("signature does not fit").doesNotContain("secretKey1");
+        assertThat(step.why()).contains("signature does not match").doesNotContain("secretKey1");
         assertThat(logIn.step(CLIENT, "LTAI2", OF_CLIENT).reason()).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
         assertThat(logIn.step(CLIENT, "nobody", OF_CLIENT).reason()).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
         assertThat(logIn.step(CLIENT, null, null).reason()).isEqualTo(ReasonCode.NOT_AUTHORIZED);
@@ -72,7 +72,7 @@ class SignatureLogInTest {
         Files.writeString(file, "LTAI1:secretKey1\nLTAI1:secretKey1\n");
         assertThatThrownBy(() -> new TestLogIn("auth.signature-file=" + file))
                 .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining("line 2: a second line for the access key 'LTAI1'")
+                .hasMessageContaining("line 2: duplicate access key 'LTAI1'")
                 .hasMessageNotContaining("secretKey1");
 
         Files.writeString(file, "LTAI1\n");

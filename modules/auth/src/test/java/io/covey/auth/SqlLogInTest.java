@@ -1,8 +1,8 @@
 package io.covey.auth;
 
-import io.covey.config.AuthKeys;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.config.AuthKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationLoader;
 import io.covey.outbound.JdbcSettings;
@@ -188,7 +188,9 @@ class SqlLogInTest {
         AuthResult ben = ask(logIn(true, 0), "ben", "public");
 
         assertThat(refusal(ben)).isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
-        assertThat(why(ben)).contains("finds a hash that begins with $scrypt$").doesNotContain("aGFzaA");
+        assertThat(why(ben))
+                .contains("returned a hash that begins with $scrypt$")
+                .doesNotContain("aGFzaA");
     }
 
     @Test
@@ -231,7 +233,7 @@ class SqlLogInTest {
             assertThat(why(refused)).contains("Table \"USERS\" not found").doesNotContain("\n");
         }
         assertThat(why(ask(noPassword, "anna", "public")))
-                .contains("no column password_hash or password in its result, but id, site");
+                .contains("no column named password_hash or password; its columns are id, site");
     }
 
     /** One client must not be able to make the database look broken for all others. */
@@ -280,7 +282,7 @@ class SqlLogInTest {
     void noShapeOfResultAcceptsAWrongPassword(String query) throws Exception {
         AuthResult verdict = ask(logIn(true, 0, "auth.sql.query=" + query), "anna", "wrong");
 
-        assertThat(why(verdict)).containsAnyOf("a column named authenticated", "says no to its password");
+        assertThat(why(verdict)).containsAnyOf("a column named authenticated", "rejected its password");
     }
 
     @Test

@@ -1,9 +1,9 @@
 package io.covey.auth;
 
-import io.covey.config.AuthKeys;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.covey.config.AuthKeys;
 import io.covey.config.ConfigurationException;
 import io.covey.config.ConfigurationLoader;
 import java.util.List;
@@ -43,12 +43,12 @@ class SqlQueryTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "SELECT 1 | auth.sql.query: 'SELECT 1' (from --set) is not allowed; it takes a query with %u for the user name",
-                "SELECT 1 WHERE p = %P | it takes a query with %u for the user name",
-                "SELECT 1 WHERE u = ? | '?' (from --set) is not allowed; it takes %u for the user name",
-                "SELECT 1 WHERE u = $1 | '$1' (from --set) is not allowed; it takes %u for the user name",
-                "SELECT 1 WHERE u = 'dev-%c' | it takes %c outside of quotes; 'dev-' || %c joins texts in PostgreSQL",
-                "SELECT 1 WHERE u = ${user} | '${user}' (from --set) is not allowed; it takes %u (user name), %c"
+                "SELECT 1 | auth.sql.query: 'SELECT 1' (from --set) is not allowed; expected a query with %u for the user name",
+                "SELECT 1 WHERE p = %P | expected a query with %u for the user name",
+                "SELECT 1 WHERE u = ? | '?' (from --set) is not allowed; expected %u for the user name",
+                "SELECT 1 WHERE u = $1 | '$1' (from --set) is not allowed; expected %u for the user name",
+                "SELECT 1 WHERE u = 'dev-%c' | expected %c outside of quotes; 'dev-' || %c concatenates strings in PostgreSQL",
+                "SELECT 1 WHERE u = ${user} | '${user}' (from --set) is not allowed; expected %u (user name), %c"
             })
     void mistakesAreNamedWithWhatIsAllowed(String written, String message) {
         assertThatThrownBy(() -> read(written))

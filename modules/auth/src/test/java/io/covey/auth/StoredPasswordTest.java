@@ -114,7 +114,7 @@ class StoredPasswordTest {
         assertThat(StoredPassword.kind("$scrypt$ln=16,r=8,p=1$c2FsdA$aGFzaA"))
                 .isEqualTo("a hash that begins with $scrypt$");
         assertThat(StoredPassword.kind("{SSHA}aGFzaA==")).isEqualTo("a hash that begins with {SSHA}");
-        assertThat(StoredPassword.kind("secret")).isEqualTo("a text that is no hash");
+        assertThat(StoredPassword.kind("secret")).isEqualTo("a value that is not a hash");
     }
 
     @Test

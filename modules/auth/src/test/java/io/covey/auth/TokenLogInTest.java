@@ -146,7 +146,7 @@ class TokenLogInTest {
 
             assertThat(logIn.step("press-2", "anna", token(claims, "HS256", HMAC, null))
                             .why())
-                    .isEqualTo("the claim clientid of its token is 'press-1', and auth.jwt.claims wants 'press-2'");
+                    .isEqualTo("the claim clientid of its token is 'press-1', and auth.jwt.claims requires 'press-2'");
             assertThat(logIn.step("press-1", null, token(claims, "HS256", HMAC, null))
                             .why())
                     .contains("a user name, which the client has not sent");
@@ -157,7 +157,7 @@ class TokenLogInTest {
             claims.setExpirationTimeMinutesInTheFuture(-1);
             AuthenticationStep ended = logIn.step("press-1", "anna", token(claims, "HS256", HMAC, null));
             assertThat(ended.reason()).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
-            assertThat(ended.why()).contains("has ended");
+            assertThat(ended.why()).contains("has expired");
         }
     }
 
@@ -201,7 +201,7 @@ class TokenLogInTest {
                     .as(content)
                     .isInstanceOf(ConfigurationException.class)
                     .hasMessageStartingWith("auth.jwt.key-file: ")
-                    .hasMessageContaining("it takes public keys");
+                    .hasMessageContaining("expected public keys");
         }
     }
 

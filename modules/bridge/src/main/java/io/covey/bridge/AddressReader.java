@@ -1,9 +1,9 @@
 package io.covey.bridge;
 
 import io.covey.config.BridgeKeys;
-import io.covey.config.Key;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.config.Key;
 import io.covey.tls.CertificateException;
 import io.covey.tls.CertificateFiles;
 import io.covey.tls.ClientCertificate;
@@ -19,16 +19,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads where a remote broker listens, and how the bridge speaks TLS to it. */
+/** Reads the addresses and TLS settings of a bridge's remote broker. */
 final class AddressReader {
     private static final String ALLOWED =
             "host:port of each node of the remote broker, separated by commas, an IPv6 address as"
-                    + " [address]:port; mqtt:// or mqtts:// may stand before it";
+                    + " [address]:port; mqtt:// or mqtts:// is an optional prefix";
 
     private static final Pattern ADDRESS = Pattern.compile("(?:(?<scheme>[A-Za-z+-]+)://)?"
             + "(?<host>[A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+(?:%[A-Za-z0-9._-]+)?])(?::(?<port>[0-9]{1,5}))?/?");
 
-    /** The first ones are common; NanoMQ has those with a hyphen. */
+    /** The URL schemes without TLS. The hyphenated scheme is NanoMQ's. */
     private static final Set<String> PLAIN = Set.of("mqtt", "tcp", "mqtt-tcp");
 
     private static final Set<String> SECURE = Set.of("mqtts", "ssl", "tls", "tls+mqtt-tcp");
@@ -41,12 +41,12 @@ final class AddressReader {
     private final String name;
 
     /** @param name the name of the bridge */
-AddressReader(Configuration configuration, String name) {
-this.configuration = configuration;
-this.name = name;
+    AddressReader(Configuration configuration, String name) {
+        this.configuration = configuration;
+        this.name = name;
     }
 
-    /** @param given a key that the operator has set */
+    /** @param given names a configured key of this bridge, for the error about a missing address */
     List<RemoteAddress> read(String given) {
         Key<List<String>> key = BridgeKeys.ADDRESS.named(name);
         List<String> written = Pattern.compile("[,;\\s]+")
@@ -54,7 +54,7 @@ this.name = name;
                 .filter(address -> !address.isEmpty())
                 .toList();
         if (written.isEmpty()) {
-            throw new ConfigurationException(key + ": missing (" + given + "); it takes " + ALLOWED);
+            throw new ConfigurationException(key + ": missing (" + given + "); expected " + ALLOWED);
         }
         boolean anySecure = written.stream().anyMatch(this::isSecure);
         RemoteTls tls = anySecure ? tls() : null;
@@ -84,7 +84,8 @@ this.name = name;
             throw configuration.notAllowed(
                     key,
                     "****" + written.substring(at),
-                    "it without user and password; " + BridgeKeys.USER_NAME.named(name) + " and " + BridgeKeys.PASSWORD.named(name) + " take those");
+                    "an address without credentials; use " + BridgeKeys.USER_NAME.named(name) + " and "
+                            + BridgeKeys.PASSWORD.named(name) + " for them");
         }
         Matcher parts = ADDRESS.matcher(written);
         String scheme = scheme(written);
@@ -92,7 +93,7 @@ this.name = name;
             throw configuration.notAllowed(key, written, ALLOWED);
         }
         if (PLAIN.contains(scheme) && configuration.get(BridgeKeys.TLS.named(name))) {
-            // Somebody who turns TLS on must not get a connection that anybody can read.
+            // An operator who enables TLS must not silently get a plaintext connection.
             throw configuration.notAllowed(
                     key,
                     written,
@@ -110,10 +111,11 @@ this.name = name;
 
     private void refuseFilesWithoutTls() {
         for (Key<String> template : List.of(BridgeKeys.CA_FILE, BridgeKeys.CERTIFICATE_FILE, BridgeKeys.KEY_FILE)) {
-Key<String> key = template.named(name);
-String file = configuration.get(key);
-if (!file.isEmpty()) {
-throw new ConfigurationException(key + ": '" + file + "' (from " + configuration.source(key) + ") is not allowed without TLS; set " + BridgeKeys.TLS.named(name) + " to true");
+            Key<String> key = template.named(name);
+            String file = configuration.get(key);
+            if (!file.isEmpty()) {
+                throw new ConfigurationException(key + ": '" + file + "' (from " + configuration.source(key)
+                        + ") is not allowed without TLS; set " + BridgeKeys.TLS.named(name) + " to true");
             }
         }
     }
@@ -136,9 +138,9 @@ throw new ConfigurationException(key + ": '" + file + "' (from " + configuration
         String key = configuration.get(BridgeKeys.KEY_FILE.named(name));
         if (certificate.isEmpty()) {
             if (!key.isEmpty()) {
-                throw new ConfigurationException(
-                        BridgeKeys.KEY_FILE.named(name) + ": '" + key + "' (from " + configuration.source(BridgeKeys.KEY_FILE.named(name))
-                                + ") is not allowed without " + BridgeKeys.CERTIFICATE_FILE.named(name));
+                throw new ConfigurationException(BridgeKeys.KEY_FILE.named(name) + ": '" + key + "' (from "
+                        + configuration.source(BridgeKeys.KEY_FILE.named(name)) + ") is not allowed without "
+                        + BridgeKeys.CERTIFICATE_FILE.named(name));
             }
             return null;
         }
@@ -149,7 +151,8 @@ throw new ConfigurationException(key + ": '" + file + "' (from " + configuration
                     configuration.text(BridgeKeys.KEY_PASSWORD.named(name))));
         } catch (CertificateException mistake) {
             boolean ofKey = mistake.isOfKeyFile() && !key.isEmpty();
-            throw configuration.unusable((ofKey ? BridgeKeys.KEY_FILE : BridgeKeys.CERTIFICATE_FILE).named(name), mistake);
+            throw configuration.unusable(
+                    (ofKey ? BridgeKeys.KEY_FILE : BridgeKeys.CERTIFICATE_FILE).named(name), mistake);
         }
     }
 }

@@ -1,12 +1,12 @@
 package io.covey.bridge;
 
-import io.covey.config.BridgeKeys;
-import io.covey.config.MqttKeys;
-import io.covey.config.ClusterKeys;
-import io.covey.config.Key;
 import io.covey.bucket.QueueLimits;
+import io.covey.config.BridgeKeys;
+import io.covey.config.ClusterKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.config.Key;
+import io.covey.config.MqttKeys;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.QoS;
 import java.io.IOException;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class BridgeReader {
     private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
 
-    /** So many characters of a random name tell clusters apart, and leave room where a remote broker of MQTT 3.1 takes 23. */
+    /** The length of the random suffix: enough to distinguish clusters, yet short enough for MQTT 3.1's 23-byte ids. */
     private static final int FORMATION_LENGTH = 8;
 
     private final Configuration configuration;
@@ -33,15 +33,23 @@ final class BridgeReader {
         this.formation = formation;
     }
 
-    private <T> Key<T> key(Key<T> template) { return template.named(name); }
+    private <T> Key<T> key(Key<T> template) {
+        return template.named(name);
+    }
 
-private <T> T get(Key<T> template) { return configuration.get(key(template)); }
+    private <T> T get(Key<T> template) {
+        return configuration.get(key(template));
+    }
 
-private String text(Key<?> template) { return configuration.text(key(template)); }
+    private String text(Key<?> template) {
+        return configuration.text(key(template));
+    }
 
-private int seconds(Key<Duration> template) { return configuration.seconds(key(template)); }
+    private int seconds(Key<Duration> template) {
+        return configuration.seconds(key(template));
+    }
 
-BridgeSettings read() {
+    BridgeSettings read() {
         ProtocolVersion version = version();
         int retryMin = seconds(BridgeKeys.RETRY_MIN);
         if (seconds(BridgeKeys.RETRY_MAX) < retryMin) {
@@ -79,9 +87,12 @@ BridgeSettings read() {
             throw configuration.notAllowed(
                     key(BridgeKeys.QUEUE_BYTES),
                     text(BridgeKeys.QUEUE_BYTES),
-                    "at most the " + bucketBytes + " bytes of mqtt.bucket.bytes, of which the queue is a part");
+                    "at most the " + bucketBytes + " bytes of mqtt.bucket.bytes, which includes the queue");
         }
-        return new QueueLimits(get(BridgeKeys.QUEUE_MESSAGES), bytes, get(BridgeKeys.QUEUE_EXPIRY).toSeconds());
+        return new QueueLimits(
+                get(BridgeKeys.QUEUE_MESSAGES),
+                bytes,
+                get(BridgeKeys.QUEUE_EXPIRY).toSeconds());
     }
 
     private @Nullable ProtocolVersion version() {
@@ -90,14 +101,17 @@ BridgeSettings read() {
             case "5", "5.0", "mqttv50" -> ProtocolVersion.V5;
             case "3.1.1", "mqttv311" -> ProtocolVersion.V3_1_1;
             case "3.1", "mqttv31" -> ProtocolVersion.V3_1;
-            default -> throw new IllegalStateException("no version is known as " + get(BridgeKeys.PROTOCOL));
+            default -> throw new IllegalStateException("unknown protocol version " + get(BridgeKeys.PROTOCOL));
         };
     }
 
     private BridgeSettings.Session session(@Nullable ProtocolVersion version) {
-        if (!text(BridgeKeys.PASSWORD).isEmpty() && get(BridgeKeys.USER_NAME).isEmpty() && version != ProtocolVersion.V5) {
+        if (!text(BridgeKeys.PASSWORD).isEmpty()
+                && get(BridgeKeys.USER_NAME).isEmpty()
+                && version != ProtocolVersion.V5) {
             throw new ConfigurationException(key(BridgeKeys.PASSWORD) + ": a password (from "
-                    + configuration.source(key(BridgeKeys.PASSWORD)) + ") is not allowed without " + key(BridgeKeys.USER_NAME)
+                    + configuration.source(key(BridgeKeys.PASSWORD)) + ") is not allowed without "
+                    + key(BridgeKeys.USER_NAME)
                     + " before MQTT 5.0; set that, or " + key(BridgeKeys.PROTOCOL) + " to 5"); // [MQTT311-3.1.2-22]
         }
         String clientId = get(BridgeKeys.CLIENT_ID);
@@ -113,8 +127,8 @@ BridgeSettings read() {
     }
 
     /**
-     * The same on all nodes of this cluster, also after a restart, and another one in each other cluster. The cluster's name alone would not do, since most
-     * operators with several sites have the same configuration everywhere.
+     * Returns a client id that is equal on all nodes of this cluster, survives restarts, and differs between clusters.
+     * The cluster name alone is not unique, because sites often share one configuration.
      */
     private String defaultClientId() {
         String cluster = configuration.get(ClusterKeys.NAME);
@@ -132,7 +146,7 @@ BridgeSettings read() {
         }
     }
 
-    /** One of the keys that the operator has set, for the message that another one is missing. */
+    /** Names one configured key of this bridge and its source, for the error about a missing key. */
     private String given() {
         return configuration.keys().stream()
                 .filter(key -> key.startsWith("bridges." + name + ".") && !"default".equals(configuration.source(key)))

@@ -1,7 +1,7 @@
 package io.covey.bridge;
 
-import io.covey.config.BridgeKeys;
 import io.covey.bucket.QueueLimits;
+import io.covey.config.BridgeKeys;
 import io.covey.config.Configuration;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.QoS;
@@ -15,11 +15,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the operator has said of one bridge.
+ * The configuration of one bridge.
  *
  * @param name the name in {@code bridges.<name>}
- * @param topics in order: the first rule that is about a topic decides what it is called
- * @param queue limits of what waits in this cluster for the remote broker
+ * @param topics the topic rules in order; the first matching rule maps a topic
+ * @param queue the limits of the local queue for the remote broker
  */
 public record BridgeSettings(
         String name,
@@ -40,10 +40,10 @@ public record BridgeSettings(
     public record Limits(int packetBytesMax, QoS qosMax, int messagesPerSecond, int ackTimeoutSeconds) {}
 
     /**
-     * What the bridge does with retained messages.
+     * The handling of retained messages.
      *
-     * @param compared whether the bridge compares those of both sides whenever it has connected
-     * @param remoteWins whose message stays where both sides have changed one while the bridge was not connected
+     * @param compared whether the bridge synchronizes the retained messages of both sides on every connect
+     * @param remoteWins whether the remote message wins if both sides changed it while the bridge was disconnected
      * @param sent whether the remote broker is sent the RETAIN flag; some cloud services disconnect clients that send it
      */
     public record Retained(boolean compared, boolean remoteWins, boolean sent) {}
@@ -51,11 +51,11 @@ public record BridgeSettings(
     /**
      * The remote broker.
      *
-     * @param addresses several nodes of the same broker; not empty
-     * @param roundRobin whether each new connection goes to the next address; otherwise the first one that answers is taken
-     * @param version what the bridge speaks; null: MQTT 5.0, or 3.1.1 where the remote broker refuses that
-     * @param retrySecondsMin the pause before the bridge connects again; it doubles with each failure
-     * @param retrySecondsMax the longest such pause
+     * @param addresses the addresses of the broker's nodes; not empty
+     * @param roundRobin whether each new connection uses the next address, instead of the first reachable one
+     * @param version the MQTT version, or null to try 5.0 and fall back to 3.1.1
+     * @param retrySecondsMin the initial reconnect delay, which doubles after each failure
+     * @param retrySecondsMax the maximum reconnect delay
      */
     public record Remote(
             List<RemoteAddress> addresses,
@@ -73,11 +73,12 @@ public record BridgeSettings(
      *
      * @param clientId never empty, and the same on all nodes of this cluster
      * @param userName empty for none
-     * @param password is asked for each connection, since the operator may change the file in which it is; null for none
-     * @param cleanStart whether the remote broker forgets the session whenever the bridge connects
-     * @param expirySeconds how long the remote broker keeps the session while the bridge is away
-     * @param receiveMaximum how many messages of QoS 1 and 2 may be on their way in each direction; a remote broker of MQTT 5 may allow fewer in its CONNACK
-     * @param unackedMax how many may be on their way to a remote broker before MQTT 5, which cannot tell how many it takes
+     * @param password supplies the password, or null for none; called on each connect, because its file may change
+     * @param cleanStart whether the remote broker discards the session on every connect
+     * @param expirySeconds how long the remote broker keeps the session while the bridge is disconnected
+     * @param receiveMaximum the maximum number of QoS 1 and 2 messages in flight in each direction; an MQTT 5 broker
+     *     may set a lower limit in its CONNACK
+     * @param unackedMax the in-flight limit towards an MQTT 3 broker, which cannot announce its own
      */
     public record Session(
             String clientId,
@@ -99,11 +100,11 @@ public record BridgeSettings(
     }
 
     /**
-     * All bridges that are turned on.
+     * Reads the settings of all enabled bridges.
      *
-     * @param formation the random name that this cluster, or this node without one, got when its data began; the empty string if that is unknown or there is no
-     *     disk. Client ids have a part of it, unless the operator has chosen them
-     * @throws io.covey.config.ConfigurationException for the first mistake
+     * @param formation the random id of this cluster or standalone node, from which default client ids are derived;
+     *     empty if it is not known yet or there is no data directory
+     * @throws io.covey.config.ConfigurationException for the first error
      */
     public static List<BridgeSettings> all(Configuration configuration, String formation) {
         List<BridgeSettings> bridges = new ArrayList<>();
@@ -119,18 +120,18 @@ public record BridgeSettings(
         return List.copyOf(bridges);
     }
 
-    /** Two bridges with the same client id would throw each other out, again and again. */
+    /** Two bridges with the same client id would keep taking over each other's session. */
     private static void refuseSameSession(Configuration configuration, BridgeSettings bridge, BridgeSettings other) {
         boolean sameBroker = bridge.remote.addresses.stream().anyMatch(other.remote.addresses::contains);
         if (sameBroker && bridge.session.clientId.equals(other.session.clientId)) {
             throw configuration.notAllowed(
                     BridgeKeys.CLIENT_ID.named(bridge.name),
                     bridge.session.clientId,
-                    "another one than bridges." + other.name + " has at the same broker");
+                    "a client id other than that of bridges." + other.name + ", which connects to the same broker");
         }
     }
 
-    /** What the bridge shows the remote broker; null for nothing. All addresses have the same. */
+    /** Returns the client certificate for mutual TLS, which all addresses share, or null if there is none. */
     public @Nullable ClientCertificate certificate() {
         for (RemoteAddress address : remote.addresses) {
             RemoteTls tls = address.tls();
@@ -141,10 +142,7 @@ public record BridgeSettings(
         return null;
     }
 
-    /**
-     * Reads the files with the password, the certificates and the keys again, so that the next connection uses what the operator has renewed. Blocks on the
-     * disk.
-     */
+    /** Reloads the password, certificate and key files for the next connection. Blocks on disk I/O. */
     public void refresh() {
         if (session.password instanceof Password password) {
             password.secret().refresh();

@@ -4,7 +4,7 @@ import io.covey.config.Secret;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The password that a bridge sends, as the operator keeps it now. */
+/** Supplies the current value of a bridge's password, which may be reloaded from a file. */
 record Password(Secret secret) implements Supplier<byte @Nullable []> {
     @Override
     public byte @Nullable [] get() {

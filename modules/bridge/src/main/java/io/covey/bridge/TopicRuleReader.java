@@ -1,9 +1,9 @@
 package io.covey.bridge;
 
-import io.covey.config.Key;
 import io.covey.bridge.TopicRule.Direction;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.config.Key;
 import io.covey.protocol.QoS;
 import io.covey.protocol.TopicFilters;
 import java.util.ArrayList;
@@ -16,21 +16,21 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads which topics a bridge copies: the words of Mosquitto's option {@code topic}, where an empty word stands for the default. */
+/** Parses a bridge's topic rules, which use the syntax of Mosquitto's {@code topic} option. */
 final class TopicRuleReader {
     private static final String ALLOWED =
             "pattern, direction (out, in, both), QoS (0, 1, 2), local prefix, remote prefix, such as"
-                    + " 'sensors/# both 1 local/ remote/', where \"\" stands for an empty prefix";
+                    + " 'sensors/# both 1 local/ remote/', where \"\" is an empty prefix";
 
-    /** A word, or a text in quotation marks. */
+    /** Matches a word or a quoted string. */
     private static final Pattern WORD = Pattern.compile("[\"“”„](?<quoted>[^\"“”„]*)[\"“”„]|\\S+");
 
-    /** Mosquitto's option. Whoever copies a line from mosquitto.conf has it as the first word. */
+    /** The option name, which is skipped so that a line can be pasted from mosquitto.conf. */
     private static final String OPTION = "topic";
 
     private static final int PARTS_MAX = 5;
 
-    /** A level that no filter names. */
+    /** A topic level that occurs in no filter, used in place of wildcards in sample topics. */
     private static final String ANY = "\u0001";
 
     private final Configuration configuration;
@@ -41,7 +41,7 @@ final class TopicRuleReader {
         this.key = key;
     }
 
-    /** @param given a key that the operator has set */
+    /** @param given names a configured key of this bridge, for the error about missing rules */
     List<TopicRule> read(String given) {
         List<TopicRule> rules = new ArrayList<>();
         List<String> lines = configuration.get(key);
@@ -52,15 +52,15 @@ final class TopicRuleReader {
                     throw configuration.notAllowed(
                             key,
                             line,
-                            "it before '" + lines.get(earlier)
-                                    + "', which has all its topics and gives them other names;"
-                                    + " for both names, use two bridges");
+                            "this rule before '" + lines.get(earlier)
+                                    + "', which shadows it with a different topic mapping; use two bridges to apply both"
+                                    + " mappings");
                 }
             }
             rules.add(rule);
         }
         if (rules.isEmpty()) {
-            throw new ConfigurationException(key + ": missing (" + given + "); it takes " + ALLOWED);
+            throw new ConfigurationException(key + ": missing (" + given + "); expected " + ALLOWED);
         }
         return rules;
     }
@@ -103,32 +103,36 @@ final class TopicRuleReader {
     private void check(String line, TopicRule rule) {
         for (String prefix : List.of(rule.localPrefix(), rule.remotePrefix())) {
             if (TopicFilters.hasWildcard(prefix)) {
-                throw mistake(line, "the prefix '" + prefix + "'", "a text without + and #");
+                throw mistake(line, "the prefix '" + prefix + "'", "a prefix without + and #");
             }
         }
         if (rule.filter().isEmpty()
                 && (rule.localPrefix().isEmpty() || rule.remotePrefix().isEmpty())) {
-            throw mistake(line, "the empty pattern", "both prefixes then, which are the two names of one topic");
+            throw mistake(
+                    line,
+                    "the empty pattern",
+                    "a pattern, or both prefixes, which then are the local and remote name of one topic");
         }
         for (String filter : List.of(rule.localFilter(), rule.remoteFilter())) {
             if (TopicFilters.isShared(TopicFilters.canonical(filter))) {
-                throw mistake(line, "the Shared Subscription '" + filter + "'", "a Topic Filter without it");
+                throw mistake(line, "the Shared Subscription '" + filter + "'", "a plain topic filter");
             }
             if (!TopicFilters.isValidFilter(filter)) {
                 throw mistake(
                         line,
                         "the Topic Filter '" + filter + "'",
-                        "one in which + and # stand alone between slashes and # comes last; a prefix before them ends with a slash");
+                        "a filter in which + and # each occupy a whole level and # comes last; a prefix before a"
+                                + " wildcard must end with a slash");
             }
         }
     }
 
     private ConfigurationException mistake(String line, String part, String takes) {
         return new ConfigurationException(key + ": " + part + " in '" + line + "' (from " + configuration.source(key)
-                + ") is not allowed; it takes " + takes);
+                + ") is not allowed; expected " + takes);
     }
 
-    /** Whether the first rule is about all topics of the second one in one direction, and gives them other names. Then the second one would do nothing. */
+    /** Returns whether the first rule shadows the second in one direction, with a different topic mapping. */
     private static boolean leavesNothingTo(TopicRule first, TopicRule second) {
         return first.isOut() && second.isOut() && renamesAll(first, second, second.localFilter(), TopicRule::toRemote)
                 || first.isIn()
@@ -150,7 +154,7 @@ final class TopicRuleReader {
         return differs;
     }
 
-    /** Topics of a filter such that another filter which matches them matches all of its topics. */
+    /** Returns sample topics of a filter. Any filter that matches all samples matches all topics of this filter. */
     private static List<String> samples(String filter, int levels) {
         String named = filter.replace("+", ANY);
         if (!named.endsWith("#")) {

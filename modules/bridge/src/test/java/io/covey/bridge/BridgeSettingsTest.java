@@ -164,7 +164,7 @@ class BridgeSettingsTest {
                 });
         assertThatThrownBy(() -> plant("address=mqtt://a", "tls=true"))
                 .hasMessage(
-                        "bridges.plant.address: 'mqtt://a' (from --set) is not allowed; it takes mqtts:// or no scheme"
+                        "bridges.plant.address: 'mqtt://a' (from --set) is not allowed; expected mqtts:// or no scheme"
                                 + " while bridges.plant.tls is true (from --set)");
     }
 
@@ -179,7 +179,7 @@ class BridgeSettingsTest {
         "mqtt://a/x, host:port"
     })
     void anAddressThatIsNoneIsToldWithWhatIsAllowed(String written, String told) {
-        assertMistake("address=" + written, "address: '" + written + "' (from --set) is not allowed; it takes", told);
+        assertMistake("address=" + written, "address: '" + written + "' (from --set) is not allowed; expected", told);
     }
 
     @Test
@@ -199,10 +199,10 @@ class BridgeSettingsTest {
 
         assertThatThrownBy(() -> BridgeSettings.all(withoutAddress, ""))
                 .hasMessageStartingWith("bridges.plant.address: missing (bridges.plant.topics is from " + file
-                        + " line 3); it takes host:port");
+                        + " line 3); expected host:port");
         assertThatThrownBy(() -> bridges("bridges.plant.address=a"))
                 .hasMessageStartingWith(
-                        "bridges.plant.topics: missing (bridges.plant.address is from --set); it takes pattern");
+                        "bridges.plant.topics: missing (bridges.plant.address is from --set); expected pattern");
     }
 
     @Test
@@ -228,8 +228,7 @@ class BridgeSettingsTest {
 
         assertThatThrownBy(() -> bridges(same))
                 .hasMessage(
-                        "bridges.b.client-id: 'x' (from --set) is not allowed; it takes another one than bridges.a has"
-                                + " at the same broker");
+                        "bridges.b.client-id: 'x' (from --set) is not allowed; expected a client id other than that of bridges.a, which connects to the same broker");
         assertThat(bridges(
                         "bridges.a.address=far", "bridges.a.topics=a", "bridges.b.address=far", "bridges.b.topics=b"))
                 .extracting(bridge -> bridge.session().clientId())

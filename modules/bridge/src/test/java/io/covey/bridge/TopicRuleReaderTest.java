@@ -1,11 +1,11 @@
 package io.covey.bridge;
 
-import io.covey.config.BridgeKeys;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.covey.bridge.TopicRule.Direction;
+import io.covey.config.BridgeKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationLoader;
 import io.covey.protocol.QoS;
@@ -84,13 +84,13 @@ class TopicRuleReaderTest {
                 "a out 3, the QoS '3', 0",
                 "a out x, the QoS 'x', 0",
                 "a/#/b, the Topic Filter 'a/#/b', # comes last",
-                "a+ in, the Topic Filter 'a+', alone between slashes",
-                "# out 1 l, the Topic Filter 'l#', ends with a slash",
+                "a+ in, the Topic Filter 'a+', each occupy a whole level",
+                "# out 1 l, the Topic Filter 'l#', must end with a slash",
                 "a out 1 l/+/, the prefix 'l/+/', without + and #",
                 "a out 1 l/ r/#, the prefix 'r/#', without + and #",
                 "\"\" out 1 l, the empty pattern, both prefixes",
-                "$share/g/a in, the Shared Subscription '$share/g/a', without it",
-                "$queue/a in, the Shared Subscription '$queue/a', without it",
+                "$share/g/a in, the Shared Subscription '$share/g/a', a plain topic filter",
+                "$queue/a in, the Shared Subscription '$queue/a', a plain topic filter",
                 "a out 1 l/ r/ x, pattern, direction"
             })
     void aMistakeNamesTheRuleAndWhatIsAllowed(String rule, String what, String takes) {
@@ -110,7 +110,7 @@ class TopicRuleReaderTest {
             })
     void aRuleThatWouldDoNothingIsRefused(String text) {
         assertThatThrownBy(() -> rules(text))
-                .hasMessageContainingAll("is not allowed; it takes it before", "use two bridges");
+                .hasMessageContainingAll("is not allowed; expected this rule before", "use two bridges");
     }
 
     @ParameterizedTest
@@ -143,13 +143,12 @@ class TopicRuleReaderTest {
         Path file = directory.resolve("covey.yaml");
 
         assertThatThrownBy(() -> file("\n      - # out 1\n"))
-                .hasMessage(
-                        KEY + ": item 1 of the list (from " + file + " line 4) is not allowed; it takes texts, which"
-                                + " need quotation marks where # comes first, or the keys pattern, direction, qos, local-prefix,"
-                                + " remote-prefix");
+                .hasMessage(KEY + ": item 1 of the list (from " + file
+                        + " line 4) is not allowed; expected strings (quoted if they start with #), or mappings with the keys pattern, direction, qos, local-prefix,"
+                        + " remote-prefix");
         assertThatThrownBy(() -> file("\n      - patern: a\n"))
                 .hasMessage(
-                        KEY + ": 'patern' (from " + file + " line 4) is not allowed; it takes pattern, direction, qos,"
+                        KEY + ": 'patern' (from " + file + " line 4) is not allowed; expected pattern, direction, qos,"
                                 + " local-prefix, remote-prefix");
         assertThatThrownBy(() -> file("\n      - pattern: a;b\n"))
                 .hasMessageContaining("'pattern' (from " + file + " line 4) is not allowed with this value");

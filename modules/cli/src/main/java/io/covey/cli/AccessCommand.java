@@ -1,9 +1,9 @@
 package io.covey.cli;
 
-import io.covey.config.AccessKeys;
 import io.covey.access.AccessRules;
 import io.covey.access.AccessRules.Answer;
 import io.covey.access.ClientIdentity;
+import io.covey.config.AccessKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.protocol.QoS;
@@ -23,8 +23,8 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
         name = "access",
-        description = "Tells whether a client may publish or subscribe to a topic, and which access rule decides."
-                + " The status is 0 if it may, 1 if it may not.")
+        description = "Checks whether the ACL allows a publish or subscribe, and prints the deciding rule."
+                + " Exit status 0: allowed; 1: denied.")
 final class AccessCommand implements Callable<Integer> {
     private static final int REFUSED = 1;
 
@@ -40,13 +40,16 @@ final class AccessCommand implements Callable<Integer> {
         SUBSCRIBE
     }
 
-    @Parameters(index = "0", paramLabel = "publish|subscribe", description = "what the client does")
+    @Parameters(index = "0", paramLabel = "publish|subscribe", description = "the operation to check")
     Action action = Action.PUBLISH;
 
-    @Parameters(index = "1", paramLabel = "TOPIC", description = "the topic, or the filter of a subscription")
+    @Parameters(index = "1", paramLabel = "TOPIC", description = "the topic name or topic filter")
     String topic = "";
 
-    @Option(names = "--user", paramLabel = "NAME", description = "the client's user name; none: a client without one")
+    @Option(
+            names = "--user",
+            paramLabel = "NAME",
+            description = "the client's user name; omit it for an anonymous client")
     @Nullable
     String user;
 
@@ -56,13 +59,16 @@ final class AccessCommand implements Callable<Integer> {
     @Option(names = "--address", paramLabel = "IP", description = "the client's address (default: ${DEFAULT-VALUE})")
     String address = "127.0.0.1";
 
-    @Option(names = "--attribute", paramLabel = "name=value", description = "what stands for %%{name} in rules")
+    @Option(
+            names = "--attribute",
+            paramLabel = "name=value",
+            description = "a client attribute, for the placeholder %%{name} in rules")
     Map<String, String> attributes = new HashMap<>();
 
-    @Option(names = "--qos", paramLabel = "0|1|2", description = "(default: ${DEFAULT-VALUE})")
+    @Option(names = "--qos", paramLabel = "0|1|2", description = "the QoS (default: ${DEFAULT-VALUE})")
     int qos;
 
-    @Option(names = "--retain", description = "with the RETAIN flag")
+    @Option(names = "--retain", description = "check a publish with the RETAIN flag")
     boolean retain;
 
     @Override
@@ -70,11 +76,11 @@ final class AccessCommand implements Callable<Integer> {
         Configuration configuration = options.load();
         boolean publish = action == Action.PUBLISH;
         if (publish ? !TopicFilters.isValidName(topic) : !TopicFilters.isValid(topic)) {
-            throw new ConfigurationException("'" + topic + "' is not allowed; it takes a topic"
-                    + (publish ? " without + and #" : ", in which + and # stand alone between slashes"));
+            throw new ConfigurationException("'" + topic + "' is not allowed; expected a topic"
+                    + (publish ? " without + and #" : ", in which + and # each occupy a whole level"));
         }
         if (qos < 0 || qos > 2) {
-            throw new ConfigurationException("--qos: '" + qos + "' is not allowed; it takes 0, 1 or 2");
+            throw new ConfigurationException("--qos: '" + qos + "' is not allowed; expected 0, 1 or 2");
         }
         ClientIdentity client = new ClientIdentity(clientId, user, address, attributes);
         Answer answer = publish
@@ -98,11 +104,11 @@ final class AccessCommand implements Callable<Integer> {
 
     private static String told(Configuration configuration, Answer answer) {
         if (isOpen(configuration)) {
-            return "allowed: there are no access rules";
+            return "allowed: no ACL rules are configured";
         }
-        String why = answer.rule().isEmpty() ? "no access rule allows it" : answer.rule();
-        return (answer.allowed() ? "allowed by " : answer.rule().isEmpty() ? "refused: " : "refused by ")
+        String why = answer.rule().isEmpty() ? "no ACL rule allows it" : answer.rule();
+        return (answer.allowed() ? "allowed by " : answer.rule().isEmpty() ? "denied: " : "denied by ")
                 + why
-                + (asksService(configuration) ? " (the service of access.http.url was not asked)" : "");
+                + (asksService(configuration) ? " (access.http.url was not queried)" : "");
     }
 }

@@ -1,8 +1,8 @@
 package io.covey.cli;
 
-import io.covey.server.ServerProcess;
 import io.covey.config.ConfigurationException;
 import io.covey.config.ConfigurationLoader;
+import io.covey.server.ServerProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -27,8 +27,7 @@ import picocli.CommandLine.Option;
  */
 @Command(
         name = "class-archive",
-        description =
-                "Makes later starts of this installation take half as long: notes in lib/ which classes a node uses.")
+        description = "Creates a class data sharing (CDS) archive in lib/, which halves the startup time.")
 final class ClassArchiveCommand implements Runnable {
     private static final String TCP_PORT = "listeners.tcp.port";
     private static final int PORTS = 4;
@@ -48,8 +47,8 @@ final class ClassArchiveCommand implements Runnable {
     @Option(
             names = "--nodes",
             paramLabel = "N",
-            description = "nodes of the cluster that is watched, 1 or 3; with 3 it also takes over from killed ones"
-                    + " (default: 3 from Java 25 on, which can note how that is done, where there are 2 GiB of memory)")
+            description = "number of nodes in the training run, 1 or 3; 3 also trains failover (default: 3 on Java"
+                    + " 25 or later with at least 2 GiB of memory, otherwise 1)")
     int nodes = Runtime.version().feature() >= FIRST_WITH_PROFILES
                     && Integer.getInteger("covey.memory", 0) >= MEBIBYTES_FOR_THREE
             ? 3
@@ -58,14 +57,13 @@ final class ClassArchiveCommand implements Runnable {
     @Override
     public void run() {
         if (nodes != 1 && nodes != 3) {
-            throw new ConfigurationException("--nodes: '" + nodes + "' is not allowed; it takes 1 or 3");
+            throw new ConfigurationException("--nodes: '" + nodes + "' is not allowed; expected 1 or 3");
         }
         try {
             Path data = Files.createTempDirectory("covey-class-archive");
             List<Map<String, String>> all = settings(data);
             WarmUpNodes others = new WarmUpNodes(data, all.subList(1, nodes));
-            ServerProcess process =
-                    new ServerProcess(ConfigurationLoader.load(all.get(0), "covey class-archive"));
+            ServerProcess process = new ServerProcess(ConfigurationLoader.load(all.get(0), "covey class-archive"));
             Runtime.getRuntime().addShutdownHook(new Thread(() -> {
                 process.stop();
                 others.close();
@@ -83,7 +81,7 @@ final class ClassArchiveCommand implements Runnable {
             end.start();
             process.run();
         } catch (IOException failure) {
-            throw new ConfigurationException("no node can be started to see which classes it uses: " + failure);
+            throw new ConfigurationException("cannot start the training node for the class archive: " + failure);
         } catch (InterruptedException sooner) {
             Thread.currentThread().interrupt();
         }
@@ -147,7 +145,7 @@ final class ClassArchiveCommand implements Runnable {
         } catch (InterruptedException sooner) {
             Thread.currentThread().interrupt();
         } catch (IOException failure) {
-            System.err.println("covey: the node did not serve clients while its classes were noted: " + failure);
+            System.err.println("covey: the training workload for the class archive failed: " + failure);
         }
         System.exit(0);
     }
@@ -163,7 +161,7 @@ final class ClassArchiveCommand implements Runnable {
                 Files.delete(file);
             }
         } catch (IOException failure) {
-            System.err.println("covey: " + directory + " is left over: " + failure);
+            System.err.println("covey: cannot delete the temporary directory " + directory + ": " + failure);
         }
     }
 }

@@ -23,22 +23,22 @@ final class ClientCommands {
     @Command(
             name = "clients",
             description = {
-                "Lists clients, connected or away, by client id.",
-                "Example: covey clients --user anna --state away"
+                "Lists connected and offline clients, sorted by client id.",
+                "Example: covey clients --user anna --state offline"
             })
     static final class Clients extends ListCommand {
         @Parameters(
                 arity = "0..1",
                 paramLabel = "CLIENT-ID",
-                description = "only client ids with this text in them; with * in it, a pattern for the whole id")
+                description = "only client ids that contain this text, or that match it if it contains *")
         @Nullable
         String clientId;
 
-        @Option(names = "--user", description = "only User Names with this text in them")
+        @Option(names = "--user", description = "only user names that contain this text")
         @Nullable
         String user;
 
-        @Option(names = "--address", description = "only addresses that begin so")
+        @Option(names = "--address", description = "only addresses with this prefix")
         @Nullable
         String address;
 
@@ -46,15 +46,15 @@ final class ClientCommands {
         @Nullable
         String listener;
 
-        @Option(names = "--protocol", description = "3.1, 3.1.1 or 5.0")
+        @Option(names = "--protocol", description = "only this MQTT version: 3.1, 3.1.1 or 5.0")
         @Nullable
         String protocol;
 
-        @Option(names = "--state", description = "connected or away")
+        @Option(names = "--state", description = "only clients in this state: connected or offline")
         @Nullable
         String state;
 
-        @Option(names = "--queued", description = "only clients for which messages wait")
+        @Option(names = "--queued", description = "only clients with queued messages")
         boolean queued;
 
         @Option(names = "--dropped", description = "only clients whose queues have dropped messages")
@@ -63,7 +63,10 @@ final class ClientCommands {
         @Override
         public Integer call() throws InterruptedException {
             String path = with(with(with(ALL, "clientId", clientId), "user", user), "address", address);
-            path = with(with(with(path, "listener", listener), "protocol", protocol), "state", state);
+            path = with(
+                    with(with(path, "listener", listener), "protocol", protocol),
+                    "state",
+                    "offline".equals(state) ? "away" : state);
             path = with(with(path, "queued", queued), "dropped", dropped);
             return printPage(
                     path,
@@ -84,31 +87,32 @@ final class ClientCommands {
     @Command(
             name = "client",
             description = {
-                "Shows one client: session, connection, subscriptions, queue and history. Or changes a subscription on its behalf, also while it is away.",
+                "Shows one client: session, connection, subscriptions, queue and history. Can also"
+                        + " change its subscriptions, even while it is offline.",
                 "Example: covey client device1 --subscribe 'orders/#'"
             })
     static final class Client extends OperatorCommand {
-        @Parameters(paramLabel = "CLIENT-ID", description = "the whole client id")
+        @Parameters(paramLabel = "CLIENT-ID", description = "the exact client id")
         String clientId = "";
 
-        @Option(names = "--subscribe", paramLabel = "FILTER", description = "subscribes it to this Topic Filter")
+        @Option(names = "--subscribe", paramLabel = "FILTER", description = "subscribe the client to this topic filter")
         @Nullable
         String subscribe;
 
-        @Option(names = "--qos", description = "with --subscribe: 0, 1 or 2 (default: ${DEFAULT-VALUE})")
+        @Option(names = "--qos", description = "the QoS for --subscribe: 0, 1 or 2 (default: ${DEFAULT-VALUE})")
         int qos = 1;
 
         @Option(
                 names = "--unsubscribe",
                 paramLabel = "FILTER",
-                description = "ends its subscription to this Topic Filter")
+                description = "unsubscribe the client from this topic filter")
         @Nullable
         String unsubscribe;
 
         @Override
         public Integer call() throws InterruptedException {
             if (subscribe != null && unsubscribe != null) {
-                throw new ConfigurationException("give --subscribe or --unsubscribe");
+                throw new ConfigurationException("--subscribe and --unsubscribe cannot be combined");
             }
             if (subscribe != null) {
                 return act(
@@ -139,7 +143,7 @@ final class ClientCommands {
         }
 
         private static String told(JsonObject client, String field) {
-            String otherwise = client.getBoolean("contactKnown", true) ? "-" : "not known: no node remembers it";
+            String otherwise = client.getBoolean("contactKnown", true) ? "-" : "unknown: no node has a record of it";
             Object value = client.getValue(field);
             return value == null ? otherwise : printable(value.toString());
         }
@@ -154,18 +158,18 @@ final class ClientCommands {
     @Command(
             name = "explain",
             description = {
-                "Tells why a client cannot connect, gets nothing or gets it late, and what to do.",
+                "Diagnoses why a client cannot connect or why its messages are missing or late.",
                 "Example: covey explain device1 orders/17"
             })
     static final class Explain extends OperatorCommand {
-        @Parameters(index = "0", paramLabel = "CLIENT-ID", description = "the whole client id")
+        @Parameters(index = "0", paramLabel = "CLIENT-ID", description = "the exact client id")
         String clientId = "";
 
         @Parameters(
                 index = "1",
                 arity = "0..1",
                 paramLabel = "TOPIC",
-                description = "a Topic Name that it should receive")
+                description = "a topic that the client should receive")
         @Nullable
         String topic;
 
@@ -186,31 +190,28 @@ final class ClientCommands {
     }
 
     /** Implements {@code covey queue}. */
-    @Command(
-            name = "queue",
-            description =
-                    "Shows the first messages of a client's queue, deletes those that wait, or gives them to another client.")
+    @Command(name = "queue", description = "Shows, purges or moves the queued messages of a client.")
     static final class Queue extends OperatorCommand {
-        @Parameters(paramLabel = "CLIENT-ID", description = "the whole client id")
+        @Parameters(paramLabel = "CLIENT-ID", description = "the exact client id")
         String clientId = "";
 
-        @Option(names = "--limit", description = "lines at most (default: ${DEFAULT-VALUE})")
+        @Option(names = "--limit", description = "maximum number of rows (default: ${DEFAULT-VALUE})")
         int limit = 20;
 
-        @Option(names = "--purge", description = "deletes all messages that have not been sent")
+        @Option(names = "--purge", description = "delete all messages that have not been sent")
         boolean purge;
 
         @Option(
                 names = "--move",
                 paramLabel = "CLIENT-ID",
-                description = "gives all messages that have not been sent to this client, whose session must exist")
+                description = "move all unsent messages to this client, whose session must exist")
         @Nullable
         String move;
 
         @Override
         public Integer call() throws InterruptedException {
             if (purge && move != null) {
-                throw new ConfigurationException("give --purge or --move");
+                throw new ConfigurationException("--purge and --move cannot be combined");
             }
             if (purge) {
                 return act(this, clientId, action("purge"));
@@ -231,10 +232,12 @@ final class ClientCommands {
     /** Implements {@code covey kick}. */
     @Command(name = "kick", description = "Closes a client's connection. The client may connect again.")
     static final class Kick extends OperatorCommand {
-        @Parameters(paramLabel = "CLIENT-ID", description = "the whole client id")
+        @Parameters(paramLabel = "CLIENT-ID", description = "the exact client id")
         String clientId = "";
 
-        @Option(names = "--end", description = "also ends its session, with subscriptions and queue")
+        @Option(
+                names = {"--delete", "--end"},
+                description = "also delete the session, including its subscriptions and queue")
         boolean end;
 
         @Override

@@ -17,17 +17,17 @@ final class ClusterCommands {
     private ClusterCommands() {}
 
     /** Implements {@code covey top}. */
-    @Command(name = "top", description = "Shows the nodes and their load, again and again until it is ended.")
+    @Command(name = "top", description = "Shows the nodes and their load, refreshing until interrupted.")
     static final class Top extends OperatorCommand {
         private static final String CLEAR = "\033[H\033[2J";
 
-        @Option(names = "--once", description = "shows them once")
+        @Option(names = "--once", description = "print once and exit")
         boolean once;
 
         @Option(
                 names = "--every",
                 paramLabel = "SECONDS",
-                description = "the pause between (default: ${DEFAULT-VALUE})")
+                description = "the refresh interval (default: ${DEFAULT-VALUE})")
         int everySeconds = 2;
 
         @Override
@@ -64,22 +64,23 @@ final class ClusterCommands {
 
     /** Implements {@code covey rejections}. */
     @Command(
-            name = "refusals",
-            description = "Lists refused connections and protocol errors, the newest first, with reasons.")
+            name = "rejections",
+            aliases = "refusals",
+            description = "Lists refused connections and protocol errors with their reasons, newest first.")
     static final class Refusals extends OperatorCommand {
-        @Parameters(arity = "0..1", paramLabel = "CLIENT-ID", description = "only client ids with this text in them")
+        @Parameters(arity = "0..1", paramLabel = "CLIENT-ID", description = "only client ids that contain this text")
         @Nullable
         String clientId;
 
-        @Option(names = "--user", description = "only User Names with this text in them")
+        @Option(names = "--user", description = "only user names that contain this text")
         @Nullable
         String user;
 
-        @Option(names = "--address", description = "only addresses that begin so")
+        @Option(names = "--address", description = "only addresses with this prefix")
         @Nullable
         String address;
 
-        @Option(names = "--limit", description = "lines at most (default: ${DEFAULT-VALUE})")
+        @Option(names = "--limit", description = "maximum number of rows (default: ${DEFAULT-VALUE})")
         int limit = 50;
 
         @Override
@@ -103,15 +104,15 @@ final class ClusterCommands {
     @Command(
             name = "configuration",
             description = {
-                "Shows the settings in force at a running node, or changes some at all nodes until they start again.",
+                "Shows the effective settings of a node, or overrides settings on all nodes until they restart.",
                 "Example: covey configuration mqtt.connections=5000"
             })
     static final class Settings extends OperatorCommand {
         @Parameters(
                 arity = "0..*",
                 paramLabel = "KEY[=VALUE]",
-                description =
-                        "shows keys that begin so, or changes them; docs/configuration.md marks those that change")
+                description = "a key prefix to show, or a key and its new value; docs/configuration.md marks the"
+                        + " reloadable keys")
         List<String> keys = List.of();
 
         @Override
@@ -127,7 +128,9 @@ final class ClusterCommands {
                 return show();
             }
             if (changes.size() < keys.size()) {
-                throw new ConfigurationException("give KEY=VALUE for each key to change, or keys alone to see them");
+                throw new ConfigurationException(
+                        "KEY and KEY=VALUE arguments cannot be combined; use KEY to show settings, or KEY=VALUE"
+                                + " to change them");
             }
             return change(this, changes);
         }
@@ -160,8 +163,7 @@ final class ClusterCommands {
             System.err.println("covey: " + node.getString("node") + ": " + node.getString("error"));
         }
         for (Object node : missing) {
-            System.err.println(
-                    "covey: " + node + ": down or not responding; repeat the command when this node is ready");
+            System.err.println("covey: " + node + ": down or not responding; retry when this node is ready");
         }
         return failed.isEmpty() && missing.isEmpty() ? 0 : OperatorCommand.INCOMPLETE;
     }
@@ -174,7 +176,7 @@ final class ClusterCommands {
                 "Exit status 0: all nodes reloaded; 1: some did not; 2: none did."
             })
     static final class ReloadCommand extends OperatorCommand {
-        @Option(names = "--local", description = "reloads only the node that receives the request")
+        @Option(names = "--local", description = "reload only the node that receives the request")
         boolean local;
 
         @Override
@@ -198,9 +200,7 @@ final class ClusterCommands {
     }
 
     /** Implements {@code covey log-level}. */
-    @Command(
-            name = "log-level",
-            description = "Shows or changes what all nodes of a running cluster log, until they start again.")
+    @Command(name = "log-level", description = "Shows the log level, or overrides it on all nodes until they restart.")
     static final class LogLevel extends OperatorCommand {
         @Parameters(arity = "0..1", paramLabel = "LEVEL", description = "error, warn, info, debug or trace")
         @Nullable
@@ -224,7 +224,7 @@ final class ClusterCommands {
     @Command(
             name = "trace",
             description = {
-                "Prints each step of messages and connections on every node, as it happens.",
+                "Streams a live trace of messages and connections from all nodes.",
                 "Example: covey trace --client device1"
             })
     static final class Trace extends OperatorCommand {
@@ -232,15 +232,15 @@ final class ClusterCommands {
         @Nullable
         String client;
 
-        @Option(names = "--topic", paramLabel = "FILTER", description = "only topics that match")
+        @Option(names = "--topic", paramLabel = "FILTER", description = "only topics that match this filter")
         @Nullable
         String topic;
 
-        @Option(names = "--address", description = "only clients whose address begins so")
+        @Option(names = "--address", description = "only clients whose address has this prefix")
         @Nullable
         String address;
 
-        @Option(names = "--seconds", description = "ends after this time (default: ${DEFAULT-VALUE})")
+        @Option(names = "--seconds", description = "stop after this many seconds (default: ${DEFAULT-VALUE})")
         int seconds = 60;
 
         @Override

@@ -11,9 +11,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "drain",
         description = {
-            "Empties a running node of this host: sends its clients away, moves its data to the other nodes, and lets the cluster count"
-                    + " without it. The process stays until it gets SIGTERM.",
-            "Exit status 0: nothing depends on the node; 1: not in time, or not possible; 2: no node answers."
+            "Drains a running node: disconnects its clients, migrates its data to the other nodes"
+                    + " and removes it from the cluster size. The process keeps running until SIGTERM.",
+            "Exit status 0: drained; 1: failed or timed out; 2: the node is unreachable."
         })
 final class DrainCommand implements Callable<Integer> {
     private static final int NOT_DRAINED = 1;
@@ -26,7 +26,7 @@ final class DrainCommand implements Callable<Integer> {
     @Option(
             names = "--deadline",
             paramLabel = "SECONDS",
-            description = "how long it may take (default: ${DEFAULT-VALUE})")
+            description = "the timeout of the drain (default: ${DEFAULT-VALUE})")
     int deadlineSeconds = 60;
 
     private String shown = "";

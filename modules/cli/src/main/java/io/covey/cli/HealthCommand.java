@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
  * {@code covey health}: queries a node's health endpoint, for container images without an HTTP client. The exit status
  * is 0 if the node is healthy, and 1 if it is unhealthy or unreachable.
  */
-@Command(name = "health", description = "Asks a running node how it is; exit status 0 when well, else 1.")
+@Command(name = "health", description = "Checks the health of a running node. Exit status 0: healthy; 1: not healthy.")
 final class HealthCommand implements Callable<Integer> {
     private static final int PATIENCE_MILLIS = 4_000;
 
@@ -40,7 +40,7 @@ final class HealthCommand implements Callable<Integer> {
             arity = "0..1",
             defaultValue = "ready",
             paramLabel = "live|started|ready",
-            description = "what to ask (default: ready)")
+            description = "the health endpoint (default: ready)")
     Question question = Question.READY;
 
     @CommandLine.Mixin
@@ -52,7 +52,7 @@ final class HealthCommand implements Callable<Integer> {
         try {
             return ask(base + "/health/" + question.name().toLowerCase(Locale.ROOT));
         } catch (IOException failure) {
-            StorageCommands.out(spec).println("no answer from " + base + ": " + failure);
+            StorageCommands.out(spec).println("no response from " + base + ": " + failure);
             return 1;
         }
     }

@@ -6,11 +6,11 @@ import picocli.CommandLine.Option;
 
 /** The base class of commands that print a paginated list. */
 abstract class ListCommand extends OperatorCommand {
-    @Option(names = "--after", description = "goes on after this one, as the page before says")
+    @Option(names = "--after", description = "continue after this entry; the previous page prints the value")
     @Nullable
     String after;
 
-    @Option(names = "--limit", description = "lines at most, up to 1000 (default: ${DEFAULT-VALUE})")
+    @Option(names = "--limit", description = "maximum number of rows, up to 1000 (default: ${DEFAULT-VALUE})")
     int limit = 100;
 
     /**
@@ -21,7 +21,7 @@ abstract class ListCommand extends OperatorCommand {
         JsonObject answer = node.client().ask("GET", with(with(path, "after", after), "limit", limit));
         int status = printList(answer, list, columns);
         if (!json && answer.getString("next") != null) {
-            System.out.println("there are more: --after '" + printable(answer.getString("next")) + "'");
+            System.out.println("next page: --after '" + printable(answer.getString("next")) + "'");
         }
         return status;
     }

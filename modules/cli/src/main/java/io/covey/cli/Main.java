@@ -1,13 +1,12 @@
 package io.covey.cli;
 
-import io.covey.server.ServerProcess;
-import io.covey.access.AccessRules;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.ConfigurationFile;
 import io.covey.config.ConfigurationLoader;
 import io.covey.config.Spelling;
 import io.covey.observability.BuildInfo;
+import io.covey.server.ServerProcess;
 import io.covey.storage.StorageException;
 import io.covey.wire.ListenerFailure;
 import java.nio.file.Path;
@@ -105,7 +104,7 @@ public final class Main {
         CommandLine commandLine = new CommandLine(new Main());
         commands.forEach(command -> commandLine.addSubcommand(name(command), command));
         withHelp(commandLine);
-        commandLine.getSubcommands().values().forEach(Main::withHelp);
+        commandLine.getSubcommands().values().stream().distinct().forEach(Main::withHelp);
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
         commandLine.setExecutionExceptionHandler((exception, command, parsed) -> {
             String mistake = operatorsMistake(exception);
@@ -136,7 +135,7 @@ public final class Main {
         if (command.getParent() == null && !unmatched.isUnknownOption()) {
             String typed = unmatched.getUnmatched().get(0);
             String near = Spelling.nearest(typed, command.getSubcommands().keySet(), CHANGED_LETTERS_MAX);
-            return "no command '" + typed + "'" + (near.isEmpty() ? "" : "; did you mean " + near + "?");
+            return "unknown command '" + typed + "'" + (near.isEmpty() ? "" : "; did you mean " + near + "?");
         }
         List<String> near = unmatched.getSuggestions();
         return firstLine(mistake.getMessage()) + (near.isEmpty() ? "" : "; did you mean " + near.get(0) + "?");
@@ -164,15 +163,15 @@ public final class Main {
         @Option(
                 names = {"-c", "--config"},
                 paramLabel = "FILE",
-                description =
-                        "YAML file; without it, the first covey.yaml that is in the working directory, the installation or /etc/covey")
+                description = "the YAML configuration file (default: the first covey.yaml in the working directory,"
+                        + " the installation directory or /etc/covey)")
         @Nullable
         Path file;
 
         @Option(
                 names = "--set",
                 paramLabel = "key=value",
-                description = "a key's value, stronger than file and environment")
+                description = "set a configuration key; overrides the file and the environment")
         List<String> assignments = new ArrayList<>();
 
         Configuration load() {
@@ -187,7 +186,7 @@ public final class Main {
         /** Returns the file given by {@code --config}, or else the first one found in a default location. */
         ConfigurationFile source() {
             if (file != null && file.toString().isEmpty()) { // probably an unset shell variable
-                throw new ConfigurationException("--config: '' is not allowed; it takes the path of a file");
+                throw new ConfigurationException("--config: '' is not allowed; expected the path of a file");
             }
             return file == null
                     ? ConfigurationFile.find(System.getProperty("covey.home"))
@@ -201,7 +200,7 @@ public final class Main {
         @CommandLine.Mixin
         ConfigurationOptions options = new ConfigurationOptions();
 
-        @Option(names = "--print-config", description = "prints what is in force, as check does, before it starts")
+        @Option(names = "--print-config", description = "print the effective configuration before starting")
         boolean printConfiguration;
 
         @Override
@@ -213,7 +212,8 @@ public final class Main {
                         + " or more");
             }
             Configuration configuration = options.load();
-            Logger log = LoggerFactory.getLogger(Main.class); // not static, because the other commands start faster without initializing logging
+            Logger log = LoggerFactory.getLogger(
+                    Main.class); // not static, because the other commands start faster without initializing logging
             configuration.warnings().forEach(log::warn);
             ServerProcess process = new ServerProcess(configuration);
             log.info("{}", options.source().told());
@@ -222,8 +222,8 @@ public final class Main {
             }
             Runnable reload = process.enableReload(options::load);
             if (!Signals.on("HUP", reload)) {
-                log.warn(
-                        "SIGHUP does not reload this node: the process ignores the signal, as under nohup; use `covey reload`");
+                log.warn("reload on SIGHUP is disabled, because the process ignores the signal (as under nohup);"
+                        + " use `covey reload`");
             }
             for (String signal : List.of("TERM", "INT")) {
                 Signals.on(signal, () -> process.stopBecause("SIG" + signal));
@@ -234,7 +234,7 @@ public final class Main {
     }
 
     /** Implements {@code covey check}. */
-    @Command(name = "check", description = "Checks the configuration and prints what is in force.")
+    @Command(name = "check", description = "Validates the configuration and prints the effective values.")
     static final class Check implements Runnable {
         @CommandLine.Spec
         CommandLine.Model.@Nullable CommandSpec spec;

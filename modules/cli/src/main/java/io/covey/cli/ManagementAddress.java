@@ -1,9 +1,9 @@
 package io.covey.cli;
 
-import io.covey.server.ManagementEndpoint;
-import io.covey.config.ManagementKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.config.ManagementKeys;
+import io.covey.server.ManagementEndpoint;
 import io.covey.tls.ServerCertificate;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -26,23 +26,22 @@ final class ManagementAddress {
     @Option(
             names = "--management",
             paramLabel = "URL",
-            description = "the node's management address; without it, the one of the configuration, on this machine")
+            description = "URL of the node's management port (default: the configured port on this host)")
     @Nullable
     String given;
 
     @Option(
             names = "--credentials",
             paramLabel = "FILE",
-            description =
-                    "a file with user:password or a token (default: the token file of a node on this host); or the variable COVEY_CREDENTIALS has them, or"
-                            + " COVEY_CREDENTIALS_FILE names the file")
+            description = "file with user:password or an API token (default: COVEY_CREDENTIALS,"
+                    + " COVEY_CREDENTIALS_FILE, or the token file of a node on this host)")
     @Nullable
     Path credentials;
 
     @Option(
             names = "--ca-file",
             paramLabel = "FILE",
-            description = "authorities that are trusted at an https address, as PEM; without it, those of Java")
+            description = "CA certificates, as PEM, that verify an https URL (default: the JVM's trust store)")
     @Nullable
     Path authorities;
 
@@ -88,8 +87,7 @@ final class ManagementAddress {
         }
         URI target = URI.create(checked(given));
         String host = String.valueOf(target.getHost());
-        boolean local = LOOPBACK.contains(host)
-                || host.equals(ManagementEndpoint.host(configuration));
+        boolean local = LOOPBACK.contains(host) || host.equals(ManagementEndpoint.host(configuration));
         return local ? ManagementEndpoint.tokenFile(configuration, target.getPort()) : null;
     }
 
@@ -112,7 +110,7 @@ final class ManagementAddress {
         } catch (URISyntaxException mistake) {
             // Reported below, like URLs with other schemes.
         }
-        throw new ConfigurationException("--management: '" + given + "' is not allowed; it takes http://host:port");
+        throw new ConfigurationException("--management: '" + given + "' is not allowed; expected http://host:port");
     }
 
     /** Returns the URL of the configured node's management port, as seen from this host. */

@@ -61,9 +61,9 @@ final class ManagementClient {
             HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
             return read(response.statusCode(), response.body());
         } catch (ConnectException refused) {
-            throw new ConfigurationException("no node answers at " + address + ": nobody listens there");
+            throw new ConfigurationException("cannot connect to " + address + ": connection refused");
         } catch (IOException | IllegalArgumentException | DecodeException failure) {
-            throw new ConfigurationException("no node answers at " + address + ": " + failure);
+            throw new ConfigurationException("no valid response from " + address + ": " + failure);
         }
     }
 
@@ -75,7 +75,8 @@ final class ManagementClient {
     private JsonObject read(int status, String text) {
         JsonObject body = new JsonObject(text);
         if (status > ACCEPTED) {
-            throw new ConfigurationException("the node at " + address + " refuses: " + body.getString("error"));
+            throw new ConfigurationException(
+                    "the node at " + address + " rejected the request: " + body.getString("error"));
         }
         return body;
     }
@@ -105,9 +106,9 @@ final class ManagementClient {
                 });
             }
         } catch (ConnectException refused) {
-            throw new ConfigurationException("no node answers at " + address + ": nobody listens there");
+            throw new ConfigurationException("cannot connect to " + address + ": connection refused");
         } catch (IOException | UncheckedIOException | DecodeException broken) {
-            throw new ConfigurationException("the connection to " + address + " broke off: " + broken);
+            throw new ConfigurationException("the connection to " + address + " was lost: " + broken);
         }
     }
 }

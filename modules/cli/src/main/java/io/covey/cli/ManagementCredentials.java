@@ -49,7 +49,7 @@ final class ManagementCredentials {
                     .filter(line -> !line.isEmpty())
                     .findFirst();
             return first.orElseThrow(() -> new ConfigurationException(
-                    source + ": '" + file + "' is empty; it takes a file with user:password or a token"));
+                    source + ": '" + file + "' is empty; expected a file with user:password or a token"));
         } catch (IOException e) {
             throw new ConfigurationException(source + ": cannot read '" + file + "': " + TextFile.reason(e));
         }

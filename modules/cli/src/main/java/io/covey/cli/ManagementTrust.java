@@ -1,11 +1,8 @@
 package io.covey.cli;
 
-import io.covey.config.ManagementKeys;
-import io.covey.config.Key;
-import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
-import io.covey.tls.CertificateException;
-import io.covey.tls.CertificateFiles;
+import io.covey.config.Key;
+import io.covey.config.ManagementKeys;
 import io.covey.tls.ServerCertificate;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,7 +20,6 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
-import org.jspecify.annotations.Nullable;
 
 /** Creates the TLS contexts with which commands verify the management port of a node. */
 final class ManagementTrust {
@@ -40,7 +36,7 @@ final class ManagementTrust {
         String[] others = aliases == null ? own.getServerAliases("RSA", new Principal[0]) : aliases;
         X509Certificate[] chain = others == null ? null : own.getCertificateChain(others[0]);
         if (chain == null) {
-            throw new ConfigurationException(CERTIFICATE + ": its key is neither of type EC nor of type RSA");
+            throw new ConfigurationException(CERTIFICATE + ": unsupported key type; expected EC or RSA");
         }
         return context(new OnlyOne(chain[0]));
     }
@@ -67,7 +63,7 @@ final class ManagementTrust {
             context.init(null, managers, null);
             return context;
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java platform has TLS", e);
+            throw new IllegalStateException("this JVM does not support TLS", e);
         }
     }
 
@@ -81,8 +77,7 @@ final class ManagementTrust {
 
         private void check(X509Certificate[] chain) throws java.security.cert.CertificateException {
             if (chain.length == 0 || !chain[0].equals(trusted)) {
-                throw new java.security.cert.CertificateException(
-                        "the node shows another certificate than " + CERTIFICATE + " has");
+                throw new java.security.cert.CertificateException("the node's certificate differs from " + CERTIFICATE);
             }
         }
 

@@ -22,7 +22,7 @@ abstract class OperatorCommand implements Callable<Integer> {
     @CommandLine.Mixin
     ManagementAddress node = new ManagementAddress();
 
-    @Option(names = "--json", description = "prints the answer as JSON")
+    @Option(names = "--json", description = "print the response as JSON")
     boolean json;
 
     /** Appends a query parameter to a path, unless the value is null or false. */
@@ -61,8 +61,8 @@ abstract class OperatorCommand implements Callable<Integer> {
             parts.add(missing.getInteger("partitions") + " partitions");
         }
         if (!parts.isEmpty()) {
-            System.err.println("covey: no answer came in time from " + String.join(", ", parts)
-                    + "; what they have is missing here");
+            System.err.println(
+                    "covey: timed out waiting for " + String.join(", ", parts) + "; the result is incomplete");
         }
         return parts.isEmpty() ? 0 : INCOMPLETE;
     }

@@ -19,28 +19,26 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code covey passwd}: adds, changes or deletes one user in a password file. Running nodes notice the change within seconds. */
-@Command(name = "passwd", description = "Adds, changes or deletes a user of a password file.")
+@Command(name = "passwd", description = "Adds, changes or deletes a user in a password file.")
 final class PasswordCommand implements Runnable {
     private static final int LINE_BYTES_MAX = 1 << 16;
 
     /** The Unicode replacement character, which Java substitutes for bytes that it cannot decode. */
     private static final char LOST_LETTER = '\uFFFD';
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "the password file; begun where there is none")
+    @Parameters(index = "0", paramLabel = "FILE", description = "the password file; created if it does not exist")
     Path file = Path.of("");
 
     @Parameters(index = "1", paramLabel = "USER", description = "the user's name")
     String user = "";
 
-    @Option(names = "--delete", description = "deletes the user")
+    @Option(names = "--delete", description = "delete the user")
     boolean delete;
 
-    @Option(
-            names = "--scram",
-            description = "stores the password so that the user can also log in by SCRAM-SHA-256 (MQTT 5)")
+    @Option(names = "--scram", description = "store a hash that also supports SCRAM-SHA-256 authentication (MQTT 5)")
     boolean scram;
 
-    @Option(names = "--password-stdin", description = "takes the password from the first line of standard input")
+    @Option(names = "--password-stdin", description = "read the password from the first line of standard input")
     boolean fromStandardInput;
 
     @Override
@@ -65,8 +63,9 @@ final class PasswordCommand implements Runnable {
     private byte[] password() {
         String password = fromStandardInput ? firstLine() : typed();
         if (password.indexOf(LOST_LETTER) >= 0) {
-            throw new ConfigurationException("the password came without some of its letters: the terminal is not one of"
-                    + " UTF-8; nothing was changed");
+            throw new ConfigurationException(
+                    "the password contains characters that cannot be decoded, because the terminal does not"
+                            + " use UTF-8; nothing was changed");
         }
         return password.getBytes(StandardCharsets.UTF_8);
     }
@@ -96,12 +95,11 @@ final class PasswordCommand implements Runnable {
     }
 
     /** Prompts for the password twice, without echo. */
-    @SuppressWarnings(
-            "SystemConsoleNull") // on JDK 22 and later, null without a terminal if jdk.console is java.base
+    @SuppressWarnings("SystemConsoleNull") // on JDK 22 and later, null without a terminal if jdk.console is java.base
     private static String typed() {
         Console console = System.console();
         if (console == null) {
-            throw new ConfigurationException("no terminal to ask for the password at; use --password-stdin");
+            throw new ConfigurationException("cannot prompt for the password without a terminal; use --password-stdin");
         }
         char[] first = console.readPassword("password: ");
         char[] second = console.readPassword("again: ");

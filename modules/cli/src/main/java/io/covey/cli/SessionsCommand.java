@@ -22,8 +22,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "sessions",
         description = {
-            "Lists the sessions of a running node's cluster, or ends them.",
-            "Example: covey sessions 'sensor-*' --absent 30d --end"
+            "Lists or deletes the sessions of a running cluster.",
+            "Example: covey sessions 'sensor-*' --offline 30d --delete"
         })
 final class SessionsCommand implements Callable<Integer> {
     private static final String PATH = "/api/v1/sessions";
@@ -32,6 +32,7 @@ final class SessionsCommand implements Callable<Integer> {
 
     /** The sort order of the list. {@code ABSENT} is a synonym of {@code OFFLINE}. */
     enum Order {
+        OFFLINE,
         ABSENT,
         QUEUE
     }
@@ -39,29 +40,32 @@ final class SessionsCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..1",
             paramLabel = "CLIENT-ID",
-            description = "only these client ids; * stands for any characters")
+            description = "only these client ids; * matches any characters")
     @Nullable
     String clientIds;
 
     @Option(
-            names = "--absent",
+            names = {"--offline", "--absent"},
             paramLabel = "TIME",
-            description = "only sessions without a connection for so long: 90s, 15m, 12h, 30d")
+            description = "only sessions that have been offline for at least this long, such as 90s, 15m, 12h, 30d")
     @Nullable
     String absent;
 
     @Option(
             names = "--order",
             paramLabel = "ORDER",
-            description = "absent: longest without a connection first; queue: largest queue first (default: absent)")
-    Order order = Order.ABSENT;
+            description = "offline: longest offline first; queue: largest queue first (default: offline)")
+    Order order = Order.OFFLINE;
 
-    @Option(names = "--max", paramLabel = "COUNT", description = "lines at most, 1 to 1000 (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--max",
+            paramLabel = "COUNT",
+            description = "maximum number of rows, 1 to 1000 (default: ${DEFAULT-VALUE})")
     int max = 50;
 
     @Option(
-            names = "--end",
-            description = "ends all these sessions that have no connection, with their subscriptions and queues")
+            names = {"--delete", "--end"},
+            description = "delete the selected offline sessions, including their subscriptions and queues")
     boolean end;
 
     @CommandLine.Mixin
@@ -71,7 +75,7 @@ final class SessionsCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         if (end && clientIds == null && absent == null) {
             throw new ConfigurationException(
-                    "--end: say which sessions, by client id, by --absent or both; '*' means all");
+                    "--delete requires a client id, --offline or both; '*' selects all sessions");
         }
         StringBuilder query = new StringBuilder();
         if (clientIds != null) {
@@ -84,15 +88,16 @@ final class SessionsCommand implements Callable<Integer> {
         JsonObject answer = end
                 ? client.ask("DELETE", PATH + "?" + query)
                 : client.ask(
-                        "GET", PATH + "?limit=" + max + "&order=" + order.name().toLowerCase(Locale.ROOT) + query);
+                        "GET",
+                        PATH + "?limit=" + max + "&order=" + (order == Order.QUEUE ? "queue" : "absent") + query);
         int missing = answer.getInteger("partitionsMissing");
         if (end) {
-            System.out.println(answer.getInteger("ended") + " sessions ended");
+            System.out.println(answer.getInteger("ended") + " sessions deleted");
         } else {
             print(answer.getJsonArray("sessions"), answer.getInteger("selected"));
         }
         if (missing > 0) {
-            System.err.println("covey: " + missing + " partitions have not answered in time; try again");
+            System.err.println("covey: " + missing + " partitions timed out; retry the command");
         }
         return missing > 0 ? INCOMPLETE : 0;
     }
@@ -100,7 +105,7 @@ final class SessionsCommand implements Callable<Integer> {
     private static void print(JsonArray sessions, int selected) {
         String format = "%-30s %-24s %13s %14s %12s %9s%n";
         System.out.printf(
-                format, "CLIENT ID", "ABSENT SINCE", "SUBSCRIPTIONS", "QUEUE MESSAGES", "QUEUE BYTES", "DROPPED");
+                format, "CLIENT ID", "OFFLINE SINCE", "SUBSCRIPTIONS", "QUEUE MESSAGES", "QUEUE BYTES", "DROPPED");
         for (int i = 0; i < sessions.size(); i++) {
             JsonObject session = sessions.getJsonObject(i);
             System.out.printf(
@@ -119,7 +124,7 @@ final class SessionsCommand implements Callable<Integer> {
         Matcher parts = AGE.matcher(time.strip().toLowerCase(Locale.ROOT));
         if (!parts.matches()) {
             throw new ConfigurationException(
-                    "--absent: '" + time + "' is not allowed; it takes a time such as 90s, 15m, 12h or 30d");
+                    "--offline: '" + time + "' is not allowed; expected a time such as 90s, 15m, 12h or 30d");
         }
         long count = Long.parseLong(parts.group(1));
         return switch (parts.group(2)) {

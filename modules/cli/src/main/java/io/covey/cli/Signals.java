@@ -37,9 +37,9 @@ final class Signals {
             return !handler.getField("SIG_IGN").get(null).equals(previous);
         } catch (InvocationTargetException refused) {
             // The JVM was started with -Xrs, or the system has no such signal.
-            LOG.debug("SIG{} is left to the JVM", name, refused);
+            LOG.debug("cannot install a handler for SIG{}; the JVM's default applies", name, refused);
         } catch (ReflectiveOperationException missing) {
-            LOG.warn("this Java has no signals; SIG{} is left to it", name, missing);
+            LOG.warn("this JVM has no signal API; the default handling of SIG{} applies", name, missing);
         }
         return false;
     }

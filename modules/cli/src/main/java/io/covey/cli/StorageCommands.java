@@ -23,7 +23,7 @@ final class StorageCommands {
     private StorageCommands() {}
 
     /** {@code covey doctor}: exit status 0 if a node can start from the directory without data loss, otherwise 1. */
-    @Command(name = "doctor", description = "Inspects the directory of a stopped node; changes nothing.")
+    @Command(name = "doctor", description = "Checks the data directory of a stopped node without modifying it.")
     static final class DoctorCommand implements Callable<Integer> {
         @Spec
         @Nullable
@@ -43,8 +43,8 @@ final class StorageCommands {
     /** {@code covey backup}: exit status 0 for a complete backup, 1 if partitions are missing from it. */
     @Command(
             name = "backup",
-            description = "Writes sessions, queued messages and retained messages to one file: those of a running"
-                    + " node or cluster, or with --data those of stopped nodes.")
+            description = "Writes sessions, queued messages and retained messages to a backup file. Reads from a"
+                    + " running cluster, or with --data from the directories of stopped nodes.")
     static final class BackupCommand implements Callable<Integer> {
         private static final int TIMEOUT_SECONDS_MAX = 86_400;
 
@@ -71,7 +71,7 @@ final class StorageCommands {
         @Option(
                 names = "--timeout",
                 paramLabel = "SECONDS",
-                description = "how long a running node may send nothing; default: 60")
+                description = "the read timeout for a running node (default: 60)")
         int timeoutSeconds = 60;
 
         @Override
@@ -95,7 +95,7 @@ final class StorageCommands {
 
         private BackupContents download() {
             if (timeoutSeconds < 1 || timeoutSeconds > TIMEOUT_SECONDS_MAX) {
-                throw new ConfigurationException("--timeout: '" + timeoutSeconds + "' is not allowed; it takes 1 to "
+                throw new ConfigurationException("--timeout: '" + timeoutSeconds + "' is not allowed; expected 1 to "
                         + TIMEOUT_SECONDS_MAX + " seconds");
             }
             String name = "the response of " + node.base();
@@ -159,7 +159,7 @@ final class StorageCommands {
         private static void checkName(String option, String name) {
             if (name.isEmpty() || !name.equals(OperatorCommand.printable(name).strip())) {
                 throw new ConfigurationException(option + ": '" + OperatorCommand.printable(name)
-                        + "' is not allowed; it takes a name without control characters or surrounding spaces");
+                        + "' is not allowed; expected a name without control characters or surrounding spaces");
             }
         }
     }

@@ -15,12 +15,12 @@ final class TopicCommands {
     private TopicCommands() {}
 
     /** Implements {@code covey subscriptions}. */
-    @Command(name = "subscriptions", description = "Tells who receives a topic, and through which Topic Filter.")
+    @Command(name = "subscriptions", description = "Lists the subscriptions that match a topic.")
     static final class Subscriptions extends OperatorCommand {
-        @Parameters(paramLabel = "TOPIC", description = "a Topic Name")
+        @Parameters(paramLabel = "TOPIC", description = "the topic name")
         String topic = "";
 
-        @Option(names = "--limit", description = "lines at most (default: ${DEFAULT-VALUE})")
+        @Option(names = "--limit", description = "maximum number of rows (default: ${DEFAULT-VALUE})")
         int limit = 100;
 
         @Override
@@ -39,20 +39,20 @@ final class TopicCommands {
                 "Example: covey retained 'sensors/#' --delete --dry-run"
             })
     static final class Retained extends ListCommand {
-        @Parameters(arity = "0..1", paramLabel = "FILTER", description = "a Topic Filter (default: ${DEFAULT-VALUE})")
+        @Parameters(arity = "0..1", paramLabel = "FILTER", description = "the topic filter (default: ${DEFAULT-VALUE})")
         String filter = "#";
 
-        @Option(names = "--contains", paramLabel = "TEXT", description = "only topics with this text in them")
+        @Option(names = "--contains", paramLabel = "TEXT", description = "only topics that contain this text")
         @Nullable
         String contains;
 
-        @Option(names = "--older-days", description = "only messages that were published at least so many days ago")
+        @Option(names = "--older-days", description = "only messages that were published at least this many days ago")
         int olderDays;
 
-        @Option(names = "--delete", description = "deletes all that are selected")
+        @Option(names = "--delete", description = "delete the selected messages")
         boolean delete;
 
-        @Option(names = "--dry-run", description = "with --delete: tells what would be deleted")
+        @Option(names = "--dry-run", description = "with --delete, only show what would be deleted")
         boolean dryRun;
 
         @Override
@@ -67,7 +67,7 @@ final class TopicCommands {
 
         private int delete(String path) throws InterruptedException {
             if (after != null) {
-                throw new ConfigurationException("--delete begins at the first topic, without --after");
+                throw new ConfigurationException("--delete and --after cannot be combined");
             }
             ManagementClient client = node.client();
             int selected = 0;
@@ -89,7 +89,7 @@ final class TopicCommands {
                                 : deleted + " deleted");
             }
             if (!dryRun && answer.getInteger("deleted") < answer.getInteger("selected")) {
-                System.err.println("covey: the broker rejected some deletions; repeat the command");
+                System.err.println("covey: the broker rejected some deletions; retry the command");
                 tellMissing(answer);
                 return INCOMPLETE;
             }
@@ -100,19 +100,20 @@ final class TopicCommands {
     /** Implements {@code covey publish}. */
     @Command(
             name = "publish",
-            description = "Publishes a message by a running node. Without MESSAGE, standard input is the payload.")
+            description =
+                    "Publishes a message through a running node. Without MESSAGE, standard input is the" + " payload.")
     static final class Publish extends OperatorCommand {
-        @Parameters(index = "0", paramLabel = "TOPIC", description = "a Topic Name")
+        @Parameters(index = "0", paramLabel = "TOPIC", description = "the topic name")
         String topic = "";
 
         @Parameters(index = "1", arity = "0..1", paramLabel = "MESSAGE", description = "the payload as text")
         @Nullable
         String message;
 
-        @Option(names = "--qos", description = "0, 1 or 2 (default: ${DEFAULT-VALUE})")
+        @Option(names = "--qos", description = "the QoS: 0, 1 or 2 (default: ${DEFAULT-VALUE})")
         int qos = 1;
 
-        @Option(names = "--retain", description = "the message stays for later subscribers; an empty one deletes it")
+        @Option(names = "--retain", description = "set the RETAIN flag; an empty payload deletes the retained message")
         boolean retain;
 
         @Override
@@ -128,7 +129,7 @@ final class TopicCommands {
             if (json) {
                 System.out.println(answer.encodePrettily());
             } else if (Boolean.FALSE.equals(answer.getValue("receivers"))) {
-                System.out.println("published; nobody has a subscription that matches");
+                System.out.println("published; no matching subscribers");
             }
             return 0;
         }
@@ -143,12 +144,14 @@ final class TopicCommands {
     }
 
     /** Implements {@code covey subscribe}. */
-    @Command(name = "subscribe", description = "Prints the messages of a Topic Filter as they come, until it is ended.")
+    @Command(name = "subscribe", description = "Subscribes to a topic filter and prints the messages as they arrive.")
     static final class Subscribe extends OperatorCommand {
-        @Parameters(paramLabel = "FILTER", description = "a Topic Filter")
+        @Parameters(paramLabel = "FILTER", description = "the topic filter")
         String filter = "";
 
-        @Option(names = "--seconds", description = "ends after this time, at most 3600 (default: ${DEFAULT-VALUE})")
+        @Option(
+                names = "--seconds",
+                description = "stop after this many seconds, at most 3600 (default: ${DEFAULT-VALUE})")
         int seconds = 3_600;
 
         @Override
@@ -156,8 +159,8 @@ final class TopicCommands {
             String path = with(with("/api/v1/subscribe", "filter", filter), "seconds", seconds);
             node.client().follow(path, (event, data) -> {
                 if (event.equals("lost")) {
-                    System.err.println(
-                            "covey: " + data.getInteger("messages") + " messages came too fast and are missing");
+                    System.err.println("covey: " + data.getInteger("messages")
+                            + " messages were dropped, because they arrived too fast");
                 } else if (event.equals("end")) {
                     System.err.println("covey: " + data.getString("error"));
                 } else if (event.isEmpty()) {

@@ -68,7 +68,7 @@ final class WarmUpNodes implements AutoCloseable {
             Process process = processes[node];
             if (process == null || !process.isAlive() || until - System.nanoTime() < 0) {
                 List<String> said = Files.readAllLines(log(node));
-                throw new IOException("another node does not start: " + String.join("\n", said));
+                throw new IOException("a training node failed to start: " + String.join("\n", said));
             }
             Thread.sleep(POLL_MILLIS);
         }

@@ -47,9 +47,9 @@ class AccessCommandTest {
         assertThat(told.toString().lines())
                 .containsExactly(
                         "allowed by " + file + " line 2: topic readwrite a/#",
-                        "refused by " + file + " line 3: topic deny a/secret",
+                        "denied by " + file + " line 3: topic deny a/secret",
                         "allowed by " + file + " line 4: pattern read for/%c/#",
-                        "refused: no access rule allows it");
+                        "denied: no ACL rule allows it");
     }
 
     @Test

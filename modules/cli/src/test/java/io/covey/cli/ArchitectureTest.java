@@ -6,13 +6,13 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaField;
+import com.tngtech.archunit.core.domain.JavaFieldAccess;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
-import com.tngtech.archunit.lang.ArchRule;
-import com.tngtech.archunit.core.domain.JavaField;
-import com.tngtech.archunit.core.domain.JavaFieldAccess;
 import com.tngtech.archunit.lang.ArchCondition;
+import com.tngtech.archunit.lang.ArchRule;
 import io.covey.config.Key;
 import java.time.Clock;
 import java.time.Instant;
@@ -126,20 +126,36 @@ class ArchitectureTest {
             .callMethod(System.class, "exit", int.class);
 
     @ArchTest
-static final ArchRule onlyTheCommandLineUsesPicocli = noClasses().that().resideOutsideOfPackage("io.covey.cli..").should().dependOnClassesThat().resideInAnyPackage("picocli..", "io.covey.cli..");
+    static final ArchRule onlyTheCommandLineUsesPicocli = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.covey.cli..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("picocli..", "io.covey.cli..");
 
-@ArchTest
-static final ArchRule onlyEntryPointsUseTheServer = noClasses().that().resideOutsideOfPackages("io.covey.server..", "io.covey.cli..", "io.covey.embedded..").should().dependOnClassesThat().resideInAPackage("io.covey.server..");
+    @ArchTest
+    static final ArchRule onlyEntryPointsUseTheServer = noClasses()
+            .that()
+            .resideOutsideOfPackages("io.covey.server..", "io.covey.cli..", "io.covey.embedded..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.covey.server..");
 
-/** A key that no code reads would be accepted and documented, but have no effect. */
-@ArchTest
-static final ArchRule everyConfigurationKeyIsRead = fields().that().haveRawType(Key.class).and().arePublic().should(ArchCondition.from(DescribedPredicate.<JavaField>describe("be read", field -> field.getAccessesToSelf().stream().anyMatch(access -> access.getAccessType() == JavaFieldAccess.AccessType.GET))));
+    /** A key that no code reads would be accepted and documented, but have no effect. */
+    @ArchTest
+    static final ArchRule everyConfigurationKeyIsRead = fields().that()
+            .haveRawType(Key.class)
+            .and()
+            .arePublic()
+            .should(ArchCondition.from(
+                    DescribedPredicate.<JavaField>describe("be read", field -> field.getAccessesToSelf().stream()
+                            .anyMatch(access -> access.getAccessType() == JavaFieldAccess.AccessType.GET))));
 
-/** One class may be called ClusterManager, since it extends the class of that name in Vert.x. */
+    /** ClusterManager and TrustManager are allowed, because they are named after their supertypes. */
     @ArchTest
     static final ArchRule namesSayWhatDiffers = noClasses()
             .should()
-            .haveNameMatching(".*(Impl|(?<!Cluster)Manager|Helper|Utils?)")
+            .haveNameMatching(".*(Impl|(?<!Cluster|Trust)Manager|Helper|Utils?)")
             .orShould()
             .haveNameMatching(".*\\.I[A-Z][a-z].*");
 
@@ -173,6 +189,7 @@ static final ArchRule everyConfigurationKeyIsRead = fields().that().haveRawType(
                     "io.covey.management",
                     "io.covey.config",
                     "io.covey.tls",
-                    "io.covey.server", "io.covey.cli",
+                    "io.covey.server",
+                    "io.covey.cli",
                     "io.covey.embedded");
 }

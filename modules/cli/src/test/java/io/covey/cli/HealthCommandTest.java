@@ -71,7 +71,7 @@ class HealthCommandTest {
                 .isEqualTo(1);
         assertThat(run("health", "live", "--management", "ftp://127.0.0.1")).isEqualTo(MISTAKE);
         assertThat(run("health", "asleep")).isEqualTo(MISTAKE);
-        assertThat(told.toString()).contains("no answer from http://127.0.0.1:" + gone);
+        assertThat(told.toString()).contains("no response from http://127.0.0.1:" + gone);
     }
 
     @Test
@@ -80,7 +80,7 @@ class HealthCommandTest {
             for (String address : List.of("localhost:8080", "http:/localhost", "ftp://localhost", "http://a b")) {
                 assertThat(run(command, "--management", address)).isEqualTo(MISTAKE);
                 assertThat(told.toString())
-                        .endsWith("covey: --management: '" + address + "' is not allowed; it takes http://host:port\n");
+                        .endsWith("covey: --management: '" + address + "' is not allowed; expected http://host:port\n");
             }
         }
     }
@@ -91,14 +91,15 @@ class HealthCommandTest {
         node.stop(0);
 
         assertThat(run("drain", "--management", address)).isEqualTo(MISTAKE);
-        assertThat(told.toString()).isEqualTo("covey: no node answers at " + address + ": nobody listens there\n");
+        assertThat(told.toString()).isEqualTo("covey: cannot connect to " + address + ": connection refused\n");
     }
 
     @Test
     void everyCommandTellsItsOptionsAndTheVersion() {
         for (String command : Main.commandLine().getSubcommands().keySet()) {
             assertThat(run(command, "--help")).as(command).isZero();
-            assertThat(told.toString()).contains("Usage: covey " + command);
+            String name = command.equals("refusals") ? "rejections" : command; // an alias
+            assertThat(told.toString()).contains("Usage: covey " + name);
         }
         told.getBuffer().setLength(0);
         assertThat(run("--help")).isZero();
@@ -114,9 +115,9 @@ class HealthCommandTest {
 
         assertThat(told.toString().lines())
                 .containsExactly(
-                        "covey: no command 'strat'; did you mean start?; see covey --help",
+                        "covey: unknown command 'strat'; did you mean start?; see covey --help",
                         "covey: Unknown options: '--confg', 'x'; did you mean --config?; see covey start --help",
-                        "covey: --config: '' is not allowed; it takes the path of a file");
+                        "covey: --config: '' is not allowed; expected the path of a file");
     }
 
     private int run(String... arguments) {

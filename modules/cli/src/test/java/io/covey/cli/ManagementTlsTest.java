@@ -1,11 +1,10 @@
 package io.covey.cli;
 
-import io.covey.server.ManagementEndpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationLoader;
-import io.covey.observability.BrokerMetrics;
+import io.covey.server.ManagementEndpoint;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
@@ -39,10 +38,11 @@ class ManagementTlsTest {
     void listen() throws Exception {
         TestKeyStore.make(directory.resolve("covey.p12"), "localhost", DAYS);
         Configuration configuration = ConfigurationLoader.load(null, Map.of(), certificate("covey.p12"));
-        
+
         HttpServerOptions options = new HttpServerOptions()
                 .setSsl(true)
-                .setKeyCertOptions(KeyCertOptions.wrap(Objects.requireNonNull(ManagementEndpoint.certificate(configuration))));
+                .setKeyCertOptions(
+                        KeyCertOptions.wrap(Objects.requireNonNull(ManagementEndpoint.certificate(configuration))));
         HttpServer server = vertx.createHttpServer(options)
                 .requestHandler(request -> request.response().end("{\"live\" : true}"))
                 .listen(0, "127.0.0.1")
@@ -50,7 +50,6 @@ class ManagementTlsTest {
                 .toCompletableFuture()
                 .get(30, TimeUnit.SECONDS);
         port = server.actualPort();
-        
     }
 
     @AfterEach
@@ -83,7 +82,7 @@ class ManagementTlsTest {
 
         TestKeyStore.make(directory.resolve("other.p12"), "localhost", DAYS);
         assertThat(askOwnNode("other.p12")).isEqualTo(1);
-        assertThat(told.toString()).contains("the node shows another certificate");
+        assertThat(told.toString()).contains("the node's certificate differs");
     }
 
     @Test

@@ -79,7 +79,7 @@ class PasswordCommandTest {
         byte[] old = "schlüssel\n".getBytes(StandardCharsets.ISO_8859_1);
         assertThat(run(old, "passwd", file.toString(), "anna", "--password-stdin"))
                 .isEqualTo(MISTAKE);
-        assertThat(told.toString()).contains("line 1 is not text in UTF-8");
+        assertThat(told.toString()).contains("line 1 is not valid UTF-8");
     }
 
     private int run(String typed, String... arguments) {

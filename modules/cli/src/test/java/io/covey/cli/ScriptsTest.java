@@ -134,7 +134,7 @@ class ScriptsTest {
     void aBuildTellsHowFarItIsAndNothingElse() throws Exception {
         assertThat(run(checkout.resolve("scripts/covey"), "check").told())
                 .isEqualTo("covey: building (this takes a minute or two the first time)\n"
-                        + "covey: building part 14 of 14, server\nlaunched check\n");
+                        + "covey: building module 14 of 14, server\nlaunched check\n");
     }
 
     @Test
@@ -155,9 +155,9 @@ class ScriptsTest {
     void aMistypedCommandIsToldTheNearestOneAndNothingIsBuilt() throws Exception {
         assertThat(run(checkout.resolve("scripts/covey"), "strat"))
                 .isEqualTo(new Ended(
-                        MISTAKE, "covey: no command 'strat'; did you mean start? see scripts/covey --help\n"));
+                        MISTAKE, "covey: unknown command 'strat'; did you mean start? see scripts/covey --help\n"));
         assertThat(run(checkout.resolve("scripts/covey"), "something").told())
-                .isEqualTo("covey: no command 'something'; see scripts/covey --help\n");
+                .isEqualTo("covey: unknown command 'something'; see scripts/covey --help\n");
         assertThat(builds()).isZero();
         assertThat(run(checkout.resolve("scripts/covey"), "--version").told()).endsWith("launched --version\n");
     }
@@ -167,17 +167,18 @@ class ScriptsTest {
         Path runtime = directory.resolve("a runtime");
         Files.writeString(directory.resolve("java"), "Java version: 17.0.1, vendor: Any, runtime: " + runtime + "\n");
         assertThat(run(checkout.resolve("scripts/covey"), "check"))
-                .isEqualTo(new Ended(
-                        MISTAKE,
-                        "covey: the Java at '" + runtime + "' has no compiler; install a JDK beside it, such as"
-                                + " Debian's openjdk-17-jdk-headless, or name one in JAVA_HOME\n"));
+                .isEqualTo(
+                        new Ended(
+                                MISTAKE,
+                                "covey: the Java at '" + runtime
+                                        + "' has no compiler; install a JDK, such as Debian's openjdk-17-jdk-headless, or set JAVA_HOME\n"));
         Files.writeString(directory.resolve("java"), "Java version: 11.0.1, vendor: Any, runtime: " + runtime + "\n");
         assertThat(run(checkout.resolve("scripts/covey"), "build").told())
                 .startsWith("covey: Maven runs on Java 11 at")
                 .hasLineCount(1);
         script(directory.resolve("bin/mvn"), "echo 'JAVA_HOME is wrong'; exit 1");
         assertThat(run(checkout.resolve("scripts/covey"), "build").told())
-                .startsWith("covey: Maven finds no Java here")
+                .startsWith("covey: Maven cannot find Java")
                 .hasLineCount(1);
         assertThat(builds()).isZero();
     }
@@ -219,7 +220,7 @@ class ScriptsTest {
                 .isEqualTo(new Ended(
                         MISTAKE,
                         "covey: COVEY_DIST: '" + directory
-                                + "/none' is not allowed; it takes the directory of a distribution, which has"
+                                + "/none' is not allowed; expected the directory of a distribution, which has"
                                 + " bin/covey\n"));
         copy("modules/cli/src/main/dist/bin/covey", "dist/bin/covey");
         environment.put("COVEY_DIST", checkout.resolve("dist").toString());
@@ -227,9 +228,8 @@ class ScriptsTest {
         assertThat(run(checkout.resolve("scripts/covey"), "check"))
                 .isEqualTo(new Ended(
                         MISTAKE,
-                        "covey: there is no Java at '" + directory
-                                + "/no java/bin/java'; install version 17 or newer, or name its directory in"
-                                + " JAVA_HOME\n"));
+                        "covey: Java was not found at '" + directory
+                                + "/no java/bin/java'; install version 17 or newer, or set JAVA_HOME\n"));
     }
 
     @Test
@@ -244,7 +244,7 @@ class ScriptsTest {
         assertThat(run(link, "check"))
                 .isEqualTo(new Ended(
                         MISTAKE,
-                        "covey: '" + java + "/bin/java' is Java 11; it takes 17 or newer, named in JAVA_HOME\n"));
+                        "covey: '" + java + "/bin/java' is Java 11; Covey requires 17 or newer; set JAVA_HOME\n"));
         Files.writeString(java.resolve("release"), "JAVA_VERSION=\"17.0.2\"\n");
         environment.put("COVEY_JAVA_OPTS", "-Xmx1g -Dany=*");
 
@@ -311,7 +311,7 @@ class ScriptsTest {
         assertThat(run(checkout.resolve("scripts/cluster"), "status"))
                 .isEqualTo(new Ended(
                         MISTAKE,
-                        "cluster: COVEY_CLUSTER_BASE: '65000' is not allowed; it takes a port from 1 to 41000\n"));
+                        "cluster: COVEY_CLUSTER_BASE: '65000' is not allowed; expected a port from 1 to 41000\n"));
     }
 
     /** After a restart of the machine, another program may have the process id. */

@@ -8,58 +8,67 @@ public final class AccessKeys {
     static final KeyGroup KEYS = new KeyGroup();
 
     public static final Key<List<String>> RULES = KEYS.define("access.rules")
-.describe("ACL rules for publishing and subscribing, such as `allow user ann subscribe news/#`; the first matching rule applies; see docs/authorization.md")
-.knownAs("authorization.sources", "", "")
-.reloadable()
-.lines();
+            .describe("ACL rules for publishing and subscribing, such as `allow user ann subscribe news/#`;"
+                    + " the first matching rule applies; see docs/authorization.md")
+            .knownAs("authorization.sources", "", "")
+            .reloadable()
+            .lines();
 
     public static final Key<String> FILE = KEYS.define("access.file")
-.describe("file with further ACL rules, one per line, or an unmodified Mosquitto acl_file or EMQX acl.conf; reloaded when it changes")
-.knownAs("authorization.sources (file)", "", "acl_file")
-.inVerneMq("vmq_acl.acl_file")
-.reloadable()
-.path("");
+            .describe("file with further ACL rules, one per line, or an unmodified Mosquitto acl_file or EMQX"
+                    + " acl.conf; reloaded when it changes")
+            .knownAs("authorization.sources (file)", "", "acl_file")
+            .inVerneMq("vmq_acl.acl_file")
+            .reloadable()
+            .path("");
 
     public static final Key<String> HTTP_URL = KEYS.define("access.http.url")
-.describe("URL of an authorization service that returns the ACL rules of each connecting client; it receives a POST request with clientid, username, peerhost and client_attrs as JSON; see docs/authorization.md")
-.knownAs("authorization.sources (http)", "", "")
-.text("");
+            .describe("URL of an authorization service that returns the ACL rules of each connecting client;"
+                    + " it receives a POST request with clientid, username, peerhost and client_attrs as JSON;"
+                    + " see docs/authorization.md")
+            .knownAs("authorization.sources (http)", "", "")
+            .text("");
 
     public static final Key<Secret> HTTP_AUTHORIZATION = KEYS.define("access.http.authorization")
-.describe("value of the Authorization header in requests to access.http.url")
-.secret();
+            .describe("value of the Authorization header in requests to access.http.url")
+            .secret();
 
     public static final Key<Duration> HTTP_TIMEOUT = KEYS.define("access.http.timeout")
-.describe("request timeout; the client is refused when it expires")
-.tuning()
-.duration(Unit.MILLISECONDS, 5000, 10, 9000);
+            .describe("request timeout; the client is refused when it expires")
+            .tuning()
+            .duration(Unit.MILLISECONDS, 5000, 10, 9000);
 
     public static final Key<Integer> HTTP_CONNECTIONS = KEYS.define("access.http.connections")
-.describe("maximum number of concurrent requests from each node to access.http.url; further clients wait for up to the timeout")
-.tuning()
-.integer(256, 1, 10_000);
+            .describe("maximum number of concurrent requests from each node to access.http.url; further"
+                    + " clients wait for up to the timeout")
+            .tuning()
+            .integer(256, 1, 10_000);
 
     public static final Key<String> HTTP_CA_FILE = KEYS.define("access.http.ca-file")
-.describe("CA certificates, as PEM, that verify the https:// server of access.http.url; reloaded when it changes; empty: the JVM's trust store")
-.path("");
+            .describe("CA certificates, as PEM, that verify the https:// server of access.http.url; reloaded"
+                    + " when it changes; empty: the JVM's trust store")
+            .path("");
 
     public static final Key<String> HTTP_PROXY = KEYS.define("access.http.proxy")
-.describe("HTTP proxy for access.http.url, as http://[USER:PASSWORD@]HOST:PORT; empty: the JVM's proxy settings, by default none")
-.text("");
+            .describe("HTTP proxy for access.http.url, as http://[USER:PASSWORD@]HOST:PORT; empty: the JVM's"
+                    + " proxy settings, by default none")
+            .text("");
 
     public static final Key<Duration> HTTP_CACHE = KEYS.define("access.http.cache")
-.describe("how long a client's rules are cached for its next connection; 0: no caching")
-.knownAs("authorization.cache.ttl", "", "")
-.tuning()
-.duration(Unit.SECONDS, 60, 0, 86_400);
+            .describe("how long a client's rules are cached for its next connection; 0: no caching")
+            .knownAs("authorization.cache.ttl", "", "")
+            .tuning()
+            .duration(Unit.SECONDS, 60, 0, 86_400);
 
     public static final Key<String> REFUSED_PUBLISH = KEYS.define("access.refused-publish")
-.describe("action on a PUBLISH that the ACL denies; drop: discard the message, keep the connection, and return a reason code to MQTT 5 clients; disconnect: close the connection")
-.knownAs("authorization.deny_action", "", "")
-.choice("drop", List.of("drop", "disconnect"));
+            .describe("action on a PUBLISH that the ACL denies; drop: discard the message, keep the"
+                    + " connection, and return a reason code to MQTT 5 clients; disconnect: close the" + " connection")
+            .knownAs("authorization.deny_action", "", "")
+            .choice("drop", List.of("drop", "disconnect"));
 
     /** The keys of the HTTP client for {@link #HTTP_URL}. */
-    public static final HttpKeys HTTP = new HttpKeys(HTTP_URL, HTTP_TIMEOUT, HTTP_CA_FILE, HTTP_PROXY, HTTP_AUTHORIZATION);
+    public static final HttpKeys HTTP =
+            new HttpKeys(HTTP_URL, HTTP_TIMEOUT, HTTP_CA_FILE, HTTP_PROXY, HTTP_AUTHORIZATION);
 
     private AccessKeys() {}
 }

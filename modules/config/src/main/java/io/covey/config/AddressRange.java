@@ -28,7 +28,8 @@ public record AddressRange(String text, InetAddress address, int bits) {
         int bitsMax = address == null ? -1 : address.getAddress().length * Byte.SIZE;
         if (address == null || bits > bitsMax) {
             throw new IllegalArgumentException(
-                    "'" + text + "' is no address; it takes one such as 192.168.0.7, or a range such as 10.0.0.0/8");
+                    "'" + text + "' is not an IP address; expected an address such as 192.168.0.7, or a range such as"
+                            + " 10.0.0.0/8");
         }
         return new AddressRange(text, address, bits < 0 ? bitsMax : bits);
     }

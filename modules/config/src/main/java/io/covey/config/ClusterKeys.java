@@ -8,112 +8,125 @@ public final class ClusterKeys {
     static final KeyGroup KEYS = new KeyGroup();
 
     public static final Key<Boolean> ENABLED = KEYS.define("cluster.enabled")
-.describe("whether this node is part of a cluster")
-.knownAs("", "cluster/enabled", "")
-.bool(false);
+            .describe("whether this node is part of a cluster")
+            .knownAs("", "cluster/enabled", "")
+            .bool(false);
 
     public static final Key<String> NAME = KEYS.define("cluster.name")
-.describe("name of the cluster; only nodes with the same name join each other")
-.knownAs("cluster.name", "", "")
-.text("covey");
+            .describe("name of the cluster; only nodes with the same name join each other")
+            .knownAs("cluster.name", "", "")
+            .text("covey");
 
     public static final Key<Secret> SECRET = KEYS.define("cluster.secret")
-.describe("shared secret that authenticates the nodes to each other, at least 16 characters; empty: any host that can reach the cluster ports and knows the cluster name can join")
-.knownAs("node.cookie", "", "")
-.inVerneMq("distributed_cookie")
-.secret();
+            .describe("shared secret that authenticates the nodes to each other, at least 16 characters;"
+                    + " empty: any host that can reach the cluster ports and knows the cluster name can join")
+            .knownAs("node.cookie", "", "")
+            .inVerneMq("distributed_cookie")
+            .secret();
 
     public static final Key<Secret> FORMER_SECRET = KEYS.define("cluster.former-secret")
-.describe("previous cluster secret, which is also accepted during a rolling secret rotation")
-.secret();
+            .describe("previous cluster secret, which is also accepted during a rolling secret rotation")
+            .secret();
 
     public static final Key<Boolean> SECRET_REQUIRED = KEYS.define("cluster.secret-required")
-.describe("whether nodes without cluster.secret are refused; set it to false only while introducing a secret in a running cluster")
-.bool(true);
+            .describe("whether nodes without cluster.secret are refused; set it to false only while"
+                    + " introducing a secret in a running cluster")
+            .bool(true);
 
     public static final Key<String> HOST = KEYS.define("cluster.host")
-.describe("address at which the other nodes reach this node")
-.knownAs("node.name", "cluster/transport/tcp/bind-address", "")
-.inVerneMq("listener.vmq.clustering")
-.host("127.0.0.1");
+            .describe("address at which the other nodes reach this node")
+            .knownAs("node.name", "cluster/transport/tcp/bind-address", "")
+            .inVerneMq("listener.vmq.clustering")
+            .host("127.0.0.1");
 
     public static final Key<Integer> PORT = KEYS.define("cluster.port")
-.describe("port for membership and replication (Hazelcast)")
-.knownAs("", "cluster/transport/tcp/bind-port", "")
-.port(5701);
+            .describe("port for membership and replication (Hazelcast)")
+            .knownAs("", "cluster/transport/tcp/bind-port", "")
+            .port(5701);
 
     public static final Key<Integer> EVENT_BUS_PORT = KEYS.define("cluster.event-bus-port")
-.describe("port for messages between nodes (Vert.x event bus)")
-.port(5702);
+            .describe("port for messages between nodes (Vert.x event bus)")
+            .port(5702);
 
     public static final Key<String> EVENT_BUS_CERTIFICATE_FILE = KEYS.define("cluster.event-bus.certificate-file")
-.describe("certificate that enables mutual TLS on the event bus, as PEM with its intermediate certificates, or as PKCS#12; every node needs one; empty: no TLS")
-.path("");
+            .describe("certificate that enables mutual TLS on the event bus, as PEM with its intermediate"
+                    + " certificates, or as PKCS#12; every node needs one; empty: no TLS")
+            .path("");
 
     public static final Key<String> EVENT_BUS_KEY_FILE = KEYS.define("cluster.event-bus.key-file")
-.describe("private key of the event bus certificate, as PEM; empty: the key is in the certificate file")
-.path("");
+            .describe(
+                    "private key of the event bus certificate, as PEM; empty: the key is in the certificate" + " file")
+            .path("");
 
     public static final Key<Secret> EVENT_BUS_KEY_PASSWORD = KEYS.define("cluster.event-bus.key-password")
-.describe("password of an encrypted private key or a PKCS#12 file")
-.secret();
+            .describe("password of an encrypted private key or a PKCS#12 file")
+            .secret();
 
     public static final Key<String> EVENT_BUS_CA_FILE = KEYS.define("cluster.event-bus.ca-file")
-.describe("CA certificates, as PEM, that verify the other nodes; use a dedicated CA, because any certificate it has issued gives access to the event bus")
-.path("");
+            .describe("CA certificates, as PEM, that verify the other nodes; use a dedicated CA, because any"
+                    + " certificate it has issued gives access to the event bus")
+            .path("");
 
     public static final Key<List<String>> MEMBERS = KEYS.define("cluster.members")
-.describe("host:port of every node, including this one; host names are resolved again on each use")
-.knownAs("cluster.static.seeds", "cluster/discovery/static/node", "")
-.list("");
+            .describe("host:port of every node, including this one; host names are resolved again on each use")
+            .knownAs("cluster.static.seeds", "cluster/discovery/static/node", "")
+            .list("");
 
     public static final Key<List<String>> DNS = KEYS.define("cluster.dns")
-.describe("DNS names that resolve to the addresses of all nodes, such as a Kubernetes headless service; append :port if it differs from cluster.port; can be combined with cluster.members")
-.knownAs("cluster.dns.name", "cluster/discovery/dns/service", "")
-.list("");
+            .describe("DNS names that resolve to the addresses of all nodes, such as a Kubernetes headless"
+                    + " service; append :port if it differs from cluster.port; can be combined with"
+                    + " cluster.members")
+            .knownAs("cluster.dns.name", "cluster/discovery/dns/service", "")
+            .list("");
 
     public static final Key<Integer> BACKUP_COUNT = KEYS.define("cluster.backup-count")
-.describe("number of backup replicas of each partition; the replication factor is this number plus one")
-.knownAs("durable_storage.messages.replication_factor", "cluster/replication/replica-count", "")
-.integer(1, 0, 6);
+            .describe(
+                    "number of backup replicas of each partition; the replication factor is this number plus" + " one")
+            .knownAs("durable_storage.messages.replication_factor", "cluster/replication/replica-count", "")
+            .integer(1, 0, 6);
 
     public static final Key<Integer> MINIMUM_MEMBERS = KEYS.define("cluster.minimum-members")
-.describe("quorum: the number of nodes that must be connected to serve clients; 0: a majority of cluster.members; required with cluster.dns, and must then be a majority of the nodes")
-.integer(0, 0, 100);
+            .describe("quorum: the number of nodes that must be connected to serve clients; 0: a majority of"
+                    + " cluster.members; required with cluster.dns, and must then be a majority of the nodes")
+            .integer(0, 0, 100);
 
     public static final Key<Integer> RECOVERY_MEMBERS = KEYS.define("cluster.recovery-members")
-.describe("after a full cluster outage, the number of nodes that must be back before recovery from disk starts; 0: all. Data is lost if more than cluster.backup-count nodes are missing")
-.integer(0, 0, 100);
+            .describe("after a full cluster outage, the number of nodes that must be back before recovery from"
+                    + " disk starts; 0: all. Data is lost if more than cluster.backup-count nodes are missing")
+            .integer(0, 0, 100);
 
     public static final Key<Integer> PARTITIONS = KEYS.define("cluster.partitions")
-.describe("number of partitions that the data is divided into; cannot be changed later; 0: the default of 31")
-.knownAs("durable_storage.messages.n_shards", "", "")
-.tuning()
-.integer(0, 0, 4096);
+            .describe("number of partitions that the data is divided into; cannot be changed later; 0: the"
+                    + " default of 31")
+            .knownAs("durable_storage.messages.n_shards", "", "")
+            .tuning()
+            .integer(0, 0, 4096);
 
     public static final Key<Duration> LEASE = KEYS.define("cluster.lease")
-.describe("how long an isolated node continues to serve clients; must be equal on all nodes")
-.tuning()
-.duration(Unit.MILLISECONDS, 5000, 2000, 8000);
+            .describe("how long an isolated node continues to serve clients; must be equal on all nodes")
+            .tuning()
+            .duration(Unit.MILLISECONDS, 5000, 2000, 8000);
 
     public static final Key<Duration> DRAIN_ON_STOP = KEYS.define("cluster.drain-on-stop")
-.describe("time allowed to drain the node on SIGTERM, which removes it from the cluster size; 0: the node stops without draining and is expected to return")
-.duration(Unit.SECONDS, 0, 0, 86_400);
+            .describe("time allowed to drain the node on SIGTERM, which removes it from the cluster size; 0:"
+                    + " the node stops without draining and is expected to return")
+            .duration(Unit.SECONDS, 0, 0, 86_400);
 
     public static final Key<Duration> BATCH_LINGER = KEYS.define("batch.linger")
-.describe("with many connections, the maximum time that a change waits to be batched with others")
-.tuning()
-.duration(Unit.MICROSECONDS, 4000, 0, 100_000);
+            .describe("with many connections, the maximum time that a change waits to be batched with others")
+            .tuning()
+            .duration(Unit.MICROSECONDS, 4000, 0, 100_000);
 
     public static final Key<Duration> BATCH_TURN_INTERVAL = KEYS.define("batch.turn-interval")
-.describe("with many connections, the minimum time between two iterations of an event loop, so that each iteration batches more work; used only in a cluster")
-.tuning()
-.duration(Unit.MICROSECONDS, 1000, 0, 10_000);
+            .describe("with many connections, the minimum time between two iterations of an event loop, so"
+                    + " that each iteration batches more work; used only in a cluster")
+            .tuning()
+            .duration(Unit.MICROSECONDS, 1000, 0, 10_000);
 
     public static final Key<Duration> BATCH_LAZY_LINGER = KEYS.define("batch.lazy-linger")
-.describe("maximum time that a client's acknowledgement waits to be batched with other changes")
-.tuning()
-.duration(Unit.MICROSECONDS, 30_000, 0, 1_000_000);
+            .describe("maximum time that a client's acknowledgement waits to be batched with other changes")
+            .tuning()
+            .duration(Unit.MICROSECONDS, 30_000, 0, 1_000_000);
 
     private ClusterKeys() {}
 }

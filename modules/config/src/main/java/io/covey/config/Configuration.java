@@ -3,7 +3,6 @@ package io.covey.config;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +11,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -54,21 +54,31 @@ public final class Configuration {
     }
 
     /** Returns the value of a key. */
-public <T> T get(Key<T> key) { return key.read(this); }
+    public <T> T get(Key<T> key) {
+        return key.read(this);
+    }
 
-/** Returns a duration in whole seconds. The key's range must fit into an int. */
-public int seconds(Key<Duration> key) { return Math.toIntExact(get(key).toSeconds()); }
+    /** Returns a duration in whole seconds. The key's range must fit into an int. */
+    public int seconds(Key<Duration> key) {
+        return Math.toIntExact(get(key).toSeconds());
+    }
 
-/** Returns a duration in whole milliseconds. The key's range must fit into an int. */
-public int millis(Key<Duration> key) { return Math.toIntExact(get(key).toMillis()); }
+    /** Returns a duration in whole milliseconds. The key's range must fit into an int. */
+    public int millis(Key<Duration> key) {
+        return Math.toIntExact(get(key).toMillis());
+    }
 
-/** Returns a duration in whole microseconds. The key's range must fit into an int. */
-public int micros(Key<Duration> key) { return Math.toIntExact(TimeUnit.MICROSECONDS.convert(get(key))); }
+    /** Returns a duration in whole microseconds. The key's range must fit into an int. */
+    public int micros(Key<Duration> key) {
+        return Math.toIntExact(TimeUnit.MICROSECONDS.convert(get(key)));
+    }
 
-/** Returns the value in its normalized text form. Secrets are not masked. */
-public String text(Key<?> key) { return text(key.name()); }
+    /** Returns the value in its normalized text form. Secrets are not masked. */
+    public String text(Key<?> key) {
+        return text(key.name());
+    }
 
-/** Returns the normalized text of a key by name, for code that handles all keys alike. Secrets are not masked. */
+    /** Returns the normalized text of a key by name, for code that handles all keys alike. Secrets are not masked. */
     public String text(String key) {
         Value value = values.get(key);
         if (value == null) {
@@ -123,7 +133,12 @@ public String text(Key<?> key) { return text(key.name()); }
         List<Listener> listeners = new ArrayList<>();
         for (String name : names("listeners")) {
             if (get(ListenerKeys.ENABLED.named(name))) {
-listeners.add(new Listener(name, get(ListenerKeys.TYPE.named(name)), get(ListenerKeys.HOST.named(name)), get(ListenerKeys.PORT.named(name)), get(ListenerKeys.PATHS.named(name))));
+                listeners.add(new Listener(
+                        name,
+                        get(ListenerKeys.TYPE.named(name)),
+                        get(ListenerKeys.HOST.named(name)),
+                        get(ListenerKeys.PORT.named(name)),
+                        get(ListenerKeys.PATHS.named(name))));
             }
         }
         return List.copyOf(listeners);
@@ -150,9 +165,11 @@ listeners.add(new Listener(name, get(ListenerKeys.TYPE.named(name)), get(Listene
     }
 
     /** Returns where the value of a key comes from, for messages. */
-public String source(Key<?> key) { return String.valueOf(source(key.name())); }
+    public String source(Key<?> key) {
+        return String.valueOf(source(key.name()));
+    }
 
-/** Returns where the value of a key comes from, or null for an unknown key. */
+    /** Returns where the value of a key comes from, or null for an unknown key. */
     public @Nullable String source(String key) {
         Value value = values.get(key);
         return value == null ? null : value.source();
@@ -165,7 +182,7 @@ public String source(Key<?> key) { return String.valueOf(source(key.name())); }
      */
     public ConfigurationException notAllowed(Key<?> key, String value, String takes) {
         return new ConfigurationException(key + ": '" + withoutCredentials(key.name(), value) + "' (from " + source(key)
-                + ") is not allowed; it takes " + takes);
+                + ") is not allowed; expected " + takes);
     }
 
     /** Creates the error for a key whose file cannot be used. */

@@ -45,6 +45,6 @@ public record ConfigurationFile(@Nullable Path path, String told) {
         }
         String looked =
                 String.join(", ", directories.stream().map(Path::toString).toList());
-        return new ConfigurationFile(null, "no configuration file; there is no covey.yaml in " + looked);
+        return new ConfigurationFile(null, "no configuration file; covey.yaml was not found in " + looked);
     }
 }

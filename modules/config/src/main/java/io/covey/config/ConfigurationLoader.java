@@ -65,7 +65,7 @@ public final class ConfigurationLoader {
         if (file != null) {
             List<YamlFile.Entry> entries = YamlFile.read(file);
             if (entries.isEmpty() && Files.isRegularFile(file)) {
-                loader.warnings.add("the configuration file " + file + " sets nothing");
+                loader.warnings.add("the configuration file " + file + " sets no keys");
             }
             entries.forEach(entry -> loader.readEntry(file, entry));
         }
@@ -103,14 +103,14 @@ public final class ConfigurationLoader {
         Setting setting = Settings.find(entry.key());
         if (isSection(entry.key())) {
             if (entry.text() != null) { // an empty section is allowed: all its keys may be commented out
-                throw new ConfigurationException(
-                        entry.key() + ": " + shown(entry.key(), entry.text()) + " (from " + source
-                                + ") is not allowed; it takes keys, each in a line of its own as 'key: value' with a blank after"
-                                + " the colon");
+                throw new ConfigurationException(entry.key() + ": " + shown(entry.key(), entry.text()) + " (from "
+                        + source
+                        + ") is not allowed; expected nested keys, one per line as" + " 'key: value' with a space after"
+                        + " the colon");
             }
         } else if (setting != null && entry.isList() && !setting.isList()) {
             throw new ConfigurationException(
-                    entry.key() + ": a list (from " + source + ") is not allowed; it takes " + setting.allowedValues());
+                    entry.key() + ": a list (from " + source + ") is not allowed; expected " + setting.allowedValues());
         } else if (setting == null || entry.text() != null) {
             put(entry.key(), entry.text() == null ? "" : entry.text(), source);
         }
@@ -150,14 +150,14 @@ public final class ConfigurationLoader {
         }
         String stronger = key == null ? null : byKey.putIfAbsent(key, name);
         if (stronger != null) {
-            warnings.add("the variable " + name + " changes nothing, since " + stronger + " sets " + key);
+            warnings.add("the variable " + name + " is ignored, because " + stronger + " sets " + key);
         } else if (key != null || Variables.isExact(name)) {
             Value before = key == null ? null : values.get(key);
             if (before != null
                     && !before.text().isEmpty()
                     && value.isBlank()) { // Docker Compose passes an empty value if an interpolated variable is unset
-                warnings.add("the variable " + name + " is empty, and takes away " + shown(key, before.text())
-                        + " from " + before.source());
+                warnings.add("the variable " + name + " is empty and clears " + shown(key, before.text()) + " from "
+                        + before.source());
             }
             put(key == null ? Variables.unknownKey(name) : key, value, "the variable " + name);
         } else {
@@ -165,8 +165,8 @@ public final class ConfigurationLoader {
             String near = Settings.knownElsewhereAs(unknown).isEmpty()
                     ? Spelling.nearest(name, Variables.documented(), CHANGED_LETTERS_MAX)
                     : Variables.nameOf(nearestKey(unknown));
-            warnings.add("the variable " + name + " is unknown and changes nothing"
-                    + (near.isEmpty() ? "; docs/configuration.md has every key" : "; did you mean " + near + "?"));
+            warnings.add("the variable " + name + " is unknown and ignored"
+                    + (near.isEmpty() ? "; see docs/configuration.md for all keys" : "; did you mean " + near + "?"));
         }
     }
 
@@ -177,20 +177,20 @@ public final class ConfigurationLoader {
     private void readSecretFile(String name, String file, String key, Map<String, String> byKey) {
         String stronger = byKey.putIfAbsent(key, name);
         if (stronger != null) {
-            warnings.add("the variable " + name + " changes nothing, since " + stronger + " sets " + key);
+            warnings.add("the variable " + name + " is ignored, because " + stronger + " sets " + key);
             return;
         }
         try {
             List<String> lines = Secret.lines(Path.of(file));
             if (lines.size() != 1) {
                 throw new ConfigurationException(key + ": the file '" + file + "' (from the variable " + name + ") has "
-                        + lines.size() + " lines; it takes one with the secret");
+                        + lines.size() + " lines; expected a single line with the secret");
             }
             String source = "the file " + file + " in the variable " + name;
             put(key, lines.get(0), source);
             values.computeIfPresent(key, (same, value) -> new Value(value.text(), source, Path.of(file)));
         } catch (IOException | InvalidPathException e) {
-            String reason = e instanceof IOException failure ? TextFile.reason(failure) : "that is no path";
+            String reason = e instanceof IOException failure ? TextFile.reason(failure) : "invalid path";
             throw new ConfigurationException(
                     key + ": cannot read the file '" + file + "' (from the variable " + name + "): " + reason);
         }
@@ -208,14 +208,14 @@ public final class ConfigurationLoader {
         int equals = assignment.indexOf('=');
         if (equals <= 0) {
             throw new ConfigurationException(
-                    "--set: " + shown(null, assignment) + " is not allowed; it takes key=value");
+                    "--set: " + shown(null, assignment) + " is not allowed; expected key=value");
         }
         String key = TextFile.strip(assignment.substring(0, equals));
         put(key, assignment.substring(equals + 1), "--set");
         Setting setting = Settings.find(key);
         if (setting != null && setting.isSecret()) {
-            warnings.add(key + ": everybody on this machine can read it in the list of processes while --set has it; "
-                    + Variables.nameOf(key) + "_FILE can name a file that has it");
+            warnings.add(key + ": a secret passed with --set is visible to all users in the process list; put it into a"
+                    + " file and set " + Variables.nameOf(key) + "_FILE");
         }
     }
 
@@ -225,18 +225,19 @@ public final class ConfigurationLoader {
             String near = nearestKey(key);
             throw new ConfigurationException("unknown key " + shown(null, key) + " (from " + source + "); "
                     + (near.isEmpty()
-                            ? "docs/configuration.md has every key"
+                            ? "see docs/configuration.md for all keys"
                             : "the nearest known key is '" + near + "'"));
         }
         String checked = setting.check(key, value, source);
         if (checked.indexOf(LOST_LETTER) >= 0) {
             warnings.add(key + ": " + shown(key, checked) + " (from " + source
-                    + ") came without some of its letters: the locale is not"
-                    + " one of UTF-8; name one in LC_ALL, such as C.UTF-8");
+                    + ") contains characters that cannot be decoded, because the locale is not UTF-8; set"
+                    + " LC_ALL=C.UTF-8");
         }
-        if (setting.key().equals(BridgeKeys.TOPICS.name()) && STAR.matcher(checked).find()) {
+        if (setting.key().equals(BridgeKeys.TOPICS.name())
+                && STAR.matcher(checked).find()) {
             warnings.add(key + ": * (from " + source
-                    + ") is a level of that name; all topics below are #, for which VerneMQ's" + " file has *");
+                    + ") is a literal topic level, not a wildcard as in VerneMQ; use # to match all topics");
         }
         values.put(key, new Value(setting.type() == Setting.Type.PATH ? path(key, checked, source) : checked, source));
     }
@@ -247,10 +248,9 @@ public final class ConfigurationLoader {
             return path;
         }
         if (Files.exists(Path.of(path))) {
-            throw new ConfigurationException(
-                    key + ": '" + path + "' (from " + source + ") is not allowed while there is"
-                            + " a directory named '~' here; it takes './" + path + "' for that one, or '" + home
-                            + path.substring(1) + "' for the home directory");
+            throw new ConfigurationException(key + ": '" + path + "' (from " + source
+                    + ") is ambiguous, because a directory named '~' exists here; use './" + path
+                    + "' for that directory, or '" + home + path.substring(1) + "' for the home directory");
         }
         return home + path.substring(1);
     }
@@ -313,7 +313,7 @@ public final class ConfigurationLoader {
                             entry.getKey() + " is from " + entry.getValue().source())
                     .findFirst()
                     .orElse("");
-            throw new ConfigurationException(key + ": missing (" + from + "); it takes " + setting.allowedValues());
+            throw new ConfigurationException(key + ": missing (" + from + "); expected " + setting.allowedValues());
         }
         values.put(key, new Value(setting.defaultValue(), DEFAULT));
     }

@@ -7,26 +7,27 @@ public final class NodeKeys {
     static final KeyGroup KEYS = new KeyGroup();
 
     public static final Key<String> NAME = KEYS.define("node.name")
-.describe("name of this node in logs and metrics; empty: cluster.host:cluster.port")
-.knownAs("node.name", "", "")
-.inVerneMq("nodename")
-.text("");
+            .describe("name of this node in logs and metrics; empty: cluster.host:cluster.port")
+            .knownAs("node.name", "", "")
+            .inVerneMq("nodename")
+            .text("");
 
     public static final Key<Integer> EVENT_LOOPS = KEYS.define("node.event-loops")
-.describe("number of event loops that serve clients; 0: half the CPU cores")
-.tuning()
-.integer(0, 0, 64);
+            .describe("number of event loops that serve clients; 0: half the CPU cores")
+            .tuning()
+            .integer(0, 0, 64);
 
     public static final Key<String> LOG_LEVEL = KEYS.define("log.level")
-.describe("minimum severity of log messages")
-.knownAs("log.console.level", "", "log_type")
-.inVerneMq("log.console.level")
-.reloadable()
-.choice("info", List.of("off", "error", "warn", "info", "debug", "trace", "all"));
+            .describe("minimum severity of log messages")
+            .knownAs("log.console.level", "", "log_type")
+            .inVerneMq("log.console.level")
+            .reloadable()
+            .choice("info", List.of("off", "error", "warn", "info", "debug", "trace", "all"));
 
     public static final Key<Boolean> LOG_HIDE_USER_NAMES = KEYS.define("log.hide-user-names")
-.describe("redact all MQTT user names in the log, the management API and the dashboard, for clients that send an opaque token as user name; a JWT is always redacted")
-.bool(false);
+            .describe("redact all MQTT user names in the log, the management API and the dashboard, for"
+                    + " clients that send an opaque token as user name; a JWT is always redacted")
+            .bool(false);
 
     private NodeKeys() {}
 }

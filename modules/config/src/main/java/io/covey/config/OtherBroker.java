@@ -62,8 +62,8 @@ enum OtherBroker {
     }
 
     private static String hint(OtherBroker broker) {
-        return "; this looks like a file of " + broker.title + "'s, and " + broker.guide
-                + " has what its keys are called here";
+        return "; this looks like a configuration file for " + broker.title + "; see " + broker.guide
+                + " for the equivalent keys";
     }
 
     /** Returns the broker whose configuration format this line matches, or null if that is ambiguous. */
@@ -98,7 +98,7 @@ enum OtherBroker {
                 .toList();
         return found.isEmpty()
                 ? Stream.empty()
-                : Stream.of("the variable " + found.get(0) + (found.size() == 1 ? "" : ", one of " + found.size() + ",")
-                        + " is " + title + "'s and changes nothing; " + guide + " has what its keys are called here");
+                : Stream.of("the variable " + found.get(0) + (found.size() == 1 ? "" : " (one of " + found.size() + ")")
+                        + " is meant for " + title + " and is ignored; see " + guide + " for the equivalent keys");
     }
 }

@@ -51,11 +51,11 @@ public final class Secret {
                 text = Setting.unquotedText(lines.get(0));
                 return;
             }
-            mistake = "it has " + lines.size() + " lines, and takes one with the secret";
+            mistake = "it has " + lines.size() + " lines; expected a single line with the secret";
         } catch (IOException unreadable) {
             mistake = TextFile.reason(unreadable);
         }
-        LOG.warn("the secret in {} cannot be read: {}; the one that was read before stays in use", file, mistake);
+        LOG.warn("cannot reload a secret, keeping the previous one; file={} reason={}", file, mistake);
     }
 
     @Override

@@ -21,7 +21,16 @@ import org.jspecify.annotations.Nullable;
  * @param tuning whether the reference lists the key among the tuning keys
  * @param reloadable whether a running node applies changes; new limits apply to new connections
  */
-record Setting(String key, Type type, @Nullable String defaultValue, List<String> allowed, Range range, String description, Peers peers, boolean tuning, boolean reloadable) {
+record Setting(
+        String key,
+        Type type,
+        @Nullable String defaultValue,
+        List<String> allowed,
+        Range range,
+        String description,
+        Peers peers,
+        boolean tuning,
+        boolean reloadable) {
 
     private static final Pattern HOST = Pattern.compile("[A-Za-z0-9._-]+");
 
@@ -84,15 +93,19 @@ record Setting(String key, Type type, @Nullable String defaultValue, List<String
     }
 
     /** The inclusive bounds of a number, in its base unit. */
-record Range(long min, long max, Unit unit) {
-static final Range NONE = new Range(0, 0, Unit.NONE);
-}
+    record Range(long min, long max, Unit unit) {
+        static final Range NONE = new Range(0, 0, Unit.NONE);
+    }
 
-long min() { return range.min(); }
+    long min() {
+        return range.min();
+    }
 
-long max() { return range.max(); }
+    long max() {
+        return range.max();
+    }
 
-boolean isList() {
+    boolean isList() {
         return type == Type.LIST || type == Type.LINES;
     }
 
@@ -117,7 +130,7 @@ boolean isList() {
             String shown =
                     isSecret() ? "a secret value" : "'" + Configuration.withoutCredentials(concreteKey, value) + "'";
             throw new ConfigurationException(
-                    concreteKey + ": " + shown + " (from " + source + ") is not allowed; it takes " + allowedValues());
+                    concreteKey + ": " + shown + " (from " + source + ") is not allowed; expected " + allowedValues());
         }
         return normal;
     }
@@ -181,21 +194,26 @@ boolean isList() {
 
     private @Nullable String numberInRange(String value) {
         BigInteger number = range.unit().parse(value);
-boolean inRange = number != null && number.compareTo(BigInteger.valueOf(min())) >= 0 && number.compareTo(BigInteger.valueOf(max())) <= 0;
-return inRange ? String.valueOf(number) : null;
+        boolean inRange = number != null
+                && number.compareTo(BigInteger.valueOf(min())) >= 0
+                && number.compareTo(BigInteger.valueOf(max())) <= 0;
+        return inRange ? String.valueOf(number) : null;
     }
 
     /** Describes the allowed values, for error messages and the reference. */
     String allowedValues() {
         return switch (type) {
-            case TEXT, SECRET -> "a text";
+            case TEXT, SECRET -> "a string";
             case LIST -> "a list, separated by commas";
-            case LINES -> "a list, separated by semicolons or line ends";
+            case LINES -> "a list, separated by semicolons or newlines";
             case SWITCH -> "true or false";
             case CHOICE -> "one of " + String.join(", ", allowed);
             case HOST -> "a host name or address, without a port";
             case PATH -> "a path";
-            case NUMBER -> "a whole number from " + min() + " to " + max() + (range.unit() == Unit.NONE ? "" : " (" + range.unit().label() + ")") + range.unit().suffixHint();
+            case NUMBER ->
+                "a whole number from " + min() + " to " + max()
+                        + (range.unit() == Unit.NONE ? "" : " (" + range.unit().label() + ")")
+                        + range.unit().suffixHint();
         };
     }
 }

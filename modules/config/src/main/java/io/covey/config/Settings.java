@@ -12,10 +12,24 @@ final class Settings {
 
     /** The keys that enable an authentication method. */
     static final Set<String> LOG_IN = Set.of(
-            AuthKeys.PASSWORD_FILE.name(), AuthKeys.SIGNATURE_FILE.name(), AuthKeys.JWT_KEY_FILE.name(), AuthKeys.JWT_JWKS_URL.name(), AuthKeys.SQL_URL.name(), AuthKeys.HTTP_URL.name());
+            AuthKeys.PASSWORD_FILE.name(),
+            AuthKeys.SIGNATURE_FILE.name(),
+            AuthKeys.JWT_KEY_FILE.name(),
+            AuthKeys.JWT_JWKS_URL.name(),
+            AuthKeys.SQL_URL.name(),
+            AuthKeys.HTTP_URL.name());
 
     static final List<Setting> ALL = Stream.of(
-                    NodeKeys.KEYS, ListenerKeys.KEYS, ManagementKeys.KEYS, ClusterKeys.KEYS, StorageKeys.KEYS, AuthKeys.KEYS, AccessKeys.KEYS, MqttKeys.KEYS, BridgeKeys.KEYS).flatMap(group -> group.settings().stream())
+                    NodeKeys.KEYS,
+                    ListenerKeys.KEYS,
+                    ManagementKeys.KEYS,
+                    ClusterKeys.KEYS,
+                    StorageKeys.KEYS,
+                    AuthKeys.KEYS,
+                    AccessKeys.KEYS,
+                    MqttKeys.KEYS,
+                    BridgeKeys.KEYS)
+            .flatMap(group -> group.settings().stream())
             .toList();
 
     /** The sections that contain named entries, such as {@code listeners}. */
@@ -28,7 +42,7 @@ final class Settings {
     /** Returns whether a running node applies changes to this key, on SIGHUP or through the management port. */
     static boolean isChangeable(String key) {
         Setting setting = find(key);
-return setting != null && setting.reloadable();
+        return setting != null && setting.reloadable();
     }
 
     /** Returns the definition of a key, or null if the key is unknown. */

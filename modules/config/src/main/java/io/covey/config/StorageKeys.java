@@ -7,23 +7,27 @@ public final class StorageKeys {
     static final KeyGroup KEYS = new KeyGroup();
 
     public static final Key<String> DIRECTORY = KEYS.define("storage.directory")
-.describe("data directory of this node")
-.knownAs("node.data_dir", "", "persistence_location")
-.path("./data");
+            .describe("data directory of this node")
+            .knownAs("node.data_dir", "", "persistence_location")
+            .path("./data");
 
     public static final Key<String> DURABILITY = KEYS.define("storage.durability")
-.describe("which failures acknowledged messages survive; memory: any failure that leaves one replica running; os: also a crash of all processes; fsync: also a power loss on all machines; see docs/guarantees.md")
-.knownAs("durable_sessions.enable", "persistence/mode", "persistence")
-.choice("os", List.of("memory", "os", "fsync"));
+            .describe("which failures acknowledged messages survive; memory: any failure that leaves one"
+                    + " replica running; os: also a crash of all processes; fsync: also a power loss on all"
+                    + " machines; see docs/guarantees.md")
+            .knownAs("durable_sessions.enable", "persistence/mode", "persistence")
+            .choice("os", List.of("memory", "os", "fsync"));
 
     public static final Key<Long> RESERVE = KEYS.define("storage.reserve")
-.describe("minimum free disk space; below it, QoS 1 and 2 messages are rejected; a file of half this size reserves space for the writes that are still required then")
-.tuning()
-.size(64L << 20, 0, 1L << 40);
+            .describe("minimum free disk space; below it, QoS 1 and 2 messages are rejected; a file of half"
+                    + " this size reserves space for the writes that are still required then")
+            .tuning()
+            .size(64L << 20, 0, 1L << 40);
 
     public static final Key<String> RECOVERY = KEYS.define("storage.recovery")
-.describe("strict: do not start with corrupt files unless an intact replica exists; salvage: start with the data that precedes the corruption")
-.choice("strict", List.of("strict", "salvage"));
+            .describe("strict: do not start with corrupt files unless an intact replica exists; salvage: start"
+                    + " with the data that precedes the corruption")
+            .choice("strict", List.of("strict", "salvage"));
 
     private StorageKeys() {}
 }

@@ -61,7 +61,7 @@ public final class TextFile {
             throw new FileSystemException(
                     file.toString(),
                     null,
-                    "line " + line + " is not text in " + charset + " (byte "
+                    "line " + line + " is not valid " + charset + " (byte "
                             + String.format("0x%02X", bytes[in.position()]) + "); save the file as UTF-8");
         }
         return text;
@@ -115,11 +115,11 @@ public final class TextFile {
             return "no such file";
         }
         if (e instanceof AccessDeniedException denied) {
-            return "this user may not read or write it" + ownerOf(denied.getFile());
+            return "permission denied" + ownerOf(denied.getFile());
         }
         String reason = e instanceof FileSystemException told ? told.getReason() : e.getMessage();
         return "Is a directory".equals(reason)
-                ? "it is a directory; Docker makes one where the file to mount is missing"
+                ? "it is a directory; Docker creates one if the source of a bind mount is missing"
                 : String.valueOf(reason == null ? e.getMessage() : reason);
     }
 
@@ -131,7 +131,7 @@ public final class TextFile {
         try {
             PosixFileAttributes attributes =
                     Files.readAttributes(Path.of(String.valueOf(file)), PosixFileAttributes.class);
-            return "; it belongs to " + attributes.owner().getName() + ":"
+            return "; it is owned by " + attributes.owner().getName() + ":"
                     + attributes.group().getName() + ", " + PosixFilePermissions.toString(attributes.permissions());
         } catch (IOException | UnsupportedOperationException unknown) {
             return "";

@@ -26,8 +26,8 @@ enum Unit {
     BYTES_PER_SECOND(Dimension.SIZE, 1);
 
     /** A decimal number, which may have leading zeros and digit groups (1_000). A fraction requires a suffix. */
-    private static final Pattern VALUE = Pattern.compile(
-            "(?<whole>[+-]?[0-9]++(?:_[0-9]++)*+)(?:(?<fraction>\\.[0-9]++)? ?(?<suffix>[A-Za-z]++))?");
+    private static final Pattern VALUE =
+            Pattern.compile("(?<whole>[+-]?[0-9]++(?:_[0-9]++)*+)(?:(?<fraction>\\.[0-9]++)? ?(?<suffix>[A-Za-z]++))?");
 
     /** Bounds the cost of parsing. No value in a valid range needs this many characters. */
     private static final int LENGTH_MAX = 100;

@@ -64,7 +64,7 @@ public final class WatchedFile<T> {
     public static <T> WatchedFile<T> open(Path path, String kind, int bytesMax, Parser<T> parser)
             throws UnusableFileException {
         WatchedFile<T> opened = new WatchedFile<>(path, kind, bytesMax, parser);
-        LOG.info("{} {} is in force; {}", kind, path, opened.content);
+        LOG.info("loaded {} {}; {}", kind, path, opened.content);
         return opened;
     }
 
@@ -98,8 +98,8 @@ public final class WatchedFile<T> {
         seen = now;
         if (FileStamp.isReplacedElsewhere(path)) {
             LOG.warn(
-                    "{} {} was replaced where it is mounted from, and this node sees the old one only, which stays in"
-                            + " force until the node is restarted; mount the file's directory instead",
+                    "{} {} was replaced on the host, but its single-file bind mount keeps the old version"
+                            + " until the node restarts; mount the directory instead",
                     kind,
                     path);
             return false;
@@ -114,10 +114,10 @@ public final class WatchedFile<T> {
             }
             content = parse(bytes);
             revision.incrementAndGet();
-            LOG.info("{} {} has changed and is in force; {}", kind, path, content);
+            LOG.info("reloaded {} {}; {}", kind, path, content);
             return true;
         } catch (UnusableFileException mistake) {
-            LOG.warn("{}; what was read before stays in force", mistake.getMessage());
+            LOG.warn("{}; keeping the previous version", mistake.getMessage());
             return false;
         }
     }
@@ -160,7 +160,7 @@ public final class WatchedFile<T> {
         try {
             return MessageDigest.getInstance("SHA-256").digest(bytes);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
+            throw new IllegalStateException("this JVM does not support SHA-256", e);
         }
     }
 }

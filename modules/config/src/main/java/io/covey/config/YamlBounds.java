@@ -58,10 +58,10 @@ final class YamlBounds {
             }
         }
         if (open.size() > DEPTH_MAX) {
-            return "it is nested more than " + DEPTH_MAX + " levels deep";
+            return "the document is nested more than " + DEPTH_MAX + " levels deep";
         }
         return open.element() > lengthMax
-                ? "with every alias written out it is longer than " + lengthMax + " characters"
+                ? "with its aliases expanded, the document is longer than " + lengthMax + " characters"
                 : "";
     }
 

@@ -81,8 +81,9 @@ final class YamlFile {
         if (root instanceof MappingNode mapping) {
             yaml.flatten("", mapping);
         } else if (root != null && !isNothing(root)) {
-            throw new ConfigurationException(file + " line " + line(root) + ": the file must hold keys and values, each"
-                    + " as 'key: value' with a blank after the colon" + OtherBroker.hint(lines));
+            throw new ConfigurationException(file + " line " + line(root)
+                    + ": the file must contain keys and values, each as 'key: value' with a space after the" + " colon"
+                    + OtherBroker.hint(lines));
         }
         return yaml.entries;
     }
@@ -125,7 +126,7 @@ final class YamlFile {
                     && INDENTED_BY_TAB.matcher(lines.get(line - 1)).matches();
             throw new ConfigurationException(file + (line == 0 ? "" : " line " + line) + ": not valid YAML: "
                     + (isTab
-                            ? "the line is indented by a tab; it takes spaces"
+                            ? "the line is indented with a tab; use spaces"
                             : e.getProblem() + OtherBroker.hint(lines)));
         } catch (YamlEngineException e) {
             throw new ConfigurationException(file + ": not valid YAML: "
@@ -135,22 +136,22 @@ final class YamlFile {
 
     private void flatten(String prefix, MappingNode mapping) {
         if (mapping.isRecursive()) {
-            throw new ConfigurationException(file + " line " + line(mapping) + ": '" + prefix + "' holds itself");
+            throw new ConfigurationException(file + " line " + line(mapping) + ": '" + prefix + "' contains itself");
         }
         for (NodeTuple pair : mapping.getValue()) {
             int line = line(pair.getKeyNode());
             if (!(pair.getKeyNode() instanceof ScalarNode name)) {
-                throw new ConfigurationException(file + " line " + line + ": a key must be a plain text");
+                throw new ConfigurationException(file + " line " + line + ": a key must be a plain string");
             }
             String key = prefix + TextFile.strip(name.getValue());
             if (key.length() > KEY_LENGTH_MAX || lines.size() >= KEYS_MAX) {
-                throw new ConfigurationException(file + " line " + line + ": it takes " + KEYS_MAX + " keys of "
-                        + KEY_LENGTH_MAX + " characters at most");
+                throw new ConfigurationException(file + " line " + line + ": a file may have at most " + KEYS_MAX
+                        + " keys of at most " + KEY_LENGTH_MAX + " characters");
             }
             Integer earlier = lines.putIfAbsent(key, line);
             if (earlier != null) {
-                throw new ConfigurationException(file + " line " + line + ": the key '" + key + "' is in line "
-                        + earlier + " already; it takes one of the two");
+                throw new ConfigurationException(file + " line " + line + ": the key '" + key
+                        + "' is already set in line " + earlier + "; remove one of them");
             }
             add(key, pair.getValueNode(), line);
         }
@@ -177,13 +178,13 @@ final class YamlFile {
                 items.add(scalar.getValue());
             } else {
                 String takes = setting == null
-                        ? "keys, each in a line of its own as 'key: value'"
+                        ? "nested keys, one per line as 'key: value'"
                         : parts.isEmpty()
-                                ? "a list of plain texts or numbers"
-                                : "texts, which need quotation marks where # comes first, or the keys "
+                                ? "a list of strings or numbers"
+                                : "strings (quoted if they start with #), or mappings with the keys "
                                         + String.join(", ", parts);
                 throw new ConfigurationException(key + ": item " + (items.size() + 1) + " of the list (from " + file
-                        + " line " + line(item) + ") is not allowed; it takes " + takes);
+                        + " line " + line(item) + ") is not allowed; expected " + takes);
             }
         }
         return String.join(setting != null && setting.type() == Setting.Type.LINES ? "; " : ",", items);
@@ -201,8 +202,8 @@ final class YamlFile {
             if (!known || UNQUOTABLE.matcher(value).find() || values.putIfAbsent(part, value) != null) {
                 throw new ConfigurationException(key + ": '" + part + "' (from " + file + " line "
                         + line(pair.getKeyNode()) + ") is not allowed" + (known ? " with this value, or twice" : "")
-                        + "; it takes " + String.join(", ", parts)
-                        + (known ? ", each once, with a text without quotation marks and semicolons" : ""));
+                        + "; expected " + String.join(", ", parts)
+                        + (known ? ", each once, with a value that has no quotes or semicolons" : ""));
             }
         }
         return parts.stream()

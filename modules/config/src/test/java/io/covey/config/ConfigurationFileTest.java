@@ -18,7 +18,7 @@ class ConfigurationFileTest {
         Path far = Files.createDirectory(directory.resolve("far"));
         assertThat(ConfigurationFile.first(List.of(near, far)))
                 .isEqualTo(new ConfigurationFile(
-                        null, "no configuration file; there is no covey.yaml in " + near + ", " + far));
+                        null, "no configuration file; covey.yaml was not found in " + near + ", " + far));
 
         Path shorter = Files.writeString(far.resolve("covey.yml"), "");
         assertThat(ConfigurationFile.first(List.of(near, far)))

@@ -13,11 +13,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigurationLoaderTest {
-private static Setting secretSetting() {
-KeyGroup group = new KeyGroup();
-group.define("a.b").describe("a secret").secret();
-return group.settings().get(0);
-}
+    private static Setting secretSetting() {
+        KeyGroup group = new KeyGroup();
+        group.define("a.b").describe("a secret").secret();
+        return group.settings().get(0);
+    }
 
     private static final List<String> PATHS = List.of("/mqtt", "/ws", "/");
 
@@ -70,7 +70,7 @@ return group.settings().get(0);
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessage("unknown key 'cluster.memebers' (from --set); the nearest known key is 'cluster.members'");
         assertThatThrownBy(() -> ConfigurationLoader.load(null, Map.of(), List.of("tls_version=x")))
-                .hasMessage("unknown key 'tls_version' (from --set); docs/configuration.md has every key");
+                .hasMessage("unknown key 'tls_version' (from --set); see docs/configuration.md for all keys");
     }
 
     @ParameterizedTest
@@ -112,7 +112,7 @@ return group.settings().get(0);
 
         assertThatThrownBy(() -> ConfigurationLoader.load(file, Map.of(), List.of()))
                 .hasMessageStartingWith(file + " line ")
-                .hasMessageEndingWith(" and docs/from-" + broker + ".md has what its keys are called here");
+                .hasMessageEndingWith("; see docs/from-" + broker + ".md for the equivalent keys");
     }
 
     @Test
@@ -129,7 +129,7 @@ return group.settings().get(0);
         assertThat(ConfigurationLoader.load(null, Map.of(), List.of("bridges.br0.topics=" + topics))
                         .warnings())
                 .hasSize(warnings)
-                .allMatch(warning -> warning.startsWith("bridges.br0.topics: * (from --set) is a level of that name"));
+                .allMatch(warning -> warning.startsWith("bridges.br0.topics: * (from --set) is a literal topic level"));
     }
 
     /** DOCKER_VERNEMQ_ and EMQX_ were replaced by COVEY_, and the rest was kept. */
@@ -137,7 +137,7 @@ return group.settings().get(0);
     void aVariableWithAnotherBrokersKeyNamesTheOneForIt() {
         assertThat(ConfigurationLoader.load(null, Map.of("COVEY_MAX_OFFLINE_MESSAGES", "1"), List.of())
                         .warnings())
-                .containsExactly("the variable COVEY_MAX_OFFLINE_MESSAGES is unknown and changes nothing; did you mean"
+                .containsExactly("the variable COVEY_MAX_OFFLINE_MESSAGES is unknown and ignored; did you mean"
                         + " COVEY_MQTT__QUEUE__MESSAGES?");
         assertThatThrownBy(() -> ConfigurationLoader.load(null, Map.of("COVEY_MQTT__MAX_MQUEUE_LEN", "1"), List.of()))
                 .hasMessageEndingWith("; the nearest known key is 'mqtt.queue.messages'");
@@ -160,17 +160,15 @@ return group.settings().get(0);
 
         assertThat(ConfigurationLoader.load(null, variables, List.of()).warnings())
                 .containsExactly(
-                        "the variable EMQX_MQTT__MAX_INFLIGHT is EMQX's and changes nothing; docs/from-emqx.md has what its"
-                                + " keys are called here",
-                        "the variable DOCKER_VERNEMQ_ACCEPT_EULA, one of 2, is VerneMQ's and changes nothing;"
-                                + " docs/from-vernemq.md has what its keys are called here");
+                        "the variable EMQX_MQTT__MAX_INFLIGHT is meant for EMQX and is ignored; see docs/from-emqx.md for the equivalent keys",
+                        "the variable DOCKER_VERNEMQ_ACCEPT_EULA (one of 2) is meant for VerneMQ and is ignored; see docs/from-vernemq.md for the equivalent keys");
     }
 
     @Test
     void aWrongValueNamesKeyValueSourceAndWhatIsAllowed() {
         assertThatThrownBy(() -> ConfigurationLoader.load(null, Map.of(), List.of("listeners.tcp.port=70000")))
-                .hasMessage("listeners.tcp.port: '70000' (from --set) is not allowed; "
-                        + "it takes a whole number from 0 to 65535");
+                .hasMessage(
+                        "listeners.tcp.port: '70000' (from --set) is not allowed; expected a whole number from 0 to 65535");
         assertThatThrownBy(() -> ConfigurationLoader.load(null, Map.of(), List.of("cluster.enabled=perhaps")))
                 .hasMessageContaining("true or false");
         assertThatThrownBy(() -> ConfigurationLoader.load(null, Map.of(), List.of("listeners.a.type=udp")))
@@ -181,7 +179,7 @@ return group.settings().get(0);
     void aListenerOfAnotherNameNeedsAPort() {
         assertThatThrownBy(() -> ConfigurationLoader.load(null, Map.of(), List.of("listeners.ws.type=websocket")))
                 .hasMessage(
-                        "listeners.ws.port: missing (listeners.ws.type is from --set); it takes a whole number from 0"
+                        "listeners.ws.port: missing (listeners.ws.type is from --set); expected a whole number from 0"
                                 + " to 65535");
 
         Configuration configuration = ConfigurationLoader.load(
@@ -218,18 +216,18 @@ return group.settings().get(0);
         Path wrong = write("cluster:\n  # the port\n  port: 70000\n");
         assertThatThrownBy(() -> ConfigurationLoader.load(wrong, Map.of(), List.of()))
                 .hasMessage("cluster.port: '70000' (from " + wrong
-                        + " line 3) is not allowed; it takes a whole number from 0 to 65535");
+                        + " line 3) is not allowed; expected a whole number from 0 to 65535");
         Path unknown = write("cluster:\n  prot: 1\n");
         assertThatThrownBy(() -> ConfigurationLoader.load(unknown, Map.of(), List.of()))
                 .hasMessage("unknown key 'cluster.prot' (from " + unknown
                         + " line 2); the nearest known key is 'cluster.port'");
         Path tab = write("cluster:\n\tport: 1\n");
         assertThatThrownBy(() -> ConfigurationLoader.load(tab, Map.of(), List.of()))
-                .hasMessage(tab + " line 2: not valid YAML: the line is indented by a tab; it takes spaces");
+                .hasMessage(tab + " line 2: not valid YAML: the line is indented with a tab; use spaces");
         Path noBlank = write("listeners:\n  tcp:\n    port:1884\n");
         assertThatThrownBy(() -> ConfigurationLoader.load(noBlank, Map.of(), List.of()))
                 .hasMessageStartingWith("listeners.tcp: 'port:1884' (from " + noBlank + " line 2)")
-                .hasMessageContaining("a blank after the colon");
+                .hasMessageContaining("a space after the colon");
     }
 
     @ParameterizedTest
@@ -298,7 +296,7 @@ return group.settings().get(0);
         for (String host : List.of("127.0.0.1:1883", "broker:1883", "[::1]:1883", "[::1", "::1]", "[broker]", ":")) {
             assertThatThrownBy(() -> ConfigurationLoader.load(null, Map.of(), List.of("listeners.tcp.host=" + host)))
                     .hasMessage("listeners.tcp.host: '" + host
-                            + "' (from --set) is not allowed; it takes a host name or" + " address, without a port");
+                            + "' (from --set) is not allowed; expected a host name or" + " address, without a port");
         }
     }
 
@@ -364,15 +362,15 @@ return group.settings().get(0);
     void aListOrATreeWhereAValueBelongsIsToldWithItsKey() throws Exception {
         Path list = write("node:\n  name: [a, b]\n");
         assertThatThrownBy(() -> ConfigurationLoader.load(list, Map.of(), List.of()))
-                .hasMessage("node.name: a list (from " + list + " line 2) is not allowed; it takes a text");
+                .hasMessage("node.name: a list (from " + list + " line 2) is not allowed; expected a string");
         Path tree = write("cluster:\n  members:\n    - host: a\n");
         assertThatThrownBy(() -> ConfigurationLoader.load(tree, Map.of(), List.of()))
                 .hasMessageStartingWith("cluster.members: item 1 of the list (from " + tree + " line 3)")
-                .hasMessageContaining("a list of plain texts");
+                .hasMessageContaining("a list of strings");
         Path section = write("listeners:\n  - port: 1\n");
         assertThatThrownBy(() -> ConfigurationLoader.load(section, Map.of(), List.of()))
-                .hasMessage("listeners: item 1 of the list (from " + section + " line 2) is not allowed; it takes keys,"
-                        + " each in a line of its own as 'key: value'");
+                .hasMessage("listeners: item 1 of the list (from " + section
+                        + " line 2) is not allowed; expected nested keys, one per line as 'key: value'");
         Path deeper = write("cluster:\n  name:\n    first: a\n");
         assertThatThrownBy(() -> ConfigurationLoader.load(deeper, Map.of(), List.of()))
                 .hasMessageContaining("unknown key 'cluster.name.first'");
@@ -382,14 +380,14 @@ return group.settings().get(0);
     void aFileThatHoldsAKeyTwiceOrIsNoTextIsRefused() throws Exception {
         Path twice = write("cluster:\n  port: 1\n  name: a\n  port: 2\n");
         assertThatThrownBy(() -> ConfigurationLoader.load(twice, Map.of(), List.of()))
-                .hasMessage(twice + " line 4: the key 'cluster.port' is in line 2 already; it takes one of the two");
+                .hasMessage(twice + " line 4: the key 'cluster.port' is already set in line 2; remove one of them");
         Path twoWays = write("cluster.port: 1\ncluster:\n  port: 2\n");
         assertThatThrownBy(() -> ConfigurationLoader.load(twoWays, Map.of(), List.of()))
-                .hasMessageStartingWith(twoWays + " line 3: the key 'cluster.port' is in line 1 already");
+                .hasMessageStartingWith(twoWays + " line 3: the key 'cluster.port' is already set in line 1");
         Path binary = Files.write(directory.resolve("binary"), new byte[] {'a', '\n', (byte) 0xC3, 0x28});
         assertThatThrownBy(() -> ConfigurationLoader.load(binary, Map.of(), List.of()))
                 .hasMessage("cannot read the configuration file " + binary
-                        + ": line 2 is not text in UTF-8 (byte 0xC3); save the file as UTF-8");
+                        + ": line 2 is not valid UTF-8 (byte 0xC3); save the file as UTF-8");
         assertThatThrownBy(() -> ConfigurationLoader.load(directory, Map.of(), List.of()))
                 .hasMessageStartingWith("cannot read the configuration file " + directory + ": ");
     }
@@ -400,7 +398,7 @@ return group.settings().get(0);
         Path empty = write("# nothing yet\n");
 
         assertThat(ConfigurationLoader.load(empty, Map.of(), List.of()).warnings())
-                .containsExactly("the configuration file " + empty + " sets nothing");
+                .containsExactly("the configuration file " + empty + " sets no keys");
     }
 
     /** Docker Compose sets an empty variable when its own variable is missing. Here that would let everybody connect. */
@@ -410,14 +408,14 @@ return group.settings().get(0);
 
         assertThat(ConfigurationLoader.load(file, Map.of("COVEY_AUTH__PASSWORD_FILE", ""), List.of())
                         .warnings())
-                .containsExactly("the variable COVEY_AUTH__PASSWORD_FILE is empty, and takes away 'passwords' from "
-                        + file + " line 2");
+                .containsExactly("the variable COVEY_AUTH__PASSWORD_FILE is empty and clears 'passwords' from " + file
+                        + " line 2");
     }
 
     @Test
     void anAssignmentWithoutAKeyIsRefused() {
         assertThatThrownBy(() -> ConfigurationLoader.load(null, Map.of(), List.of("=1")))
-                .hasMessage("--set: '=1' is not allowed; it takes key=value");
+                .hasMessage("--set: '=1' is not allowed; expected key=value");
     }
 
     @Test
@@ -472,7 +470,7 @@ return group.settings().get(0);
                 .noneMatch(warning -> warning.contains("hid"))
                 .last()
                 .asString()
-                .contains("list of processes", "COVEY_CLUSTER__SECRET_FILE");
+                .contains("process list", "COVEY_CLUSTER__SECRET_FILE");
     }
 
     private Path write(String yaml) throws Exception {

@@ -81,7 +81,8 @@ class ConfigurationReferenceTest {
             |---|---|---|---|---|
             """;
 
-    private static final String HEADER = "| Key | Default | Unit | Allowed values | Description |\n|---|---|---|---|---|\n";
+    private static final String HEADER =
+            "| Key | Default | Unit | Allowed values | Description |\n|---|---|---|---|---|\n";
 
     @Test
     void theReferenceIsWrittenFromTheTable() throws Exception {
@@ -130,7 +131,12 @@ class ConfigurationReferenceTest {
         for (Setting setting : Settings.ALL) {
             Setting.Peers peers = setting.peers();
             if (!peers.equals(Setting.Peers.NONE)) {
-                text.append(cells(key(setting), names(peers.emqx()), names(peers.hivemq()), names(peers.mosquitto()), names(peers.verneMq())));
+                text.append(cells(
+                        key(setting),
+                        names(peers.emqx()),
+                        names(peers.hivemq()),
+                        names(peers.mosquitto()),
+                        names(peers.verneMq())));
             }
         }
         return text.toString();

@@ -83,7 +83,7 @@ class SettingsTest {
 
         assertThatThrownBy(() -> ConfigurationLoader.load(null, Map.of(), List.of(key + "=" + wrong)))
                 .isInstanceOf(ConfigurationException.class)
-                .hasMessage(key + ": 'not this!' (from --set) is not allowed; it takes " + setting.allowedValues());
+                .hasMessage(key + ": 'not this!' (from --set) is not allowed; expected " + setting.allowedValues());
     }
 
     @ParameterizedTest

@@ -83,7 +83,7 @@ class TextFileTest {
         Path file = Files.write(directory.resolve("old"), "a\nKüche\n".getBytes(StandardCharsets.ISO_8859_1));
 
         assertThatThrownBy(() -> TextFile.lines(file, 100))
-                .hasMessageContaining("line 2 is not text in UTF-8 (byte 0xFC); save the file as UTF-8");
+                .hasMessageContaining("line 2 is not valid UTF-8 (byte 0xFC); save the file as UTF-8");
         assertThatThrownBy(() -> TextFile.lines(file, 3)).hasMessageContaining("it is larger than 3 bytes");
     }
 }

@@ -19,15 +19,24 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Checks durations and sizes with a unit suffix. */
 class UnitTest {
     private static final Map<Unit, String> SUFFIXES = Map.of(
-            Unit.MICROSECONDS, "us", Unit.MILLISECONDS, "ms", Unit.SECONDS, "s", Unit.BYTES, "B",
-            Unit.BYTES_PER_SECOND, "B");
+            Unit.MICROSECONDS,
+            "us",
+            Unit.MILLISECONDS,
+            "ms",
+            Unit.SECONDS,
+            "s",
+            Unit.BYTES,
+            "B",
+            Unit.BYTES_PER_SECOND,
+            "B");
 
     private static Configuration load(String key, String value) {
         return ConfigurationLoader.load(Map.of(key, value), "the test");
     }
 
     static Stream<Setting> durationsAndSizes() {
-        return Settings.ALL.stream().filter(setting -> SUFFIXES.containsKey(setting.range().unit()));
+        return Settings.ALL.stream()
+                .filter(setting -> SUFFIXES.containsKey(setting.range().unit()));
     }
 
     @ParameterizedTest
@@ -62,10 +71,19 @@ class UnitTest {
 
     @ParameterizedTest
     @CsvSource({
-        "mqtt.connect-timeout, 1500ms", "mqtt.connect-timeout, 2MB", "mqtt.connect-timeout, 2h",
-        "mqtt.connect-timeout, 2.0", "mqtt.connect-timeout, -1s", "mqtt.connect-timeout, s",
-        "mqtt.connect-timeout, 1m30s", "mqtt.session.expiry.max, 18446744073709551617s", "mqtt.queue.bytes, 2m",
-        "mqtt.queue.bytes, 1.1KB", "mqtt.memory-limit, 16777216TB", "mqtt.connections, 1KB", "mqtt.connection-rate, 5s"
+        "mqtt.connect-timeout, 1500ms",
+        "mqtt.connect-timeout, 2MB",
+        "mqtt.connect-timeout, 2h",
+        "mqtt.connect-timeout, 2.0",
+        "mqtt.connect-timeout, -1s",
+        "mqtt.connect-timeout, s",
+        "mqtt.connect-timeout, 1m30s",
+        "mqtt.session.expiry.max, 18446744073709551617s",
+        "mqtt.queue.bytes, 2m",
+        "mqtt.queue.bytes, 1.1KB",
+        "mqtt.memory-limit, 16777216TB",
+        "mqtt.connections, 1KB",
+        "mqtt.connection-rate, 5s"
     })
     void anInvalidValueIsRejected(String key, String written) {
         assertThatThrownBy(() -> load(key, written))
@@ -78,7 +96,7 @@ class UnitTest {
         Path file = Files.writeString(directory.resolve("covey.yaml"), "mqtt:\n  connect-timeout: 2MB\n");
 
         assertThatThrownBy(() -> ConfigurationLoader.load(file, Map.of(), List.of()))
-                .hasMessage("mqtt.connect-timeout: '2MB' (from " + file + " line 2) is not allowed; it takes a whole"
+                .hasMessage("mqtt.connect-timeout: '2MB' (from " + file + " line 2) is not allowed; expected a whole"
                         + " number from 1 to 3600 (seconds), or the equivalent with a unit: us, ms, s, m, h, d");
     }
 

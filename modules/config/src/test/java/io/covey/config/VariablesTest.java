@@ -46,7 +46,7 @@ class VariablesTest {
 
         assertThat(configuration.text("cluster.name")).isEqualTo("two");
         assertThat(configuration.warnings())
-                .containsExactly("the variable COVEY_CLUSTER_NAME changes nothing, since COVEY_CLUSTER__NAME sets"
+                .containsExactly("the variable COVEY_CLUSTER_NAME is ignored, because COVEY_CLUSTER__NAME sets"
                         + " cluster.name");
     }
 
@@ -55,10 +55,9 @@ class VariablesTest {
         assertThat(load(Map.of("COVEY_AUTH_PASWORDFILE", "x", "COVEY_SOMETHING_ELSE", "y", "PATH__X", "z"))
                         .warnings())
                 .containsExactly(
-                        "the variable COVEY_AUTH_PASWORDFILE is unknown and changes nothing; did you mean"
+                        "the variable COVEY_AUTH_PASWORDFILE is unknown and ignored; did you mean"
                                 + " COVEY_AUTH__PASSWORD_FILE?",
-                        "the variable COVEY_SOMETHING_ELSE is unknown and changes nothing; docs/configuration.md has"
-                                + " every key");
+                        "the variable COVEY_SOMETHING_ELSE is unknown and ignored; see docs/configuration.md for all keys");
         assertThatThrownBy(() -> load(Map.of("COVEY_CLUSTER__PROT", "1")))
                 .hasMessage("unknown key 'cluster.prot' (from the variable COVEY_CLUSTER__PROT); "
                         + "the nearest known key is 'cluster.port'");

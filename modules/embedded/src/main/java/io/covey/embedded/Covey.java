@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It listens on a free port of localhost, keeps everything in memory, and speaks MQTT 3.1, 3.1.1 and 5.0. Any number of brokers can run at the same time; they
  * know nothing of each other. A broker that is never closed does not keep the virtual machine alive.
  *
- * <p>All methods may be called from any thread. They return when what they promise is done.
+ * <p>All methods may be called from any thread. They block until their effect is complete.
  */
 public final class Covey implements AutoCloseable {
     private static final String TCP = "tcp";
@@ -86,7 +86,8 @@ public final class Covey implements AutoCloseable {
     public int port(String listener) {
         Integer port = ports.get(listener);
         if (port == null) {
-            throw new IllegalArgumentException("no listener is named '" + listener + "'; there are " + ports.keySet());
+            throw new IllegalArgumentException(
+                    "no listener is named '" + listener + "'; available listeners: " + ports.keySet());
         }
         return port;
     }
@@ -110,7 +111,7 @@ public final class Covey implements AutoCloseable {
         EmbeddedNode node = node();
         if (!node.disconnect(clientId)) {
             throw new IllegalStateException(
-                    "no client '" + clientId + "' is connected; connected are " + node.clients());
+                    "no client '" + clientId + "' is connected; connected clients: " + node.clients());
         }
     }
 
@@ -124,8 +125,8 @@ public final class Covey implements AutoCloseable {
         long deadline = System.nanoTime() + timeout.toNanos();
         while (!node().hasSubscriber(topic)) {
             if (System.nanoTime() - deadline >= 0) {
-                throw new IllegalStateException("nobody has subscribed to '" + topic + "' within " + timeout.toMillis()
-                        + " ms; connected are " + node().clients());
+                throw new IllegalStateException("no client subscribed to '" + topic + "' within " + timeout.toMillis()
+                        + " ms; connected clients: " + node().clients());
             }
             try {
                 Thread.sleep(POLL_MILLIS);
@@ -163,7 +164,7 @@ public final class Covey implements AutoCloseable {
      */
     public synchronized void restart() {
         if (closed) {
-            throw new IllegalStateException("the broker is closed; Covey.start() starts another one");
+            throw new IllegalStateException("the broker is closed; call Covey.start() for a new one");
         }
         stop();
         running = startNode(values, passwords, stopped);

@@ -11,15 +11,15 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Has a {@link Covey} broker running while JUnit runs tests, and gives it to them as a parameter.
+ * A JUnit extension that runs a {@link Covey} broker during tests and injects it as a parameter.
  *
- * <p>The broker lives as long as what the extension belongs to:
+ * <p>The lifetime of the broker depends on how the extension is registered:
  *
  * <table>
- * <caption>Where the extension stands, and which tests share a broker</caption>
- * <tr><td>{@code @ExtendWith(CoveyExtension.class)} at a class</td><td>all tests of the class</td></tr>
- * <tr><td>{@code @RegisterExtension} at a static field</td><td>all tests of the class</td></tr>
- * <tr><td>{@code @RegisterExtension} at a field of the instance</td><td>none: each has its own</td></tr>
+ * <caption>Registration, and the tests that share one broker</caption>
+ * <tr><td>{@code @ExtendWith(CoveyExtension.class)} on a class</td><td>all tests of the class</td></tr>
+ * <tr><td>{@code @RegisterExtension} on a static field</td><td>all tests of the class</td></tr>
+ * <tr><td>{@code @RegisterExtension} on an instance field</td><td>none: each has its own</td></tr>
  * </table>
  *
  * <p>It needs JUnit 5.9 or newer.
@@ -50,7 +50,8 @@ public final class CoveyExtension
         Covey running = broker;
         if (running == null) {
             throw new IllegalStateException(
-                    "the broker runs while the tests run; a field with @RegisterExtension starts it");
+                    "no broker is running; call broker() during a test, on a field annotated with"
+                            + " @RegisterExtension");
         }
         return running;
     }

@@ -6,13 +6,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What differs from the defaults in a broker that is to start.
+ * The configuration and users of an embedded broker.
  *
  * <pre>{@code
  * new CoveyOptions().set("mqtt.max-packet-size", 2_000).user("anna", "secret")
  * }</pre>
  *
- * <p>The same options may start several brokers. They are checked when a broker starts, and changing them later does not affect it.
+ * <p>One instance can start several brokers. A broker validates and copies it at startup.
  */
 public final class CoveyOptions {
     private final Map<String, String> values = new LinkedHashMap<>();
@@ -31,13 +31,14 @@ public final class CoveyOptions {
      */
     public CoveyOptions set(String key, Object value) {
         values.put(key, value instanceof Duration duration ? withUnit(duration) : value.toString());
-return this;
-}
+        return this;
+    }
 
-private static String withUnit(Duration duration) {
-BigDecimal seconds = BigDecimal.valueOf(duration.toSeconds()).add(BigDecimal.valueOf(duration.toNanosPart(), 9));
-return seconds.stripTrailingZeros().toPlainString() + "s";
-}
+    private static String withUnit(Duration duration) {
+        BigDecimal seconds =
+                BigDecimal.valueOf(duration.toSeconds()).add(BigDecimal.valueOf(duration.toNanosPart(), 9));
+        return seconds.stripTrailingZeros().toPlainString() + "s";
+    }
 
     /**
      * Adds a user. A broker with users refuses all other clients, unless {@code auth.allow-anonymous} is set to true.

@@ -171,7 +171,7 @@ class CoveyTest {
             assertThat(next()).isEqualTo("gone/device bye");
             assertThatThrownBy(() -> broker.disconnect("device"))
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessage("no client 'device' is connected; connected are [observer]");
+                    .hasMessage("no client 'device' is connected; connected clients: [observer]");
             device.connect();
             device.disconnect();
             observer.disconnect();
@@ -184,13 +184,13 @@ class CoveyTest {
                 MqttClient reader = client(broker.uri(), "reader")) {
             assertThatThrownBy(() -> broker.awaitSubscriber("a/b", Duration.ofMillis(20)))
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessage("nobody has subscribed to 'a/b' within 20 ms; connected are []");
+                    .hasMessage("no client subscribed to 'a/b' within 20 ms; connected clients: []");
             reader.connect();
             CompletableFuture<Void> waiting = CompletableFuture.runAsync(() -> broker.awaitSubscriber("a/b", LONG));
             reader.subscribe("a/+", 0);
             waiting.get(LONG.toSeconds(), TimeUnit.SECONDS);
             assertThatThrownBy(() -> broker.awaitSubscriber("b", Duration.ZERO))
-                    .hasMessageContaining("connected are [reader]");
+                    .hasMessageContaining("connected clients: [reader]");
             reader.disconnect();
         }
     }
@@ -256,7 +256,7 @@ class CoveyTest {
             value = {
                 "mqtt.max-packet-sise | 5     | the nearest known key is 'mqtt.max-packet-size'",
                 "mqtt.max-packet-size | large | mqtt.max-packet-size: 'large' (from the options of the embedded broker)",
-                "cluster.enabled      | true  | cluster.enabled: not allowed in an embedded broker, since it runs alone",
+                "cluster.enabled      | true  | cluster.enabled: not allowed in an embedded broker, since it runs standalone",
                 "storage.durability   | fsync | since it keeps everything in memory",
                 "listeners.tcp.host   | 0.0.0.0 | is reachable from other machines",
             })

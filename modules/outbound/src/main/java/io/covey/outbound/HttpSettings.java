@@ -1,9 +1,9 @@
 package io.covey.outbound;
 
-import io.covey.config.HttpKeys;
-import io.covey.config.Key;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.config.HttpKeys;
+import io.covey.config.Key;
 import io.covey.tls.CertificateException;
 import io.covey.tls.RemoteTrustManager;
 import io.vertx.core.net.ProxyOptions;
@@ -27,11 +27,11 @@ public final class HttpSettings {
     private final @Nullable HttpUrl proxy;
 
     private HttpSettings(Configuration configuration, HttpKeys keys) {
-url = url(configuration, keys.url());
-timeoutMillis = configuration.millis(keys.timeout());
-trusted = trusted(configuration, keys.caFile());
-authorization = authorization(configuration, keys.authorization(), url);
-proxy = proxy(configuration, keys.proxy());
+        url = url(configuration, keys.url());
+        timeoutMillis = configuration.millis(keys.timeout());
+        trusted = trusted(configuration, keys.caFile());
+        authorization = authorization(configuration, keys.authorization(), url);
+        proxy = proxy(configuration, keys.proxy());
     }
 
     /**
@@ -39,14 +39,14 @@ proxy = proxy(configuration, keys.proxy());
      *
      * @throws ConfigurationException if a value is invalid or the CA file is unusable
      */
-    public static HttpSettings read(Configuration configuration, HttpKeys keys) { return new HttpSettings(configuration, keys);
+    public static HttpSettings read(Configuration configuration, HttpKeys keys) {
+        return new HttpSettings(configuration, keys);
     }
 
     private static HttpUrl url(Configuration configuration, Key<String> key) {
         HttpUrl url = HttpUrl.parse(configuration.text(key));
         if (url == null) {
-            throw configuration.notAllowed(
-                    key, configuration.text(key), "an address that begins with http:// or https://");
+            throw configuration.notAllowed(key, configuration.text(key), "a URL that starts with http:// or https://");
         }
         return url;
     }
@@ -70,8 +70,9 @@ proxy = proxy(configuration, keys.proxy());
     }
 
     private static String authorization(Configuration configuration, @Nullable Key<?> key, HttpUrl url) {
-String header = key == null ? "" : configuration.text(key).strip();
-if (key != null && header.chars().anyMatch(Character::isISOControl)) { // the HTTP library's error would quote the value
+        String header = key == null ? "" : configuration.text(key).strip();
+        if (key != null
+                && header.chars().anyMatch(Character::isISOControl)) { // the HTTP library's error would quote the value
             throw configuration.notAllowed(key, "****", "a header value without control characters");
         }
         if (!header.isEmpty() || url.userInfo().isEmpty()) {

@@ -38,7 +38,8 @@ public record JdbcSettings(String url, String user, Secret password, int connect
                     AuthKeys.SQL_URL,
                     given,
                     "jdbc:postgresql://HOST:PORT/DATABASE, jdbc:mariadb://HOST:PORT/DATABASE or"
-                            + " jdbc:mysql://HOST:PORT/DATABASE, and a driver for it among the libraries; credentials go into "
+                            + " jdbc:mysql://HOST:PORT/DATABASE, with its driver on the class path; put credentials"
+                            + " into "
                             + AuthKeys.SQL_USER + " and " + AuthKeys.SQL_PASSWORD);
         }
         return new JdbcSettings(

@@ -1,12 +1,12 @@
 package io.covey.outbound;
 
-import io.covey.config.AuthKeys;
 import static io.covey.outbound.ScriptedServer.ok;
 import static io.covey.outbound.ScriptedServer.redirect;
 import static io.covey.outbound.ScriptedServer.responding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.covey.config.AuthKeys;
 import io.covey.config.ConfigurationException;
 import io.covey.config.ConfigurationLoader;
 import io.covey.outbound.HttpEndpoint.Response;

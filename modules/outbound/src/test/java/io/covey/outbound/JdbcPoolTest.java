@@ -1,9 +1,9 @@
 package io.covey.outbound;
 
-import io.covey.config.AuthKeys;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.covey.config.AuthKeys;
 import io.covey.config.ConfigurationLoader;
 import io.covey.config.Secret;
 import java.sql.Connection;

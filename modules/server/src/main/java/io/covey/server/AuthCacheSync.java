@@ -78,7 +78,8 @@ final class AuthCacheSync {
         }
         met.retainAll(present);
         for (long node : present) {
-            if (questions.hasAnswered(node) && met.add(node)) { // a node that has not responded yet would miss the transfer
+            if (questions.hasAnswered(node)
+                    && met.add(node)) { // a node that has not responded yet would miss the transfer
                 tell(node, passwords.all().iterator());
             }
         }

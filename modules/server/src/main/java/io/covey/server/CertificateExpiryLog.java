@@ -35,7 +35,7 @@ final class CertificateExpiryLog {
         }
         String state = expires.isAfter(now) ? "expires soon" : "has expired: " + refusal;
         if (!(state + expires).equals(told.put(certificate, state + expires))) {
-            LOG.warn("the certificate of {} {}; files={} expires={}", owner, state, files, expires);
+            LOG.warn("the certificate of {} {}; files={} expires={}; renew it", owner, state, files, expires);
         }
     }
 }

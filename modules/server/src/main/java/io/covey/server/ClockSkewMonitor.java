@@ -79,11 +79,11 @@ final class ClockSkewMonitor {
 
     private static void tell(long off) {
         if (isRight(off)) {
-            LOG.info("this machine's clock is right again");
+            LOG.info("the system clock is in sync with the cluster clock again");
         } else {
             LOG.warn(
-                    "{}. Clients, sessions and messages are not affected. Have the clocks of all nodes set by NTP;"
-                            + " where covey_clock_offset_seconds differs from that of the other nodes, the clock is wrong",
+                    "clock skew detected: {}; clients, sessions and messages are not affected; synchronize"
+                            + " all nodes with NTP, and compare covey_clock_offset_seconds to find the wrong clock",
                     describe(off));
         }
     }
@@ -93,8 +93,8 @@ final class ClockSkewMonitor {
     }
 
     private static String describe(long off) {
-        return "this machine's clock is " + Math.abs(off) / 1_000 + " s " + (off > 0 ? "ahead of" : "behind")
-                + " the time by which this node counts what expires";
+        return "the system clock is " + Math.abs(off) / 1_000 + " s " + (off > 0 ? "ahead of" : "behind")
+                + " the cluster clock";
     }
 
     /** Returns how far the system clock is ahead of the cluster clock; negative if it is behind. Thread-safe. */
@@ -108,6 +108,7 @@ final class ClockSkewMonitor {
      */
     Health.Condition condition() {
         long off = offMillis;
-        return new Health.Condition("clock", true, isRight(off) ? "right" : describe(off) + "; nobody is affected");
+        return new Health.Condition(
+                "clock", true, isRight(off) ? "in sync" : describe(off) + "; clients are not affected");
     }
 }

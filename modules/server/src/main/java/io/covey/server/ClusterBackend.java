@@ -44,7 +44,7 @@ final class ClusterBackend implements Backend {
     private final BrokerMetrics metrics;
     private volatile @Nullable NodeStorage storage;
     private volatile @Nullable ClusterNode member;
-    private volatile String startStep = "the disk is opened";
+    private volatile String startStep = "opening the data directory";
     private boolean begun;
     private long firstIncarnation;
 
@@ -69,7 +69,7 @@ final class ClusterBackend implements Backend {
                 return;
             } catch (IllegalStateException notTaken) {
                 last = notTaken;
-                LOG.warn("{}; trying again", notTaken.getMessage());
+                LOG.warn("cannot start a new incarnation, retrying; reason={}", notTaken.getMessage());
                 pause();
             }
         }
@@ -88,7 +88,7 @@ final class ClusterBackend implements Backend {
     public Vertx start() {
         NodeStorage opened = NodeStorage.open(settings, metrics, step -> startStep = step);
         storage = opened;
-        startStep = "the other nodes' names are looked up, and the cluster's member starts";
+        startStep = "resolving the other nodes and joining the cluster";
         try {
             ClusterNode started = ClusterNode.start(
                     cluster,
@@ -98,7 +98,7 @@ final class ClusterBackend implements Backend {
                     new VertxOptions().setPreferNativeTransport(true).setEventLoopPoolSize(settings.shards()),
                     UnaryOperator.identity(),
                     (reason, cause) -> {
-                        LOG.error("the node halts: {}", reason, cause);
+                        LOG.error("fatal error, halting the node; reason={}", reason, cause);
                         Runtime.getRuntime().halt(HALTED);
                     });
             member = started;
@@ -193,7 +193,7 @@ final class ClusterBackend implements Backend {
         @Override
         public void formed() {
             started = true;
-            node.start(Objects.requireNonNull(newest, "members are told before formation"));
+            node.start(Objects.requireNonNull(newest, "the membership view must precede cluster formation"));
         }
 
         @Override
@@ -237,7 +237,7 @@ final class ClusterBackend implements Backend {
 
         @Override
         public void ended(String reason) {
-            LOG.error("the process ends, for its cluster member has ended: {}", reason);
+            LOG.error("the Hazelcast member has shut down, halting the node; reason={}", reason);
             Runtime.getRuntime().halt(HALTED);
         }
     }

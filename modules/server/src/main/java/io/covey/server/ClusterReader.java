@@ -1,11 +1,11 @@
 package io.covey.server;
 
-import io.covey.config.ClusterKeys;
-import io.covey.config.Key;
 import io.covey.bucket.BucketLimits;
 import io.covey.cluster.ClusterSettings;
+import io.covey.config.ClusterKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.config.Key;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -29,14 +29,17 @@ final class ClusterReader {
         members.addAll(members(configuration, ClusterKeys.DNS));
         if (members.isEmpty()) {
             throw new ConfigurationException("cluster.members: missing while cluster.enabled is true (from "
-                    + configuration.source(ClusterKeys.ENABLED) + "); it takes "
-                    + "host:port of every node, this one included, separated by commas; or give cluster.dns");
+                    + configuration.source(ClusterKeys.ENABLED) + "); expected "
+                    + "host:port of every node, this one included, separated by commas; or set cluster.dns");
         }
         for (Key<?> key : List.<Key<?>>of(ClusterKeys.PORT, ClusterKeys.EVENT_BUS_PORT, ClusterKeys.NAME)) {
             String value = configuration.text(key);
-            if (value.isEmpty() || value.equals("0") && !key.name().endsWith("name")) { // port 0 picks a random port, which other nodes could not know
+            if (value.isEmpty()
+                    || value.equals("0")
+                            && !key.name()
+                                    .endsWith("name")) { // port 0 picks a random port, which other nodes could not know
                 throw new ConfigurationException(key + ": '" + value + "' (from " + configuration.source(key)
-                        + ") is not allowed in a cluster; it takes " + (value.isEmpty() ? "a name" : "1 to 65535"));
+                        + ") is not allowed in a cluster; expected " + (value.isEmpty() ? "a name" : "1 to 65535"));
             }
         }
         int backups = configuration.get(ClusterKeys.BACKUP_COUNT);
@@ -65,7 +68,7 @@ final class ClusterReader {
             if (former != null) {
                 throw new ConfigurationException("cluster.former-secret: the value (from "
                         + configuration.source(ClusterKeys.FORMER_SECRET)
-                        + ") is not allowed without cluster.secret, which takes its place");
+                        + ") is not allowed without cluster.secret; set the new secret there");
             }
             return null;
         }
@@ -76,7 +79,7 @@ final class ClusterReader {
         String secret = configuration.text(key);
         if (!secret.isEmpty() && secret.length() < SECRET_LENGTH_MIN) {
             throw new ConfigurationException(key + ": the value (from " + configuration.source(key)
-                    + ") is too short; it takes " + SECRET_LENGTH_MIN
+                    + ") is too short; expected " + SECRET_LENGTH_MIN
                     + " characters or more, such as those of `openssl rand -hex 32`");
         }
         return secret.isEmpty() ? null : secret;
@@ -91,7 +94,7 @@ final class ClusterReader {
             if (!isAddress || members.contains(member)) {
                 throw new ConfigurationException(key + ": '" + member + "' (from " + configuration.source(key)
                         + ") is not allowed" + (isAddress ? " twice" : "")
-                        + "; it takes host:port of each node, an IPv6 address as [address]:port");
+                        + "; expected host:port of each node, an IPv6 address as [address]:port");
             }
             members.add(member);
         }
@@ -116,8 +119,8 @@ final class ClusterReader {
         }
         if (minimum == 0 && listed == 0) {
             throw new ConfigurationException("cluster.minimum-members: missing while cluster.dns is set (from "
-                    + configuration.source(ClusterKeys.DNS) + "); it takes more"
-                    + " than half of the number of nodes, such as 2 for three of them");
+                    + configuration.source(ClusterKeys.DNS)
+                    + "); expected a majority of the nodes, such as 2 for three nodes");
         }
         return Math.max(listed, minimum);
     }

@@ -1,7 +1,5 @@
 package io.covey.server;
 
-import io.covey.config.MqttKeys;
-import io.covey.config.NodeKeys;
 import io.covey.access.AccessRules;
 import io.covey.auth.AuthenticatorChain;
 import io.covey.auth.VerifiedPasswordCache;
@@ -10,6 +8,8 @@ import io.covey.broker.Node;
 import io.covey.cluster.ClusterSettings;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.config.MqttKeys;
+import io.covey.config.NodeKeys;
 import io.covey.connection.SessionSettings;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeLifecycle;
@@ -177,16 +177,18 @@ final class CoveyServer implements Drain, Reload.Target {
                 backend.begin(incarnation);
             }
         } catch (InterruptedException e) {
-            LOG.info("told to stop before it was ready");
+            LOG.info("shutdown requested during startup");
         } catch (RuntimeException failure) {
             failed = health.hasStarted() || !running.isStopping();
             if (failed) {
                 throw failure;
             }
-            LOG.info("told to stop before it was ready: {}", failure.toString());
+            LOG.info("shutdown requested during startup; cause={}", failure.toString());
         } finally {
-            gracefulLeave.hurry(STOP_TIME); // Sets a deadline in case the node exits without SIGTERM. Until its port closes, the management API still queries event loops and members that are stopping.
-            managementVertx.exceptionHandler(late -> LOG.debug("something was asked too late; the node ends", late));
+            gracefulLeave.hurry(
+                    STOP_TIME); // Sets a deadline in case the node exits without SIGTERM. Until its port closes, the
+            // management API still queries event loops and members that are stopping.
+            managementVertx.exceptionHandler(late -> LOG.debug("a management request failed during shutdown", late));
             backend.stop(Math.max(1_000, gracefulLeave.millisLeft()));
             close();
             environment.tell("stopped; node=" + settings.nodeName());
@@ -210,7 +212,7 @@ final class CoveyServer implements Drain, Reload.Target {
     }
 
     private NodeBridges bridges() {
-        return Objects.requireNonNull(bridges, "made before the first incarnation");
+        return Objects.requireNonNull(bridges, "the bridges must be created before the first incarnation");
     }
 
     private Authenticator slowed(Authenticator authenticator) {
@@ -335,7 +337,7 @@ final class CoveyServer implements Drain, Reload.Target {
             Thread.currentThread().interrupt();
         }
         if (!inTime) {
-            LOG.warn("the node did not end in time");
+            LOG.warn("shutdown timed out; timeoutSeconds={}", STOP_TIME.toSeconds() + STOP_GRACE_SECONDS);
         }
         return inTime;
     }
@@ -386,8 +388,7 @@ final class CoveyServer implements Drain, Reload.Target {
                 : Math.max(
                         settings.node().membership().minimumMembers(),
                         cluster.buckets().backupCount() + 1);
-        if (gracefulLeave.drain(
-                current, listeners, nodesMin, bridges()::rest)) { // another node takes over the bridges
+        if (gracefulLeave.drain(current, listeners, nodesMin, bridges()::rest)) { // another node takes over the bridges
             health.listening(false);
             readinessProbe.ask(null);
             stop(current);
@@ -400,12 +401,12 @@ final class CoveyServer implements Drain, Reload.Target {
         CountDownLatch stopped = new CountDownLatch(1);
         current.stop(stopped::countDown);
         if (!stopped.await(Math.max(1_000, gracefulLeave.millisLeft()), TimeUnit.MILLISECONDS)) {
-            LOG.warn("not everything was recorded before the end");
+            LOG.warn("timed out persisting pending session changes; stopping anyway");
         }
     }
 
     private void restart(String reason) {
-        LOG.warn("this node gives up its incarnation and begins another: {}", reason);
+        LOG.warn("disconnecting all clients and rejoining the cluster; reason={}", reason);
         events.add(Event.RESTART);
     }
 
@@ -463,7 +464,7 @@ final class CoveyServer implements Drain, Reload.Target {
             if (incarnation.state().serving()) {
                 String problem = gracefulLeave.moveData();
                 if (!problem.isEmpty()) {
-                    LOG.warn("the node leaves although its data has not moved: {}", problem);
+                    LOG.warn("leaving the cluster without migrating all partitions; reason={}", problem);
                 }
             }
             stop(incarnation);
@@ -472,7 +473,7 @@ final class CoveyServer implements Drain, Reload.Target {
             try {
                 await(listeners.close(event == Event.STOP ? CLOSE_PATIENCE : Duration.ZERO));
             } catch (IllegalStateException e) {
-                LOG.warn("listeners did not close cleanly: {}", e.getMessage());
+                LOG.warn("the listeners did not close cleanly; reason={}", e.getMessage());
             }
         }
     }
@@ -486,7 +487,8 @@ final class CoveyServer implements Drain, Reload.Target {
             }
             throw new IllegalStateException(String.valueOf(e.getCause()), e.getCause());
         } catch (TimeoutException e) {
-            throw new IllegalStateException("nothing happened for " + START_SECONDS_MAX + " s", e);
+            throw new IllegalStateException(
+                    "a startup or shutdown step timed out after " + START_SECONDS_MAX + " s", e);
         }
     }
 

@@ -34,10 +34,10 @@ public final class EmbeddedNode {
 
     /** The configuration sections that an embedded node rejects, each with the reason. */
     private static final Map<String, String> NOT_HERE = Map.of(
-            "cluster", "it runs alone",
+            "cluster", "it runs standalone",
             "storage", "it keeps everything in memory",
             "management", "it has no management port",
-            "log", "the program around it decides what is logged");
+            "log", "the host application configures logging");
 
     private final ServerSettings settings;
     private final List<Bucket> buckets;
@@ -149,7 +149,7 @@ public final class EmbeddedNode {
         @Override
         public Backend backend(ServerSettings same, BucketLoad load, BrokerMetrics metrics) {
             return new LocalBackend(same, load, metrics, buckets, true, (reason, cause) -> {
-                LOG.error("the embedded broker ends: {}", reason, cause);
+                LOG.error("fatal error, stopping the embedded broker; reason={}", reason, cause);
                 server.tellToStop();
             });
         }

@@ -1,10 +1,10 @@
 package io.covey.server;
 
-import io.covey.config.ClusterKeys;
-import io.covey.config.Key;
 import io.covey.cluster.ClusterSettings;
+import io.covey.config.ClusterKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.config.Key;
 import io.covey.observability.BrokerMetrics;
 import io.covey.tls.CertificateException;
 import io.covey.tls.CertificateFiles;
@@ -33,7 +33,7 @@ final class EventBusCertificate {
     private static final String METRIC_LABEL = "cluster.event-bus";
 
     private static final Key<String> CERTIFICATE = ClusterKeys.EVENT_BUS_CERTIFICATE_FILE;
-private static final Key<String> AUTHORITIES = ClusterKeys.EVENT_BUS_CA_FILE;
+    private static final Key<String> AUTHORITIES = ClusterKeys.EVENT_BUS_CA_FILE;
 
     /** The OID of the serverAuth extended key usage. Every node acts as both TLS client and TLS server. */
     private static final String SERVER_AUTHENTICATION = "1.3.6.1.5.5.7.3.1";
@@ -51,7 +51,7 @@ private static final Key<String> AUTHORITIES = ClusterKeys.EVENT_BUS_CA_FILE;
             return null;
         }
         if (configuration.text(AUTHORITIES).isEmpty()) {
-            throw missing(configuration, AUTHORITIES, CERTIFICATE, "the path of the authorities' certificates");
+            throw missing(configuration, AUTHORITIES, CERTIFICATE, "the path of a CA file");
         }
         ServerCertificate certificate = certificate(configuration);
         ClientTrustManager authorities = authorities(configuration);
@@ -73,15 +73,15 @@ private static final Key<String> AUTHORITIES = ClusterKeys.EVENT_BUS_CA_FILE;
     static void warn(@Nullable ClusterSettings cluster, Configuration configuration, CertificateExpiryLog log) {
         ClusterSettings.EventBusTls tls = cluster == null ? null : cluster.tls();
         if (tls != null) {
-            String files = configuration.text(CERTIFICATE) + " (read at the start of a node only)";
-            log.look("the event bus", files, tls.expires(), "the other nodes refuse it");
+            String files = configuration.text(CERTIFICATE) + " (loaded only at startup)";
+            log.look("the event bus", files, tls.expires(), "the other nodes reject it");
         }
     }
 
     private static ConfigurationException missing(
             Configuration configuration, Key<?> key, Key<?> because, String takes) {
         return new ConfigurationException(key + ": missing, since " + because + " is set (from "
-                + configuration.source(because) + "); it takes " + takes);
+                + configuration.source(because) + "); expected " + takes);
     }
 
     private static ServerCertificate certificate(Configuration configuration) {
@@ -124,14 +124,14 @@ private static final Key<String> AUTHORITIES = ClusterKeys.EVENT_BUS_CA_FILE;
             if (purposes == null || purposes.contains(SERVER_AUTHENTICATION)) {
                 return;
             }
-            why = "it is for clients only";
+            why = "its extended key usage lacks serverAuth";
         } catch (java.security.cert.CertificateException refused) {
             why = String.valueOf(refused.getMessage());
         }
         throw new ConfigurationException(CERTIFICATE + ": '" + configuration.text(CERTIFICATE) + "' (from "
-                + configuration.source(CERTIFICATE) + ") would be refused by the other nodes: " + why
-                + "; it takes a certificate of an authority in " + AUTHORITIES
-                + ", valid now, and for both servers and clients where it names its purposes");
+                + configuration.source(CERTIFICATE) + ") would be rejected by the other nodes: " + why
+                + "; expected a currently valid certificate issued by a CA in " + AUTHORITIES
+                + "; an extended key usage must include serverAuth and clientAuth");
     }
 
     private static ClusterSettings.EventBusTls stores(
@@ -151,7 +151,7 @@ private static final Key<String> AUTHORITIES = ClusterKeys.EVENT_BUS_CA_FILE;
                     password,
                     chain[0].getNotAfter().toInstant());
         } catch (GeneralSecurityException | IOException impossible) {
-            throw new IllegalStateException("keys in memory cannot be stored", impossible);
+            throw new IllegalStateException("cannot create an in-memory key store", impossible);
         }
     }
 

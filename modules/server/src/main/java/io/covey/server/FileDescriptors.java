@@ -97,7 +97,8 @@ final class FileDescriptors {
         int affordable = gate.affordable();
         if (affordable < wanted) {
             LOG.warn(
-                    "{} file descriptors are allowed, enough for {} connections; for {} it should be {}: {}",
+                    "the file descriptor limit is low; limit={} possibleConnections={} wantedConnections={};"
+                            + " raise it to {} with {}",
                     max,
                     affordable,
                     wanted,
@@ -123,7 +124,8 @@ final class FileDescriptors {
             refused = 0;
         }
         LOG.warn(
-                "file descriptors run out, new connections are refused; refused={} connections={} open={} allowed={}; allow more: {}",
+                "out of file descriptors, refusing new connections; refused={} connections={} open={}"
+                        + " limit={}; raise the limit with {}",
                 count,
                 gate.sockets(),
                 open.getAsLong(),
@@ -132,6 +134,6 @@ final class FileDescriptors {
     }
 
     private static String remedy() {
-        return "ulimit -n, LimitNOFILE= of a systemd unit, docker run --ulimit nofile=";
+        return "ulimit -n, LimitNOFILE= in a systemd unit, or docker run --ulimit nofile=";
     }
 }

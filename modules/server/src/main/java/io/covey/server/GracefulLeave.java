@@ -46,7 +46,7 @@ final class GracefulLeave {
     /** The interval at which a migrating node checks that a target node remains. */
     private static final long HEIRS_MILLIS = 1_000;
 
-    private static final String NO_HEIR = "there is no other node that could take the data";
+    private static final String NO_HEIR = "no other node is available to take over the data";
 
     private static final Logger LOG = LoggerFactory.getLogger(GracefulLeave.class);
 
@@ -94,7 +94,7 @@ final class GracefulLeave {
             return false;
         }
         deadlineNanos = System.nanoTime() + time.toNanos();
-        detail = "begins";
+        detail = "starting";
         state = State.DRAINING;
         return true;
     }
@@ -141,7 +141,7 @@ final class GracefulLeave {
             detail = problem;
             state = State.FAILED;
             if (!problem.equals(reported)) { // log once, because a node that waits for others retries
-                LOG.warn("the drain has failed: {}", problem);
+                LOG.warn("drain failed; reason={}", problem);
             }
             reported = problem;
             return false;
@@ -161,10 +161,10 @@ final class GracefulLeave {
     private String announceLeave(int nodesMin) throws InterruptedException {
         PartitionDrain handOver = backend.handOver();
         if (handOver == null) {
-            return "this node stands alone: its sessions and retained messages are on its own disk only, and no other node could take them;"
-                    + " stop it with SIGTERM, and they are there when it starts again";
+            return "a standalone node cannot be drained, because no other node can take over its data; stop"
+                    + " it with SIGTERM, which keeps its sessions and retained messages on disk";
         }
-        detail = "asks whether enough nodes stay";
+        detail = "checking that enough nodes remain";
         return handOver.announce(nodesMin);
     }
 
@@ -172,7 +172,7 @@ final class GracefulLeave {
     void markDrained() {
         detail = "no client and no data depend on this node";
         state = State.DRAINED;
-        LOG.info("drained; the process may end");
+        LOG.info("drain complete; the process can be stopped");
     }
 
     /** Closes the listeners and disconnects all clients gradually, to avoid a reconnect storm on the other nodes. */
@@ -187,7 +187,7 @@ final class GracefulLeave {
         }
         long spreadMax = state == State.DRAINING ? SPREAD_MILLIS_MAX : HURRIED_SPREAD_MILLIS_MAX;
         long spread = Math.min(spreadMax, millisLeft() / SPREAD_SHARE);
-        beginStep("sends clients away; over at most " + spread + " ms");
+        beginStep("disconnecting clients over at most " + spread + " ms");
         if (listeners != null) {
             // Refuses new clients immediately. Connected clients stay until they are disconnected below.
             var unused = listeners.close(Duration.ofMillis(spread + RESERVE_MILLIS));
@@ -195,7 +195,7 @@ final class GracefulLeave {
         CountDownLatch gone = new CountDownLatch(1);
         node.disconnect((int) spread, gone::countDown);
         if (!gone.await(spread + RESERVE_MILLIS, TimeUnit.MILLISECONDS)) {
-            LOG.warn("not all clients' ends were recorded before the data moves");
+            LOG.warn("timed out persisting client disconnects; migrating partitions anyway");
         }
     }
 
@@ -212,13 +212,13 @@ final class GracefulLeave {
         if (handOver.heirs() == 0) {
             return NO_HEIR;
         }
-        beginStep("hands over its partitions");
+        beginStep("migrating partitions");
         handOver.begin();
         String problem = awaitMoved(handOver);
         if (!problem.isEmpty()) {
             return problem;
         }
-        beginStep("waits until the other nodes have confirmed all copies");
+        beginStep("waiting for the other nodes to confirm all replicas");
         return waitUntil(() -> handOver.behind().isEmpty()) ? "" : handOver.behind();
     }
 
@@ -230,7 +230,7 @@ final class GracefulLeave {
                 return handOver.failure();
             }
             if (millisLeft() < RESERVE_MILLIS) {
-                return handOver.partitionsHere() + " partitions have not moved in time";
+                return handOver.partitionsHere() + " partitions were not migrated in time";
             }
             // A drain can wait for a target node to appear, but a shutdown cannot.
             if (state == State.SERVING && lookedMillis - millisLeft() > HEIRS_MILLIS) {

@@ -1,11 +1,11 @@
 package io.covey.server;
 
-import io.covey.config.MqttKeys;
-import io.covey.config.Key;
 import io.covey.bucket.BucketLimits;
 import io.covey.bucket.QueueOverflow;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.config.Key;
+import io.covey.config.MqttKeys;
 import io.covey.connection.ClientIdPatterns;
 import io.covey.connection.SessionSettings;
 import io.covey.protocol.TopicFilters;
@@ -29,7 +29,7 @@ final class LimitReader {
         for (String filter : filters) {
             if (!TopicFilters.isValid(filter)) {
                 throw new ConfigurationException(key + ": '" + filter + "' (from " + configuration.source(key)
-                        + ") is not allowed; it takes a list of topic filters, such as +/p2p/%c");
+                        + ") is not allowed; expected a list of topic filters, such as +/p2p/%c");
             }
         }
         return filters;
@@ -38,10 +38,13 @@ final class LimitReader {
     static SessionSettings session(Configuration configuration) {
         return new SessionSettings(
                 new SessionSettings.Times(
-                        configuration.seconds(MqttKeys.CONNECT_TIMEOUT), configuration.seconds(MqttKeys.KEEP_ALIVE_MAX)),
+                        configuration.seconds(MqttKeys.CONNECT_TIMEOUT),
+                        configuration.seconds(MqttKeys.KEEP_ALIVE_MAX)),
                 new SessionSettings.Expiry(
                         configuration.get(MqttKeys.SESSION_EXPIRY_MAX).toSeconds(),
-                        configuration.get(MqttKeys.SESSION_EXPIRY_DEFAULT_WHEN_ABSENT).toSeconds(),
+                        configuration
+                                .get(MqttKeys.SESSION_EXPIRY_DEFAULT_WHEN_ABSENT)
+                                .toSeconds(),
                         configuration.get(MqttKeys.MESSAGE_EXPIRY_MAX).toSeconds()),
                 new SessionSettings.Packets(
                         configuration.get(MqttKeys.MAX_PACKET_SIZE),
@@ -68,7 +71,8 @@ final class LimitReader {
                 new ClientIdPatterns(configuration.get(MqttKeys.RETAIN_AS_PUBLISHED_CLIENTS)),
                 automaticFilters(configuration),
                 new SessionSettings.Information(
-                        configuration.get(MqttKeys.RESPONSE_INFORMATION), configuration.get(MqttKeys.SERVER_REFERENCE)));
+                        configuration.get(MqttKeys.RESPONSE_INFORMATION),
+                        configuration.get(MqttKeys.SERVER_REFERENCE)));
     }
 
     /** Returns the limit of a connection's queue. The default grows with the packet size, so that it holds the same number of the largest messages. */
@@ -111,8 +115,7 @@ final class LimitReader {
     private static SessionSettings.Rate refusedBeyond(Configuration configuration) {
         return tooFast(configuration) == ClientLimits.TooFast.REFUSE
                 ? new SessionSettings.Rate(
-                        configuration.get(MqttKeys.CLIENT_MESSAGE_RATE),
-                        configuration.get(MqttKeys.CLIENT_BYTE_RATE))
+                        configuration.get(MqttKeys.CLIENT_MESSAGE_RATE), configuration.get(MqttKeys.CLIENT_BYTE_RATE))
                 : SessionSettings.Rate.UNLIMITED;
     }
 

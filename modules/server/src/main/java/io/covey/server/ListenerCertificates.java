@@ -1,9 +1,9 @@
 package io.covey.server;
 
-import io.covey.config.ListenerKeys;
-import io.covey.config.Key;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.config.Key;
+import io.covey.config.ListenerKeys;
 import io.covey.observability.BrokerMetrics;
 import io.covey.tls.CertificateException;
 import io.covey.tls.CertificateField;
@@ -41,19 +41,26 @@ final class ListenerCertificates {
         String key = configuration.get(ListenerKeys.KEY_FILE.named(name));
         if (!SECURE_TYPES.contains(listener.type())) {
             // An operator who configures a certificate expects TLS, and must not silently get a plaintext listener.
-            for (Key<?> file : List.<Key<?>>of(ListenerKeys.CERTIFICATE_FILE, ListenerKeys.KEY_FILE, ListenerKeys.CERTIFICATES, ListenerKeys.CLIENT_CA_FILE, ListenerKeys.CRL_FILE)) {
-refuseWithoutTls(configuration, file.named(name), listener);
-}
+            for (Key<?> file : List.<Key<?>>of(
+                    ListenerKeys.CERTIFICATE_FILE,
+                    ListenerKeys.KEY_FILE,
+                    ListenerKeys.CERTIFICATES,
+                    ListenerKeys.CLIENT_CA_FILE,
+                    ListenerKeys.CRL_FILE)) {
+                refuseWithoutTls(configuration, file.named(name), listener);
+            }
             return null;
         }
         if (certificate.isEmpty()) {
-            throw new ConfigurationException(ListenerKeys.CERTIFICATE_FILE.named(name) + ": missing, since " + ListenerKeys.TYPE.named(name) + " is "
+            throw new ConfigurationException(ListenerKeys.CERTIFICATE_FILE.named(name) + ": missing, since "
+                    + ListenerKeys.TYPE.named(name) + " is "
                     + listener.type() + " (from " + configuration.source(ListenerKeys.TYPE.named(name))
-                    + "); it takes the path of a certificate, as PEM or PKCS#12");
+                    + "); expected the path of a certificate, as PEM or PKCS#12");
         }
         ClientTrustManager authorities = authorities(configuration, name);
         ServerCertificates certificates = certificates(configuration, name, certificate, key);
-        boolean javaTls = configuration.get(ListenerKeys.TLS_LIBRARY.named(name)).equals("java");
+        boolean javaTls =
+                configuration.get(ListenerKeys.TLS_LIBRARY.named(name)).equals("java");
         return new TlsSettings(
                 certificates,
                 authorities,
@@ -72,7 +79,9 @@ refuseWithoutTls(configuration, file.named(name), listener);
         }
         if (configuration.get(ListenerKeys.CLIENT_CA_FILE.named(name)).isEmpty()) {
             throw new ConfigurationException(ListenerKeys.CERTIFICATE_IDENTITY.named(name) + ": '" + named + "' (from "
-                    + configuration.source(ListenerKeys.CERTIFICATE_IDENTITY.named(name)) + ") is not allowed without " + ListenerKeys.CLIENT_CA_FILE.named(name) + ", since the listener asks clients for no certificate");
+                    + configuration.source(ListenerKeys.CERTIFICATE_IDENTITY.named(name)) + ") is not allowed without "
+                    + ListenerKeys.CLIENT_CA_FILE.named(name)
+                    + ", because the listener then requests no client certificate");
         }
         return identity(configuration, name, named);
     }
@@ -100,7 +109,9 @@ refuseWithoutTls(configuration, file.named(name), listener);
         }
         if (!configuration.get(ListenerKeys.PROXY_PROTOCOL.named(name))) {
             LOG.warn(
-                    "{} has no effect, because the listener has neither TLS nor {}", ListenerKeys.CERTIFICATE_IDENTITY.named(name), ListenerKeys.PROXY_PROTOCOL.named(name));
+                    "{} has no effect, because the listener has neither TLS nor {}",
+                    ListenerKeys.CERTIFICATE_IDENTITY.named(name),
+                    ListenerKeys.PROXY_PROTOCOL.named(name));
             return null;
         }
         String field = configuration.get(ListenerKeys.CERTIFICATE_IDENTITY_FIELD.named(name));
@@ -108,7 +119,7 @@ refuseWithoutTls(configuration, file.named(name), listener);
             throw configuration.notAllowed(
                     ListenerKeys.CERTIFICATE_IDENTITY_FIELD.named(name),
                     field,
-                    "common-name without TLS, since proxies tell no other");
+                    "common-name without TLS, because the PROXY protocol carries no other field");
         }
         return identity(configuration, name, named);
     }
@@ -116,13 +127,17 @@ refuseWithoutTls(configuration, file.named(name), listener);
     private static ServerCertificates certificates(
             Configuration configuration, String name, String certificate, String key) {
         CertificateFiles first = new CertificateFiles(
-                Path.of(certificate), key.isEmpty() ? null : Path.of(key), configuration.text(ListenerKeys.KEY_PASSWORD.named(name)));
+                Path.of(certificate),
+                key.isEmpty() ? null : Path.of(key),
+                configuration.text(ListenerKeys.KEY_PASSWORD.named(name)));
         ServerCertificates alone;
         try {
             alone = ServerCertificates.read(first, List.of());
         } catch (CertificateException mistake) {
             throw configuration.unusable(
-                    (mistake.isOfKeyFile() && !key.isEmpty() ? ListenerKeys.KEY_FILE : ListenerKeys.CERTIFICATE_FILE).named(name), mistake);
+                    (mistake.isOfKeyFile() && !key.isEmpty() ? ListenerKeys.KEY_FILE : ListenerKeys.CERTIFICATE_FILE)
+                            .named(name),
+                    mistake);
         }
         List<Path> further = configuration.get(ListenerKeys.CERTIFICATES.named(name)).stream()
                 .map(Path::of)
@@ -140,7 +155,9 @@ refuseWithoutTls(configuration, file.named(name), listener);
         if (file.isEmpty()) {
             if (!lists.isEmpty()) {
                 throw new ConfigurationException(ListenerKeys.CRL_FILE.named(name) + ": '" + lists + "' (from "
-                        + configuration.source(ListenerKeys.CRL_FILE.named(name)) + ") is not allowed without " + ListenerKeys.CLIENT_CA_FILE.named(name) + ", since the listener asks clients for no certificate");
+                        + configuration.source(ListenerKeys.CRL_FILE.named(name)) + ") is not allowed without "
+                        + ListenerKeys.CLIENT_CA_FILE.named(name)
+                        + ", because the listener then requests no client certificate");
             }
             return null;
         }
@@ -157,11 +174,12 @@ refuseWithoutTls(configuration, file.named(name), listener);
         }
     }
 
-    private static void refuseWithoutTls(
-            Configuration configuration, Key<?> key, Configuration.Listener listener) {
-if (!configuration.text(key).isEmpty()) {
-Key<String> type = ListenerKeys.TYPE.named(listener.name());
-throw new ConfigurationException(key + ": '" + configuration.text(key) + "' (from " + configuration.source(key) + ") is not allowed while " + type + " is " + listener.type() + "; set " + type + " to tls or secure-websocket");
+    private static void refuseWithoutTls(Configuration configuration, Key<?> key, Configuration.Listener listener) {
+        if (!configuration.text(key).isEmpty()) {
+            Key<String> type = ListenerKeys.TYPE.named(listener.name());
+            throw new ConfigurationException(key + ": '" + configuration.text(key) + "' (from "
+                    + configuration.source(key) + ") is not allowed while " + type + " is " + listener.type() + "; set "
+                    + type + " to tls or secure-websocket");
         }
     }
 
@@ -181,7 +199,7 @@ throw new ConfigurationException(key + ": '" + configuration.text(key) + "' (fro
     static void warn(List<ListenerSettings> listeners, CertificateExpiryLog log) {
         certificates(listeners).forEach((listener, certificates) -> {
             for (ServerCertificate each : certificates.each()) {
-                log.look("listener " + listener, each.files(), each.expires(), "clients refuse it");
+                log.look("listener " + listener, each.files(), each.expires(), "clients reject it");
             }
         });
         for (ListenerSettings listener : listeners) {

@@ -1,11 +1,11 @@
 package io.covey.server;
 
-import io.covey.config.MqttKeys;
 import io.covey.config.AuthKeys;
-import io.covey.config.ListenerKeys;
-import io.covey.config.Key;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.config.Key;
+import io.covey.config.ListenerKeys;
+import io.covey.config.MqttKeys;
 import io.covey.wire.ListenerSettings;
 import io.covey.wire.TlsSettings;
 import java.net.InetAddress;
@@ -40,8 +40,7 @@ final class ListenerReader {
                         case "tcp", "tls" -> ListenerSettings.tcp(listener.name(), listener.host(), listener.port());
                         case "websocket", "secure-websocket" ->
                             ListenerSettings.webSocket(listener.name(), listener.host(), listener.port());
-                        default ->
-                            throw new IllegalStateException("no listener is made for the type " + listener.type());
+                        default -> throw new IllegalStateException("unknown listener type " + listener.type());
                     };
             TlsSettings tls = ListenerCertificates.of(configuration, listener);
             ListenerSettings plain = settings.with(limits)
@@ -53,8 +52,9 @@ final class ListenerReader {
             listeners.add(tls == null ? plain : plain.secured(tls));
         }
         if (listeners.isEmpty()) {
-            throw new ConfigurationException("listeners: all are turned off (listeners.tcp.enabled is false, from "
-                    + configuration.source(ListenerKeys.ENABLED.named("tcp")) + "); it takes one at least, such as"
+            throw new ConfigurationException("listeners: all are disabled (listeners.tcp.enabled is false, from "
+                    + configuration.source(ListenerKeys.ENABLED.named("tcp"))
+                    + "); expected at least one listener, such as"
                     + " listeners.ws.type=websocket with listeners.ws.port=8083");
         }
         return List.copyOf(listeners);
@@ -64,9 +64,9 @@ final class ListenerReader {
         Key<?> key = ListenerKeys.PATHS.named(listener.name());
         for (String path : listener.paths().isEmpty() ? List.of("") : listener.paths()) {
             if (!PATH.matcher(path).matches()) {
-                throw new ConfigurationException(
-                        key + ": '" + path + "' (from " + configuration.source(key)
-                                + ") is not allowed; it takes paths that begin with a slash, separated by commas, such as /mqtt");
+                throw new ConfigurationException(key + ": '" + path + "' (from " + configuration.source(key)
+                        + ") is not allowed; expected paths that begin with a slash, separated by commas, such as"
+                        + " /mqtt");
             }
         }
         return listener.paths();
@@ -76,7 +76,7 @@ final class ListenerReader {
         for (String origin : configuration.get(key)) {
             if (!ORIGIN.matcher(origin).matches()) {
                 throw new ConfigurationException(key + ": '" + origin + "' (from " + configuration.source(key)
-                        + ") is not allowed; it takes origins as browsers send them, without a path, such as"
+                        + ") is not allowed; expected origins as browsers send them, without a path, such as"
                         + " https://app.example or http://localhost:3000");
             }
         }
@@ -92,7 +92,7 @@ final class ListenerReader {
         for (ListenerSettings listener : listeners) {
             if (anonymousByDefault && !isLoopback(configuration, listener)) {
                 throw new ConfigurationException(host(configuration, listener)
-                        + " is reachable from other machines, and nobody is asked for credentials; set "
+                        + " is reachable from other machines, but no authentication is configured; set "
                         + "auth.password-file, or auth.allow-anonymous=true to serve anonymous clients there, "
                         + "or listen on 127.0.0.1");
             }
@@ -114,7 +114,7 @@ final class ListenerReader {
             return true;
         } catch (UnknownHostException e) {
             throw new ConfigurationException(host(configuration, listener)
-                    + " cannot be resolved; it takes an address of this machine, or a name of one");
+                    + " cannot be resolved; expected an IP address or host name of this machine");
         }
     }
 }

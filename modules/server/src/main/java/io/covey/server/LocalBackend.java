@@ -38,7 +38,7 @@ final class LocalBackend implements Backend {
     private final boolean mayPause;
     private volatile @Nullable NodeStorage storage;
     private volatile @Nullable LocalBuckets buckets;
-    private volatile String startStep = "the disk is opened";
+    private volatile String startStep = "opening the data directory";
     private volatile @Nullable Vertx vertx;
     private volatile @Nullable Node node;
     private volatile long incarnation;
@@ -93,7 +93,7 @@ final class LocalBackend implements Backend {
         try {
             vertx.close().toCompletionStage().toCompletableFuture().get(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (Exception e) {
-            LOG.warn("Vert.x did not close in time: {}", e.toString());
+            LOG.warn("failed to close Vert.x; reason={}", e.toString());
         }
     }
 

@@ -1,7 +1,7 @@
 package io.covey.server;
 
-import io.covey.config.StorageKeys;
 import io.covey.config.Configuration;
+import io.covey.config.StorageKeys;
 import io.covey.config.TextFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -65,8 +65,8 @@ final class LocalToken {
         } catch (IOException failure) {
             LoggerFactory.getLogger(LocalToken.class)
                     .error(
-                            "cannot replace the local token file; path={} reason={}; covey commands need --credentials"
-                                    + " until the node restarts with a writable storage.directory",
+                            "cannot replace the local token file; path={} reason={}; covey commands need"
+                                    + " --credentials" + " until the node restarts with a writable storage.directory",
                             file.toAbsolutePath(),
                             TextFile.reason(failure));
         }

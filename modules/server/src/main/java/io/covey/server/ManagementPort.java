@@ -1,10 +1,10 @@
 package io.covey.server;
 
-import io.covey.config.ClusterKeys;
-import io.covey.config.ManagementKeys;
 import io.covey.auth.VerifiedPasswordCache;
+import io.covey.config.ClusterKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.config.ManagementKeys;
 import io.covey.management.BackupRoutes;
 import io.covey.management.BridgeStatus;
 import io.covey.management.ClientHistories;
@@ -105,7 +105,7 @@ final class ManagementPort {
                 .onSuccess(server -> {
                     port = server.port();
                     LOG.info(
-                            "management open; host={} port={} fromOtherMachines={}",
+                            "management port open; host={} port={} remoteAccess={}",
                             host,
                             server.port(),
                             management.open(opened));

@@ -1,10 +1,10 @@
 package io.covey.server;
 
-import io.covey.config.ManagementKeys;
 import io.covey.auth.ApiTokenFile;
 import io.covey.auth.PasswordFile;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.config.ManagementKeys;
 import io.covey.config.UnusableFileException;
 import io.covey.management.ManagementAccess;
 import io.covey.management.ManagementAccess.LocalTrust;
@@ -48,7 +48,7 @@ record ManagementSettings(
         if (!operators.isEmpty() && users.isEmpty()) {
             throw new ConfigurationException("management.operators: '" + configuration.text(ManagementKeys.OPERATORS)
                     + "' (from " + configuration.source(ManagementKeys.OPERATORS)
-                    + ") is not allowed without management.users-file, which has the users' passwords");
+                    + ") is not allowed without management.users-file, which defines the users");
         }
         boolean metricsOpen = configuration.get(ManagementKeys.METRICS_OPEN);
         Set<String> hosts = new HashSet<>(hostName());
@@ -107,7 +107,7 @@ record ManagementSettings(
                     "the management port",
                     certificate.files(),
                     certificate.expires(),
-                    "browsers and programs refuse it");
+                    "browsers and API clients reject it");
         }
     }
 
@@ -127,7 +127,7 @@ record ManagementSettings(
                 for (String operator : operators) {
                     if (!users.has(operator)) {
                         throw new ConfigurationException("management.operators: '" + operator + "' (from "
-                                + configuration.source(ManagementKeys.OPERATORS) + ") is no user of " + usersFile);
+                                + configuration.source(ManagementKeys.OPERATORS) + ") is not a user in " + usersFile);
                     }
                 }
             }

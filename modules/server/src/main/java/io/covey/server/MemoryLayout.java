@@ -38,13 +38,13 @@ record MemoryLayout(long allMib, long heapMib, long buffersMib, long storedMib) 
 
     /** Describes the budget for the log, with the setting that controls each part. */
     String sentence() {
-        String heap = heapMib + " MiB heap (COVEY_JAVA_OPTS=-Xmx), in it up to " + storedMib
+        String heap = heapMib + " MiB heap (COVEY_JAVA_OPTS=-Xmx), including up to " + storedMib
                 + " MiB of sessions and messages (mqtt.memory-limit); " + buffersMib
                 + " MiB network buffers (COVEY_JAVA_OPTS=-XX:MaxDirectMemorySize)";
         return allMib == 0
                 ? heap
                 : "of " + allMib + " MiB: " + heap + "; " + Math.max(0, rest())
-                        + " MiB left for the program itself and the system";
+                        + " MiB left for the JVM and the operating system";
     }
 
     private long rest() {
@@ -54,17 +54,19 @@ record MemoryLayout(long allMib, long heapMib, long buffersMib, long storedMib) 
     /** Returns a warning if the budget is unsafe, or else the empty string. */
     String warning() {
         if (allMib > 0 && allMib < TOO_LITTLE_MIB) {
-            return allMib + " MiB of memory are too little: under load the system may end this node at any time. "
-                    + ENOUGH_MIB + " MiB serve 1,000 clients";
+            return allMib + " MiB of memory is too little: the node may be OOM-killed under load; " + ENOUGH_MIB
+                    + " MiB is enough for 1,000 clients";
         }
         if (allMib > 0 && rest() < REST_MIB) {
-            return "heap and network buffers leave " + Math.max(0, rest()) + " of " + allMib + " MiB, and a node takes "
-                    + REST_MIB + " MiB and more beside them: the system may end it. Lower -Xmx or"
-                    + " -XX:MaxDirectMemorySize in COVEY_JAVA_OPTS, or give it more memory";
+            return "heap and network buffers leave " + Math.max(0, rest()) + " of " + allMib
+                    + " MiB, but the JVM needs at least "
+                    + REST_MIB + " MiB more and may be OOM-killed; lower -Xmx or"
+                    + " -XX:MaxDirectMemorySize in COVEY_JAVA_OPTS, or add memory";
         }
         if (storedMib > heapMib * 3 / 4) {
             return "mqtt.memory-limit lets sessions and messages take " + storedMib + " of " + heapMib
-                    + " MiB heap: the node may run out of memory before it refuses any. Half of the heap is safe";
+                    + " MiB heap: the node may run out of memory before it reaches the limit; set it to at"
+                    + " most half of the heap";
         }
         return "";
     }

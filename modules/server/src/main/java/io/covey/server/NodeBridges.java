@@ -1,6 +1,5 @@
 package io.covey.server;
 
-import io.covey.config.MqttKeys;
 import io.covey.bridge.BridgeChanges;
 import io.covey.bridge.BridgeEvents;
 import io.covey.bridge.BridgeSettings;
@@ -10,6 +9,7 @@ import io.covey.broker.Authenticator;
 import io.covey.broker.Node;
 import io.covey.bucket.Drop;
 import io.covey.config.Configuration;
+import io.covey.config.MqttKeys;
 import io.covey.control.EventLoop;
 import io.covey.management.BridgeStatus;
 import io.covey.observability.BridgeMetrics;
@@ -85,7 +85,7 @@ final class NodeBridges {
                         "bridge " + bridge.name(),
                         certificate.files(),
                         certificate.expires(),
-                        "the remote broker refuses it");
+                        "the remote broker rejects it");
             }
         }
     }
@@ -111,7 +111,8 @@ final class NodeBridges {
         }
         if (!waiting.isEmpty()) {
             LOG.warn(
-                    "accepting clients although bridge rules are not subscribed yet; bridges={}; messages for new rules"
+                    "accepting clients although bridge rules are not subscribed yet; bridges={}; messages"
+                            + " for new rules"
                             + " are not forwarded until the node that runs the bridge has this configuration",
                     waiting);
         }
@@ -131,7 +132,7 @@ final class NodeBridges {
         BridgeChanges changes = use(now);
         configuration = now;
         if (!changes.isEmpty()) {
-            LOG.info("bridges have changed; {}", changes);
+            LOG.info("bridge configuration changed; {}", changes);
         }
     }
 

@@ -101,13 +101,11 @@ final class NodeHealth implements Health {
                         "lease", leased, leased ? "held" : "not held: a majority of the members has not renewed it"),
                 new Condition("routes", serving, serving ? "caught up" : "not caught up with the other nodes"),
                 new Condition(
-                        "replicas",
-                        behind.isEmpty(),
-                        behind.isEmpty() ? "had their copies when this node joined" : behind),
+                        "replicas", behind.isEmpty(), behind.isEmpty() ? "were in sync when this node joined" : behind),
                 new Condition("listeners", listening, listening ? "open" : "not open"),
                 readinessProbe.condition(),
-                watched == null ? new Condition("clock", true, "not looked at yet") : watched.condition(),
-                opened == null ? new Condition("bridges", true, "not begun yet") : opened.condition());
+                watched == null ? new Condition("clock", true, "not checked yet") : watched.condition(),
+                opened == null ? new Condition("bridges", true, "not started yet") : opened.condition());
     }
 
     /**
@@ -116,8 +114,8 @@ final class NodeHealth implements Health {
      */
     private static String storage(@Nullable Node current) {
         return current != null && current.state().storageFull()
-                ? "all buckets are there; the disk of a node is full: messages of QoS 1 and 2 are refused"
-                : "all buckets are there";
+                ? "all buckets are available; a node's disk is full, so QoS 1 and 2 messages are rejected"
+                : "all buckets are available";
     }
 
     private Condition runningCondition() {

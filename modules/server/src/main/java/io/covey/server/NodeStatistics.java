@@ -1,7 +1,7 @@
 package io.covey.server;
 
-import io.covey.config.MqttKeys;
 import io.covey.broker.Node;
+import io.covey.config.MqttKeys;
 import io.covey.grid.RefusedMembers;
 import io.covey.local.BucketLoad;
 import io.covey.observability.BrokerMetrics;

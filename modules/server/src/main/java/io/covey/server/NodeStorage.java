@@ -1,10 +1,10 @@
 package io.covey.server;
 
-import io.covey.config.StorageKeys;
-import io.covey.config.ClusterKeys;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketStatistics;
 import io.covey.cluster.ClusterStorage;
+import io.covey.config.ClusterKeys;
+import io.covey.config.StorageKeys;
 import io.covey.local.ProcessClock;
 import io.covey.observability.BrokerMetrics;
 import io.covey.observability.StorageMetrics;
@@ -58,7 +58,7 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
         try {
             copies = directory.recover(settings.buckets(), this);
             beginTime();
-            startStep.accept("what was read from the disk is made sure to stay there");
+            startStep.accept("syncing the recovered data to disk");
             journal = directory.begin(storage, this);
         } catch (StorageException refused) {
             directory.close();
@@ -86,7 +86,7 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
         }
         LOG.info(
                 "data directory {}; path={} sessions={} queuedMessages={} retainedMessages={}",
-                directory.isNew() ? "made anew" : "found",
+                directory.isNew() ? "created" : "found",
                 path.toAbsolutePath().normalize(),
                 held.sessions().all(),
                 held.queues().messages(),
@@ -111,7 +111,7 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
                 directory.recordClockAhead(millis);
             }
         } catch (StorageException notNow) {
-            LOG.debug("how far the clock is ahead is not on the disk yet", notNow);
+            LOG.debug("cannot persist the clock offset; will retry", notNow);
         }
     }
 
@@ -148,11 +148,15 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
             if (copy.damage() != null && !salvages(settings)) {
                 journal.close();
                 throw new StorageException("storage.directory: partition " + copy.partition() + " is damaged: "
-                        + copy.damage() + " (" + directory.faults() + "); put the files back from a copy, or start once"
-                        + " with storage.recovery=salvage to go on with what can be proved");
+                        + copy.damage() + " (" + directory.faults()
+                        + "); restore the files from a backup, or start once with storage.recovery=salvage to"
+                        + " continue with the intact data");
             }
             if (copy.damage() != null) {
-                LOG.error("storage: partition {} is used although {}", copy.partition(), copy.damage());
+                LOG.error(
+                        "using a corrupt partition because storage.recovery=salvage; partition={} damage={}",
+                        copy.partition(),
+                        copy.damage());
             }
             if (copy.isSound() && bucket != null) {
                 journal.adopt(copy.partition(), bucket);
@@ -209,7 +213,7 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
 
     @Override
     public void recovering(long readBytes, long allBytes) {
-        startStep.accept("the disk is read: " + (readBytes >> 20) + " of " + (allBytes >> 20) + " MiB");
+        startStep.accept("reading the data directory: " + (readBytes >> 20) + " of " + (allBytes >> 20) + " MiB");
     }
 
     @Override
@@ -240,14 +244,12 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
 
     /** Returns why this node currently acknowledges nothing, or the empty string. Thread-safe. */
     String trouble() {
-        return renewing
-                ? "a sync of the disk has failed: nothing is acknowledged until all buckets are written anew"
-                : "";
+        return renewing ? "fsync failed: nothing is acknowledged until all buckets are rewritten" : "";
     }
 
     @Override
     public void unusable(String why) {
-        LOG.error("the node ends: {}", why);
+        LOG.error("the disk is unusable, halting the node; reason={}", why);
         Runtime.getRuntime().halt(DISK_FAILED);
     }
 

@@ -1,11 +1,11 @@
 package io.covey.server;
 
 import io.covey.config.ClusterKeys;
-import io.covey.config.ManagementKeys;
-import io.covey.config.ListenerKeys;
-import io.covey.config.Key;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.config.Key;
+import io.covey.config.ListenerKeys;
+import io.covey.config.ManagementKeys;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -44,7 +44,7 @@ final class PortConflicts {
                 if (later.collidesWith(earlier)) {
                     throw new ConfigurationException(later.key() + ": '" + later.port() + "' (from "
                             + configuration.source(later.key()) + ") is not allowed; " + earlier.key()
-                            + " has that port already, it takes another one");
+                            + " already uses that port");
                 }
             }
         }

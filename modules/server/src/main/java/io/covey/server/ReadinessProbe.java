@@ -105,19 +105,19 @@ final class ReadinessProbe {
         silentNanos = 0;
         if (told) {
             told = false;
-            LOG.info("clients are answered again");
+            LOG.info("the readiness probe succeeds again");
         }
     }
 
     private void logSilence() {
         if (!told && silentSeconds() >= PATIENCE_SECONDS) {
             told = true;
-            LOG.error("clients are not answered, so this node is not ready: {}", silence());
+            LOG.error("the readiness probe failed, marking the node not ready: {}", silence());
         }
     }
 
     private String silence() {
-        return "nothing was answered for " + (long) silentSeconds() + " s, last " + waitsFor();
+        return "no response for " + (long) silentSeconds() + " s; pending: " + waitsFor();
     }
 
     private String waitsFor() {
@@ -138,8 +138,8 @@ final class ReadinessProbe {
     synchronized Health.Condition condition() {
         boolean met = answered && silentSeconds() < PATIENCE_SECONDS;
         String detail = node == null
-                ? "not asked while the node does not serve"
-                : silentNanos > 0 ? silence() : "a CONNECT and a PUBLISH of the node itself are answered";
+                ? "not probed while the node is not serving"
+                : silentNanos > 0 ? silence() : "the node responds to its own CONNECT and PUBLISH";
         return new Health.Condition("answers", met, detail);
     }
 }

@@ -1,14 +1,14 @@
 package io.covey.server;
 
-import io.covey.config.AccessKeys;
-import io.covey.config.AuthKeys;
-import io.covey.config.NodeKeys;
-import io.covey.config.Key;
 import ch.qos.logback.classic.Level;
 import io.covey.auth.PasswordFile;
 import io.covey.auth.PasswordFileException;
+import io.covey.config.AccessKeys;
+import io.covey.config.AuthKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.config.Key;
+import io.covey.config.NodeKeys;
 import io.covey.management.RunningSettings;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -102,7 +102,7 @@ final class Reload implements Runnable, RunningSettings {
             apply(now, !now.get(AccessKeys.FILE).isEmpty());
             List<String> later = restartRequired(now);
             if (!later.isEmpty()) {
-                LOG.warn("changed, in force after the next start: {}", String.join(", ", later));
+                LOG.warn("changed settings require a restart; keys={}", String.join(", ", later));
             }
             target.checkUsers();
             return later;
@@ -167,19 +167,20 @@ final class Reload implements Runnable, RunningSettings {
         Configuration now = source.apply(all);
         for (String key : values.keySet()) {
             if (!Configuration.isChangeable(key)) {
-                throw new ConfigurationException(key + ": a running node takes no change of this key; write it into the"
-                        + " configuration file and restart the node");
+                throw new ConfigurationException(
+                        key + ": this key cannot be changed at runtime; set it in the configuration file and restart"
+                                + " the node");
             }
         }
         apply(now, false);
         changes = all;
-        LOG.info("changed until the next start: {}", String.join(", ", values.keySet()));
+        LOG.info("runtime override, lost on restart: {}", String.join(", ", values.keySet()));
     }
 
     private Path passwordFile() {
         if (passwordFile.isEmpty()) {
-            throw new ConfigurationException(
-                    AuthKeys.PASSWORD_FILE + " names no file, so this node has no users; `covey passwd FILE USER` makes one");
+            throw new ConfigurationException(AuthKeys.PASSWORD_FILE
+                    + " is not set, so this node has no users; create the file with `covey passwd FILE USER`");
         }
         return Path.of(passwordFile);
     }

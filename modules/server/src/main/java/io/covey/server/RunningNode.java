@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /** Forwards management and metrics requests to the current incarnation of the node. Thread-safe. */
 final class RunningNode implements Sessions, RunningBroker, TraceSource {
-    private static final String NOT_SERVING = "this node does not serve at the moment";
+    private static final String NOT_SERVING = "this node is currently not serving";
     private static final Logger LOG = LoggerFactory.getLogger(RunningNode.class);
 
     private final int minimumMembers;
@@ -174,7 +174,7 @@ final class RunningNode implements Sessions, RunningBroker, TraceSource {
             answer.unavailable(NOT_SERVING);
         } else {
             LOG.info(
-                    "an operator ends sessions; clientIds={} absentMillisMin={}",
+                    "deleting sessions on operator request; clientIds={} minOfflineMillis={}",
                     selection.clientIds(),
                     selection.absentMillisMin());
             current.endSessions(selection, answer);

@@ -1,8 +1,10 @@
 package io.covey.server;
 
-import io.covey.config.ClusterKeys;
-import io.covey.config.ListenerKeys;
+import io.covey.access.AccessRules;
 import io.covey.broker.Node;
+import io.covey.config.ClusterKeys;
+import io.covey.config.Configuration;
+import io.covey.config.ListenerKeys;
 import io.covey.control.EventLoop;
 import io.covey.local.BucketLoad;
 import io.covey.observability.BrokerMetrics;
@@ -10,12 +12,10 @@ import io.covey.observability.BuildInfo;
 import io.covey.wire.ConnectionAcceptor;
 import io.covey.wire.ListenerSettings;
 import java.util.ArrayList;
-import io.covey.access.AccessRules;
-import io.covey.config.Configuration;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,49 +32,53 @@ public final class ServerProcess {
     private final SystemdNotifier notice = new SystemdNotifier(System.getenv());
 
     /**
- * Creates the node without starting it.
- *
- * @throws io.covey.config.ConfigurationException if the configuration is invalid
- */
-public ServerProcess(Configuration configuration) {
-this.settings = ServerSettings.of(configuration);
+     * Creates the node without starting it.
+     *
+     * @throws io.covey.config.ConfigurationException if the configuration is invalid
+     */
+    public ServerProcess(Configuration configuration) {
+        this.settings = ServerSettings.of(configuration);
         this.server = new CoveyServer(settings, new OwnProcess());
     }
 
     /**
- * Validates a configuration and the files it names, without starting a node.
- *
- * @throws io.covey.config.ConfigurationException for the first error
- */
-public static void check(Configuration configuration) {
-ServerSettings settings = ServerSettings.of(configuration);
-settings.auth().check();
-settings.management().check(configuration);
-AccessRules.check(configuration);
-}
+     * Validates a configuration and the files it names, without starting a node.
+     *
+     * @throws io.covey.config.ConfigurationException for the first error
+     */
+    public static void check(Configuration configuration) {
+        ServerSettings settings = ServerSettings.of(configuration);
+        settings.auth().check();
+        settings.management().check(configuration);
+        AccessRules.check(configuration);
+    }
 
-/**
- * Enables hot reload and runtime overrides, and applies the configured log level. Call it before {@link #run}.
- *
- * @param source loads the configuration again, with the given overrides on top
- * @return the handler for SIGHUP
- */
-public Runnable enableReload(Function<Map<String, String>, Configuration> source) {
-Reload reload = new Reload(source, server, settings.configuration());
-server.changeBy(reload);
-return reload;
-}
+    /**
+     * Enables hot reload and runtime overrides, and applies the configured log level. Call it before {@link #run}.
+     *
+     * @param source loads the configuration again, with the given overrides on top
+     * @return the handler for SIGHUP
+     */
+    public Runnable enableReload(Function<Map<String, String>, Configuration> source) {
+        Reload reload = new Reload(source, server, settings.configuration());
+        server.changeBy(reload);
+        return reload;
+    }
 
-/** Returns whether the node has been ready for clients at least once. */
-public boolean hasStarted() { return server.health().hasStarted(); }
+    /** Returns whether the node has been ready for clients at least once. */
+    public boolean hasStarted() {
+        return server.health().hasStarted();
+    }
 
-/** Stops the node and waits for it, without exiting the process. */
-public void stop() { server.stop(); }
+    /** Stops the node and waits for it, without exiting the process. */
+    public void stop() {
+        server.stop();
+    }
 
     /** Runs the node until {@link #shutDown}. Throws if the node fails to start or cannot continue. */
     public void run() {
         LOG.info(
-                "starting; version={} commit={} node={} pid={} java={} processors={} heapMaxMiB={}",
+                "starting; version={} commit={} node={} pid={} java={} cpus={} heapMaxMiB={}",
                 BuildInfo.running().version(),
                 BuildInfo.running().commit(),
                 settings.nodeName(),
@@ -96,7 +100,7 @@ public void stop() { server.stop(); }
      * drain.
      */
     public void stopBecause(String cause) {
-        LOG.info("told to stop by {}", cause);
+        LOG.info("received {}, shutting down", cause);
         int drainSeconds = settings.configuration().seconds(ClusterKeys.DRAIN_ON_STOP);
         if (!toldToStop.getAndSet(true) && drainSeconds > 0 && server.health().isLeased()) {
             notice.drains(drainSeconds);
@@ -126,7 +130,7 @@ public void stop() { server.stop(); }
             return settings.cluster() == null
                     ? new LocalBackend(
                             settings, load, metrics, LocalBackend.emptyBuckets(settings), false, (reason, cause) -> {
-                                LOG.error("the node halts: {}", reason, cause);
+                                LOG.error("fatal error, halting the node; reason={}", reason, cause);
                                 Runtime.getRuntime().halt(HALTED);
                             })
                     : new ClusterBackend(settings, settings.cluster(), load, metrics);
@@ -144,7 +148,7 @@ public void stop() { server.stop(); }
 
         @Override
         public void waitsForOthers() {
-            notice.ready("waits for other nodes");
+            notice.ready("waiting for other nodes");
         }
 
         @Override
@@ -169,7 +173,7 @@ public void stop() { server.stop(); }
                         + " management=" + management + " after " + millis + " ms");
             }
             LOG.info("ready; node={} afterMillis={}", settings.nodeName(), millis);
-            notice.ready("serves clients");
+            notice.ready("serving clients");
         }
 
         @Override

@@ -1,10 +1,5 @@
 package io.covey.server;
 
-import io.covey.config.MqttKeys;
-import io.covey.config.StorageKeys;
-import io.covey.config.ClusterKeys;
-import io.covey.config.NodeKeys;
-import io.covey.config.Key;
 import io.covey.auth.AuthSettings;
 import io.covey.bridge.BridgeSettings;
 import io.covey.broker.NodeSettings;
@@ -12,8 +7,13 @@ import io.covey.bucket.BucketLimits;
 import io.covey.bucket.OfflineDropCounts;
 import io.covey.bucket.QueueOverflow;
 import io.covey.cluster.ClusterSettings;
+import io.covey.config.ClusterKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.config.Key;
+import io.covey.config.MqttKeys;
+import io.covey.config.NodeKeys;
+import io.covey.config.StorageKeys;
 import io.covey.connection.SessionSettings;
 import io.covey.local.BucketLoad;
 import io.covey.storage.Durability;
@@ -111,8 +111,9 @@ record ServerSettings(
         }
         if (configuration.get(StorageKeys.DIRECTORY).isEmpty()) {
             // An empty path would silently mean the working directory.
-            throw new ConfigurationException("storage.directory: '' (from " + configuration.source(StorageKeys.DIRECTORY)
-                    + ") is not allowed; it takes the path of a directory");
+            throw new ConfigurationException(
+                    "storage.directory: '' (from " + configuration.source(StorageKeys.DIRECTORY)
+                            + ") is not allowed; expected the path of a directory");
         }
         StorageSettings defaults = StorageSettings.of(durability);
         return new StorageSettings(
@@ -146,7 +147,8 @@ record ServerSettings(
 
     /** Returns the most commonly reached limits as key=value pairs, for the startup log. */
     String limits() {
-        return Stream.<Key<?>>of(MqttKeys.CONNECTIONS,
+        return Stream.<Key<?>>of(
+                        MqttKeys.CONNECTIONS,
                         MqttKeys.MAX_PACKET_SIZE,
                         MqttKeys.QUEUE_MESSAGES,
                         MqttKeys.QUEUE_BYTES,

@@ -40,7 +40,9 @@ final class ShutdownDrain {
             }
             if (!waits) {
                 LOG.info(
-                        "the node serves on until others are back; missing={} secondsMax={}", progress.missing(), left);
+                        "delaying the drain until other nodes return; missingNodes={} timeoutSeconds={}",
+                        progress.missing(),
+                        left);
                 waits = true;
             }
             TimeUnit.MILLISECONDS.sleep(AGAIN_MILLIS);

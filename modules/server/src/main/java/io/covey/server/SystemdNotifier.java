@@ -41,7 +41,7 @@ final class SystemdNotifier {
     /** Extends systemd's stop timeout by the drain timeout, which the unit file does not know. */
     void drains(int secondsMax) {
         long micros = TimeUnit.SECONDS.toMicros((long) secondsMax + STOP_SECONDS);
-        tell("--status=hands its sessions over before it stops", "EXTEND_TIMEOUT_USEC=" + micros);
+        tell("--status=draining before shutdown", "EXTEND_TIMEOUT_USEC=" + micros);
     }
 
     private void tell(String... words) {
@@ -53,7 +53,7 @@ final class SystemdNotifier {
         try {
             new ProcessBuilder(command).inheritIO().start();
         } catch (IOException missing) {
-            LOG.warn("systemd waits in vain for a notice of this node: {}", missing.getMessage());
+            LOG.warn("cannot notify systemd; reason={}; check that systemd-notify is installed", missing.getMessage());
         }
     }
 }

@@ -144,7 +144,7 @@ class AnswersTest {
         pass(10);
         assertThat(readinessProbe.condition().met()).isFalse();
         assertThat(readinessProbe.condition().detail())
-                .containsPattern("nothing was answered for 3\\d s, last a CONNECT at event loop \\d for partition \\d");
+                .containsPattern("no response for 3\\d s; pending: a CONNECT at event loop \\d for partition \\d");
         assertThat(readinessProbe.silentSeconds()).isGreaterThanOrEqualTo(ReadinessProbe.PATIENCE_SECONDS);
         pass(100);
         assertThat(told.list).as("said once").hasSize(1);

@@ -27,10 +27,10 @@ class ClusterReaderTest {
     void whatTheOtherNodesHaveToKnowIsNotLeftOpen() {
         for (String key : List.of("cluster.port", "cluster.event-bus-port")) {
             assertThatThrownBy(() -> settings(List.of(CLUSTER.get(0), CLUSTER.get(1), key + "=0")))
-                    .hasMessage(key + ": '0' (from --set) is not allowed in a cluster; it takes 1 to 65535");
+                    .hasMessage(key + ": '0' (from --set) is not allowed in a cluster; expected 1 to 65535");
         }
         assertThatThrownBy(() -> settings(List.of(CLUSTER.get(0), CLUSTER.get(1), "cluster.name=")))
-                .hasMessage("cluster.name: '' (from --set) is not allowed in a cluster; it takes a name");
+                .hasMessage("cluster.name: '' (from --set) is not allowed in a cluster; expected a name");
     }
 
     @Test
@@ -45,8 +45,9 @@ class ClusterReaderTest {
         for (String member : List.of("a:b:c", "a:99999", "a:0", "a:", ":5701", "a b", "http://a:5701", "::1")) {
             assertThatThrownBy(() -> settings(List.of("cluster.enabled=true", "cluster.members=x:1," + member)))
                     .isInstanceOf(ConfigurationException.class)
-                    .hasMessage("cluster.members: '" + member + "' (from --set) is not allowed; "
-                            + "it takes host:port of each node, an IPv6 address as [address]:port");
+                    .hasMessage(
+                            "cluster.members: '" + member
+                                    + "' (from --set) is not allowed; expected host:port of each node, an IPv6 address as [address]:port");
         }
         assertThatThrownBy(() -> settings(List.of("cluster.enabled=true", "cluster.members=a:1,b:1,a:1")))
                 .hasMessageStartingWith("cluster.members: 'a:1' (from --set) is not allowed twice");

@@ -36,7 +36,7 @@ class ExpiryLogTest {
         told.list.clear();
         now = EXPIRES.minus(beforeTheEnd);
         for (int i = 0; i < 3; i++) {
-            log.look("bridge plant", "plant.pem", expires, "the remote broker refuses it");
+            log.look("bridge plant", "plant.pem", expires, "the remote broker rejects it");
         }
         return told.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
     }
@@ -45,11 +45,12 @@ class ExpiryLogTest {
     void eachCertificateIsWarnedOfOnceBeforeItExpiresAndOnceAfter() {
         assertThat(toldAt(Duration.ofDays(15), EXPIRES)).isEmpty();
         assertThat(toldAt(Duration.ofDays(13), EXPIRES))
-                .containsExactly("the certificate of bridge plant expires soon; files=plant.pem expires=" + EXPIRES);
+                .containsExactly("the certificate of bridge plant expires soon; files=plant.pem expires=" + EXPIRES
+                        + "; renew it");
         assertThat(toldAt(Duration.ofDays(1), EXPIRES)).isEmpty();
         assertThat(toldAt(Duration.ZERO, EXPIRES))
-                .containsExactly("the certificate of bridge plant has expired: the remote broker refuses it;"
-                        + " files=plant.pem expires=" + EXPIRES);
+                .containsExactly("the certificate of bridge plant has expired: the remote broker rejects it;"
+                        + " files=plant.pem expires=" + EXPIRES + "; renew it");
     }
 
     @Test

@@ -105,7 +105,7 @@ class ListenerCertificatesTest {
 
         assertThatThrownBy(() -> settings(alone))
                 .hasMessageStartingWith("listeners.tcp.certificates: ")
-                .hasMessageContaining("no certificate and private key belong together in");
+                .hasMessageContaining("no matching certificate and private key in");
         assertThatThrownBy(() -> settings(unasked))
                 .hasMessageStartingWith("listeners.tcp.crl-file: ")
                 .hasMessageContaining("is not allowed without listeners.tcp.client-ca-file");
@@ -123,7 +123,7 @@ class ListenerCertificatesTest {
                 .hasMessageContaining("no private key");
         assertThatThrownBy(() -> settings(List.of("listeners.tcp.type=tls", certificate, key)))
                 .hasMessageStartingWith("listeners.tcp.key-file: ")
-                .hasMessageContaining("takes a password");
+                .hasMessageContaining("a password is required");
         assertThatThrownBy(() -> settings(List.of(certificate)))
                 .as("who names a certificate does not get a listener without TLS")
                 .hasMessageContaining("is not allowed while listeners.tcp.type is tcp");

@@ -36,7 +36,7 @@ class ListenerReaderTest {
                         "listeners.tcp.proxy-addresses: missing while listeners.tcp.proxy-protocol is true (from --set)");
         assertThatThrownBy(() -> settings(List.of(on, "listeners.tcp.proxy-addresses=balancer")))
                 .hasMessageStartingWith(
-                        "listeners.tcp.proxy-addresses: 'balancer' (from --set) is not allowed; it takes addresses");
+                        "listeners.tcp.proxy-addresses: 'balancer' (from --set) is not allowed; expected addresses");
     }
 
     @Test
@@ -77,7 +77,7 @@ class ListenerReaderTest {
     void aPathThatNobodyCanAskForIsNamed() {
         for (String path : List.of("mqtt", "/a b", "/a?b", "")) {
             assertThatThrownBy(() -> settings(List.of("listeners.tcp.paths=" + path)))
-                    .hasMessage("listeners.tcp.paths: '" + path + "' (from --set) is not allowed; it takes paths that"
+                    .hasMessage("listeners.tcp.paths: '" + path + "' (from --set) is not allowed; expected paths that"
                             + " begin with a slash, separated by commas, such as /mqtt");
         }
     }
@@ -108,7 +108,7 @@ class ListenerReaderTest {
     @Test
     void aNodeThatListensToNobodyIsAMistake() {
         assertThatThrownBy(() -> settings(List.of("listeners.tcp.enabled=no")))
-                .hasMessageStartingWith("listeners: all are turned off (listeners.tcp.enabled is false, from --set)");
+                .hasMessageStartingWith("listeners: all are disabled (listeners.tcp.enabled is false, from --set)");
     }
 
     @Test
@@ -116,6 +116,6 @@ class ListenerReaderTest {
         assertThatThrownBy(() -> settings(List.of("listeners.tcp.host=no-such-host.invalid")))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageStartingWith(
-                        "listeners.tcp.host: 'no-such-host.invalid' (from --set) cannot be resolved; it takes");
+                        "listeners.tcp.host: 'no-such-host.invalid' (from --set) cannot be resolved; expected");
     }
 }

@@ -15,7 +15,12 @@ class ManagementCertificateTest {
         Path store = directory.resolve("covey.p12");
         TestKeyStore.make(store, "localhost", 90);
         ManagementSettings settings = ManagementSettings.of(ConfigurationLoader.load(
-                Map.of("management.certificate-file", store.toString(), "management.key-password", TestKeyStore.PASSWORD), "test"));
+                Map.of(
+                        "management.certificate-file",
+                        store.toString(),
+                        "management.key-password",
+                        TestKeyStore.PASSWORD),
+                "test"));
         BrokerMetrics metrics = new BrokerMetrics();
 
         settings.show(metrics);

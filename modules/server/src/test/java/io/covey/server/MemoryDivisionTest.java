@@ -11,9 +11,9 @@ class MemoryDivisionTest {
 
         assertThat(division.sentence())
                 .isEqualTo(
-                        "of 256 MiB: 107 MiB heap (COVEY_JAVA_OPTS=-Xmx), in it up to 53 MiB of sessions and messages"
+                        "of 256 MiB: 107 MiB heap (COVEY_JAVA_OPTS=-Xmx), including up to 53 MiB of sessions and messages"
                                 + " (mqtt.memory-limit); 25 MiB network buffers (COVEY_JAVA_OPTS=-XX:MaxDirectMemorySize);"
-                                + " 124 MiB left for the program itself and the system");
+                                + " 124 MiB left for the JVM and the operating system");
         assertThat(division.warning()).isEmpty();
     }
 
@@ -28,8 +28,8 @@ class MemoryDivisionTest {
     @Test
     void tooLittleMemoryIsToldWithWhatIsEnough() {
         assertThat(new MemoryLayout(128, 50, 16, 25).warning())
-                .startsWith("128 MiB of memory are too little")
-                .contains("256 MiB serve 1,000 clients");
+                .startsWith("128 MiB of memory is too little")
+                .contains("256 MiB is enough for 1,000 clients");
     }
 
     @Test

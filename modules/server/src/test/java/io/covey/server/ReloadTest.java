@@ -127,7 +127,7 @@ class ReloadTest {
         Reload reload = changing(node);
 
         assertThatThrownBy(() -> reload.change(Map.of("log.level", "debug", "cluster.name", "x")))
-                .hasMessageContaining("cluster.name: a running node takes no change of this key");
+                .hasMessageContaining("cluster.name: this key cannot be changed at runtime");
         assertThatThrownBy(() -> reload.change(Map.of("log.levl", "debug")))
                 .hasMessageContaining("the nearest known key is 'log.level'");
         assertThatThrownBy(() -> reload.change(Map.of("log.level", "debug", "access.rules", "mistake")))

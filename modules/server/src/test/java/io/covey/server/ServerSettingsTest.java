@@ -1,6 +1,5 @@
 package io.covey.server;
 
-import io.covey.config.MqttKeys;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +8,7 @@ import io.covey.bucket.QueueOverflow;
 import io.covey.cluster.ClusterSettings;
 import io.covey.config.ConfigurationException;
 import io.covey.config.ConfigurationLoader;
+import io.covey.config.MqttKeys;
 import io.covey.connection.ClientIdPatterns;
 import io.covey.connection.SessionSettings;
 import io.covey.management.ManagementAccess.LocalTrust;
@@ -18,11 +18,9 @@ import io.covey.wire.ClientLimits;
 import io.covey.wire.ListenerSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -38,7 +36,6 @@ class ServerSettingsTest {
             return key;
         }
     }
-
 
     private static final List<String> CLUSTER =
             List.of("cluster.enabled=true", "cluster.members=127.0.0.1:5701,127.0.0.1:5711,127.0.0.1:5721");
@@ -286,7 +283,7 @@ class ServerSettingsTest {
                         .bridges())
                 .hasSize(1);
         assertThatThrownBy(() -> settings(List.of("bridges.plant.address=far", "bridges.plant.topics=a sideways")))
-                .hasMessageContaining("is not allowed; it takes out, in or both");
+                .hasMessageContaining("is not allowed; expected out, in or both");
     }
 
     /** For each value that the table of keys allows, all parts accept their settings, or the operator gets one line about the mistake. */
@@ -315,7 +312,7 @@ class ServerSettingsTest {
     @Test
     void filesAreNotPutWhereverTheProcessWasStarted() {
         assertThatThrownBy(() -> settings(List.of("storage.directory=")))
-                .hasMessage("storage.directory: '' (from --set) is not allowed; it takes the path of a directory");
+                .hasMessage("storage.directory: '' (from --set) is not allowed; expected the path of a directory");
         assertThat(settings(List.of("storage.directory=", "storage.durability=memory"))
                         .storage())
                 .isNull();

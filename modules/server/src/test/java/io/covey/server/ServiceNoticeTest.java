@@ -40,7 +40,7 @@ class ServiceNoticeTest {
 
     @Test
     void withoutAServiceManagerNothingIsStarted() {
-        new SystemdNotifier(Map.of(), directory.resolve("missing").toString()).ready("serves clients");
+        new SystemdNotifier(Map.of(), directory.resolve("missing").toString()).ready("serving clients");
 
         assertThat(told).doesNotExist();
     }

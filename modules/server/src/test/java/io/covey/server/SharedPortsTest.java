@@ -19,7 +19,7 @@ class SharedPortsTest {
     void aPortThatIsGivenTwiceIsNamedWithBothKeys() {
         assertThatThrownBy(() -> settings(List.of("listeners.ws.type=websocket", "listeners.ws.port=1883")))
                 .hasMessage("listeners.ws.port: '1883' (from --set) is not allowed; "
-                        + "listeners.tcp.port has that port already, it takes another one");
+                        + "listeners.tcp.port already uses that port");
         assertThatThrownBy(() -> settings(List.of("management.port=1883")))
                 .hasMessageContaining("management.port: '1883'");
         assertThatThrownBy(() -> settings(List.of(CLUSTER.get(0), CLUSTER.get(1), "cluster.port=5702")))

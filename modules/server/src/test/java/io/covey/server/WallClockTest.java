@@ -47,7 +47,7 @@ class WallClockTest {
     void aClockThatIsSetIsToldOnceWithItsOffsetAndWhatToDo() {
         pass(10);
         assertThat(told.list).isEmpty();
-        assertThat(clock.condition().detail()).isEqualTo("right");
+        assertThat(clock.condition().detail()).isEqualTo("in sync");
 
         off = -HOUR;
         pass(3_000);
@@ -62,7 +62,7 @@ class WallClockTest {
         off = 0;
         pass(10);
         assertThat(told.list).hasSize(2);
-        assertThat(told.list.get(1).getFormattedMessage()).contains("right again");
+        assertThat(told.list.get(1).getFormattedMessage()).contains("in sync with the cluster clock again");
     }
 
     @Test

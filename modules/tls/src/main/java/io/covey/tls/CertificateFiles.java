@@ -45,7 +45,7 @@ public record CertificateFiles(Path certificate, @Nullable Path key, String pass
         if (!alone.isEmpty()) {
             throw new CertificateException(
                     false,
-                    "no certificate and private key belong together in "
+                    "no matching certificate and private key in "
                             + alone.stream().map(Path::toString).collect(Collectors.joining(", ")));
         }
         return pairs;

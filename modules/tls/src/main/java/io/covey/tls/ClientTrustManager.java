@@ -126,23 +126,23 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
      * active. Blocks on disk I/O.
      */
     public synchronized void refresh() {
-        refresh(file, "the authorities that were read before stay in use", bytes -> {
+        refresh(file, "keeping the previous CA certificates", bytes -> {
             if (!Arrays.equals(bytes, read)) {
                 read = bytes;
                 replaceAnchors(TrustAnchors.read(file, bytes, clock));
                 revision.incrementAndGet();
-                LOG.info("new authorities for the certificates of clients; file={}", file);
+                LOG.info("reloaded the client CA certificates; file={}", file);
             }
         });
         warnOfExpiredAnchors();
         Path of = listsFile;
         if (of != null) {
-            refresh(of, "the revocation lists that were read before stay in use", bytes -> {
+            refresh(of, "keeping the previous revocation lists", bytes -> {
                 if (!Arrays.equals(bytes, readLists)) {
                     readLists = bytes;
                     lists = RevocationLists.read(of, bytes, clock);
                     revision.incrementAndGet();
-                    LOG.info("new revocation lists; file={} expire={}", of, listsExpire());
+                    LOG.info("reloaded the revocation lists; file={} expires={}", of, listsExpire());
                 }
             });
             warnOfOldLists();
@@ -162,7 +162,8 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
         if (count > expiredAnchors) {
             revision.incrementAndGet(); // their clients must not resume TLS sessions either
             LOG.warn(
-                    "CA or pinned certificates have expired, and their clients are rejected; file={} expired={} total={}; renew or remove them",
+                    "CA or pinned certificates have expired, and their clients are rejected; file={}"
+                            + " expired={} total={}; renew or remove them",
                     file,
                     count,
                     trusted.certificates().size());
@@ -182,7 +183,7 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
         } catch (CertificateException mistake) {
             String message = String.valueOf(mistake.getMessage());
             if (!message.equals(told.put(from, message))) {
-                LOG.warn("{}: {}; {}", from, message, otherwise);
+                LOG.warn("reload failed, {}; file={} reason={}", otherwise, from, message);
             }
         }
     }
@@ -195,7 +196,8 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
             revision.incrementAndGet();
             if (old) {
                 LOG.warn(
-                        "a revocation list in {} has expired at {}: clients of its authority are refused until the file has a newer one",
+                        "a revocation list has expired, refusing the clients of its CA; file={} expired={};"
+                                + " install a newer list",
                         listsFile,
                         expire);
             }
@@ -233,19 +235,19 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, @Nullable SSLEngine engine)
             throws java.security.cert.CertificateException {
-        throw new java.security.cert.CertificateException("these authorities are for clients");
+        throw new java.security.cert.CertificateException("this trust manager verifies only clients");
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, @Nullable Socket socket)
             throws java.security.cert.CertificateException {
-        throw new java.security.cert.CertificateException("these authorities are for clients");
+        throw new java.security.cert.CertificateException("this trust manager verifies only clients");
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType)
             throws java.security.cert.CertificateException {
-        throw new java.security.cert.CertificateException("these authorities are for clients");
+        throw new java.security.cert.CertificateException("this trust manager verifies only clients");
     }
 
     @Override

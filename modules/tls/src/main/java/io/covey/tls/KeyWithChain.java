@@ -28,7 +28,7 @@ record KeyWithChain(PrivateKey key, List<X509Certificate> chain) {
             }
         }
         if (own == null) {
-            throw new CertificateException(true, "the private key belongs to none of the certificates");
+            throw new CertificateException(true, "the private key matches none of the certificates");
         }
         List<X509Certificate> chain = new ArrayList<>();
         X509Certificate next = own;

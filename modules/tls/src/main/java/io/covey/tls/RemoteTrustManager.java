@@ -40,10 +40,13 @@ public final class RemoteTrustManager extends X509ExtendedTrustManager {
             bytes = CertificateReader.bytes(file, false);
             if (!Arrays.equals(bytes, read)) {
                 trusted = TrustAnchors.read(file, bytes, Clock.systemUTC());
-                LOG.info("new authorities for the certificates of servers; file={}", file);
+                LOG.info("reloaded the server CA certificates; file={}", file);
             }
         } catch (CertificateException mistake) {
-            LOG.warn("{}: {}; the authorities that were read before stay in use", file, mistake.getMessage());
+            LOG.warn(
+                    "reload failed, keeping the previous CA certificates; file={} reason={}",
+                    file,
+                    mistake.getMessage());
         }
         read = bytes; // also for an invalid file, so that the error is logged only once
     }
@@ -69,19 +72,19 @@ public final class RemoteTrustManager extends X509ExtendedTrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, @Nullable SSLEngine engine)
             throws java.security.cert.CertificateException {
-        throw new java.security.cert.CertificateException("these authorities are for servers");
+        throw new java.security.cert.CertificateException("this trust manager verifies only servers");
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, @Nullable Socket socket)
             throws java.security.cert.CertificateException {
-        throw new java.security.cert.CertificateException("these authorities are for servers");
+        throw new java.security.cert.CertificateException("this trust manager verifies only servers");
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType)
             throws java.security.cert.CertificateException {
-        throw new java.security.cert.CertificateException("these authorities are for servers");
+        throw new java.security.cert.CertificateException("this trust manager verifies only servers");
     }
 
     @Override

@@ -85,16 +85,17 @@ final class RevocationLists {
             }
             if (lists.isEmpty()) {
                 throw new CertificateException(
-                        false, "it has no revocation list; it takes PEM text with BEGIN X509 CRL, or DER");
+                        false, "it has no revocation list; expected PEM text with BEGIN X509 CRL, or DER");
             }
             for (X509CRL list : lists) {
                 if (list.getExtensionValue(DELTA) != null) {
-                    throw new CertificateException(false, "it has a delta list; it takes complete ones");
+                    throw new CertificateException(
+                            false, "it contains a delta CRL; expected complete revocation lists");
                 }
             }
             return new RevocationLists(lists, clock);
         } catch (IOException | CRLException | java.security.cert.CertificateException unreadable) {
-            throw new CertificateException(false, "it has something that cannot be read: " + unreadable.getMessage());
+            throw new CertificateException(false, "it cannot be parsed: " + unreadable.getMessage());
         }
     }
 
@@ -120,12 +121,12 @@ final class RevocationLists {
             X500Principal issuer = chain[i].getIssuerX500Principal();
             Signed list = listOf(issuer, i + 1 < chain.length ? chain[i + 1] : null, authorities);
             if (list == null && i == 0) {
-                throw new java.security.cert.CertificateException("no revocation list of " + issuer + " is there");
+                throw new java.security.cert.CertificateException("no revocation list found for " + issuer);
             } else if (list != null) {
                 Date next = list.list.getNextUpdate();
                 if (next != null && next.toInstant().isBefore(clock.instant())) {
                     throw new java.security.cert.CertificateException(
-                            "the revocation list of " + issuer + " has expired at " + next.toInstant());
+                            "the revocation list of " + issuer + " expired at " + next.toInstant());
                 }
                 if (list.list.isRevoked(chain[i])) {
                     throw new java.security.cert.CertificateException("certificate revoked");

@@ -68,7 +68,7 @@ public final class ServerCertificate extends X509ExtendedKeyManager {
         first.read(files.certificate(), certificate);
         if (first.certificates().isEmpty()) {
             throw new CertificateException(
-                    false, "it has no certificate; it takes PEM text with BEGIN CERTIFICATE, or PKCS#12");
+                    false, "it has no certificate; expected PEM text with BEGIN CERTIFICATE, or PKCS#12");
         }
         Path keyFile = files.key();
         PrivateKey found = first.key();
@@ -80,8 +80,8 @@ public final class ServerCertificate extends X509ExtendedKeyManager {
         if (found == null) {
             throw new CertificateException(
                     keyFile != null,
-                    "it has no private key; it takes PEM text with BEGIN PRIVATE KEY"
-                            + (keyFile == null ? ", or the key in a file of its own" : ""));
+                    "it has no private key; expected PEM text with BEGIN PRIVATE KEY"
+                            + (keyFile == null ? ", or a separate key file" : ""));
         }
         return KeyWithChain.of(found, first.certificates());
     }
@@ -105,13 +105,16 @@ public final class ServerCertificate extends X509ExtendedKeyManager {
             KeyWithChain identity = identity(files, certificate, key);
             Loaded last = new Loaded(present.alias, present.identity, present.bytes, null);
             loaded = new Loaded(String.valueOf(Long.parseLong(present.alias) + 1), identity, bytes, last);
-            LOG.info("new certificate; files={} expires={}", files, expires());
+            LOG.info("reloaded the certificate; files={} expires={}", files, expires());
             return true;
         } catch (CertificateException mistake) {
             byte[] seen = bytes == null ? new byte[0] : bytes;
             if (!Arrays.equals(seen, refused)) {
                 refused = seen;
-                LOG.warn("{}: {}; the certificate that was read before stays in use", files, mistake.getMessage());
+                LOG.warn(
+                        "reload failed, keeping the previous certificate; files={} reason={}",
+                        files,
+                        mistake.getMessage());
             }
             return false;
         }

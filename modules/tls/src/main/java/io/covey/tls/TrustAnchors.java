@@ -50,7 +50,7 @@ final class TrustAnchors {
         CertificateReader reader = new CertificateReader(false, "");
         reader.read(file, bytes);
         if (reader.certificates().isEmpty()) {
-            throw new CertificateException(false, "it has no certificate; it takes PEM text with BEGIN CERTIFICATE");
+            throw new CertificateException(false, "it has no certificate; expected PEM text with BEGIN CERTIFICATE");
         }
         return new TrustAnchors(reader.certificates(), clock);
     }

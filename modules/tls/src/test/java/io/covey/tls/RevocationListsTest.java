@@ -89,7 +89,7 @@ class RevocationListsTest {
         now = TOMORROW.plusSeconds(1);
         authorities.refresh();
 
-        assertRefused(authorities, good).hasMessageStartingWith("the revocation list of CN=Authority has expired at");
+        assertRefused(authorities, good).hasMessageStartingWith("the revocation list of CN=Authority expired at");
         assertThat(authorities.revision()).isNotEqualTo(before);
     }
 
@@ -98,10 +98,10 @@ class RevocationListsTest {
         TestAuthority namesake = new TestAuthority("CN=Authority");
 
         assertRefused(authorities(other.revoke(TOMORROW)), good)
-                .hasMessage("no revocation list of CN=Authority is there");
+                .hasMessage("no revocation list found for CN=Authority");
         assertRefused(authorities(namesake.revoke(TOMORROW)), good)
                 .as("a list that somebody else has signed")
-                .hasMessage("no revocation list of CN=Authority is there");
+                .hasMessage("no revocation list found for CN=Authority");
     }
 
     @Test

@@ -97,8 +97,8 @@ class ServerCertificateTest {
         }
 
         assertThat(chain(read(certificates, key, "secret"), "RSA")).containsExactly(own);
-        assertRefused(certificates, key, "", true, "takes a password");
-        assertRefused(certificates, key, "wrong", true, "does not open");
+        assertRefused(certificates, key, "", true, "a password is required");
+        assertRefused(certificates, key, "wrong", true, "the password of the private key is wrong");
     }
 
     @ParameterizedTest
@@ -127,9 +127,9 @@ class ServerCertificateTest {
         assertRefused(certificates, directory.resolve("none.key"), "", true, "no such file");
         assertRefused(certificates, certificates, "", true, "no private key");
         assertRefused(
-                certificates, file("other.pem", TestAuthority.pkcs8(others.getPrivate())), "", true, "belongs to none");
+                certificates, file("other.pem", TestAuthority.pkcs8(others.getPrivate())), "", true, "matches none");
         assertRefused(file("text.pem", "hello\n"), null, "", false, "no certificate");
-        assertRefused(file("cut.pem", TestAuthority.pem(own).substring(0, 300)), null, "", false, "cannot be read");
+        assertRefused(file("cut.pem", TestAuthority.pem(own).substring(0, 300)), null, "", false, "cannot be parsed");
     }
 
     private static void assertRefused(

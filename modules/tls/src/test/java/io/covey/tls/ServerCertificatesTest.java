@@ -43,7 +43,7 @@ class ServerCertificatesTest {
                 .extracting(ServerCertificate::files)
                 .containsExactly(first.toString(), certificate + " and " + key, first.toString());
         assertThatThrownBy(() -> ServerCertificates.read(new CertificateFiles(first, null, ""), List.of(first, key)))
-                .hasMessage("no certificate and private key belong together in " + key);
+                .hasMessage("no matching certificate and private key in " + key);
     }
 
     @ParameterizedTest
