@@ -10,9 +10,12 @@ import java.util.Base64;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What a person sees who opens the dashboard and may not: what to do, in English or Chinese. Programs get JSON. */
+/**
+ * The HTML error pages, in English and Chinese, for a browser that is denied access to the dashboard. API clients get
+ * JSON instead.
+ */
 enum AccessDeniedPage {
-    /** No user is named who could come from another machine. */
+    /** The request is remote, and no users or tokens are configured. */
     CLOSED(
             "This dashboard is open to the node's own machine only",
             "To open it from here, go through SSH: <pre>ssh -L 8080:localhost:8080 THE-NODE</pre> and then"
@@ -22,7 +25,7 @@ enum AccessDeniedPage {
             "要从这里打开，可以使用 SSH 隧道：<pre>ssh -L 8080:localhost:8080 节点地址</pre>然后访问 <code>http://localhost:8080</code>。"
                     + "也可以添加用户。在节点上执行：<pre>covey passwd operators anna\n"
                     + "covey start --set management.users-file=operators --set management.operators=anna --set management.trust-local=false</pre>"),
-    /** Local requests need credentials, and there are none. */
+    /** Local requests need credentials, but no users or tokens are configured. */
     NO_USERS(
             "This dashboard has no users yet",
             "<code>management.trust-local</code> is false, so every request needs credentials. Create a user on the node:"
@@ -31,7 +34,7 @@ enum AccessDeniedPage {
             "此控制台还没有用户",
             "<code>management.trust-local</code> 为 false，所有请求都需要凭据。请在节点上创建用户：<pre>covey passwd operators anna</pre>"
                     + "然后设置 <code>management.users-file=operators</code> 和 <code>management.operators=anna</code>，并重启节点。"),
-    /** The browser has asked for user and password, and nobody has given the right ones. */
+    /** The credentials are missing or wrong. */
     CREDENTIALS(
             "Who are you?",
             "This dashboard needs a user name and a password. Load the page again to enter them. On the node,"
@@ -39,20 +42,20 @@ enum AccessDeniedPage {
             "请登录",
             "此控制台需要用户名和密码。请刷新页面重新输入。在节点上可以用 <code>covey passwd 文件 用户名</code> 设置密码，"
                     + "文件由 <code>management.users-file</code> 指定。"),
-    /** Too many wrong passwords, or too many at a time. */
+    /** Authentication is rate-limited or overloaded. */
     LATER(
             "Please wait a moment",
             "There were too many attempts to log in. Load the page again in a minute.",
             "请稍候",
             "登录尝试次数过多。请一分钟后刷新页面。"),
-    /** The name in the address bar may be another site's. */
+    /** The Host header is not allowed (DNS rebinding protection). */
     NAME(
             "This name is not known to the node",
             "Open the dashboard by the node's address or as <code>localhost</code>, or add the name to"
                     + " <code>management.allowed-hosts</code>.",
             "节点不认识这个主机名",
             "请用节点的 IP 地址或 <code>localhost</code> 打开控制台，或者把该主机名加入 <code>management.allowed-hosts</code>。"),
-    /** Another site has put the dashboard into its own page. */
+    /** The request is cross-site, for example from a frame in another site. */
     FOREIGN(
             "Open the dashboard by itself",
             "Another web site tried to show it. Type the node's address into the browser.",
@@ -77,7 +80,7 @@ enum AccessDeniedPage {
         this.chineseAdvice = chineseAdvice;
     }
 
-    /** Whether a person has opened the dashboard, and not a program. */
+    /** Returns whether the request is a browser loading the dashboard page, rather than an API call. */
     static boolean isWanted(HttpServerRequest request) {
         String accepted = request.getHeader(HttpHeaders.ACCEPT);
         return CsrfCheck.isRead(request)
@@ -99,7 +102,7 @@ enum AccessDeniedPage {
                         + "</p></body></html>\n");
     }
 
-    /** Whether Chinese stands before English. Browsers list languages in the user's order. */
+    /** Returns whether Chinese precedes English in Accept-Language. Browsers list languages in order of preference. */
     private static boolean prefersChinese(@Nullable String languages) {
         String list = languages == null ? "" : languages.toLowerCase(Locale.ROOT);
         int chinese = list.indexOf("zh");
@@ -112,7 +115,7 @@ enum AccessDeniedPage {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(style.getBytes(StandardCharsets.UTF_8));
             return Base64.getEncoder().encodeToString(digest);
         } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible); // every Java has it
+            throw new IllegalStateException(impossible); // every JVM supports SHA-256
         }
     }
 }

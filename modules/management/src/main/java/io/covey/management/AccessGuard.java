@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * unless {@code management.trust-local} is false. Cross-site requests are always denied. Only the management loop uses this.
  */
 final class AccessGuard {
-    /** How long the answer to a wrong token takes. */
+    /** The delay before responding to an invalid token, which slows down guessing. */
     static final long WRONG_TOKEN_MILLIS = 1_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(AccessGuard.class);
@@ -36,7 +36,7 @@ final class AccessGuard {
     private final LoginRateLimiter failures = new LoginRateLimiter();
     private final RefusalLog log = new RefusalLog(LOG::info, System.nanoTime(), Metric.MANAGEMENT_REFUSED.id());
 
-    /** Why a request was refused. The names in lower case are a label of the metric. */
+    /** The reason why a request was denied. The lower-case names are metric label values. */
     private enum Reason {
         NO_CREDENTIALS,
         WRONG_CREDENTIALS,
@@ -52,12 +52,15 @@ final class AccessGuard {
         this.metrics = metrics;
     }
 
-    /** Who has sent a request that was let in: a user's name, or words for a token. Null for a program on the node's own host. */
+    /**
+     * Returns the authenticated user's name, or a description of the token. Returns null for an unauthenticated local
+     * request.
+     */
     static @Nullable String user(RoutingContext context) {
         return context.get(USER);
     }
 
-    /** Whether a request that was let in could also change something. */
+    /** Returns whether the authenticated caller has the operate role, which allows changes. */
     static boolean mayOperate(RoutingContext context) {
         return !Boolean.TRUE.equals(context.get(READS_ONLY));
     }
@@ -67,7 +70,7 @@ final class AccessGuard {
         return context.get(LOCAL_TRUST_WARNING, false);
     }
 
-    /** Logs how often refusals were repeated. To be called every few seconds. */
+    /** Logs the summaries of repeated denials. Call this every few seconds. */
     void tick() {
         log.tick(System.nanoTime());
     }

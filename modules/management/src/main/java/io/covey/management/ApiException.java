@@ -1,6 +1,6 @@
 package io.covey.management;
 
-/** A request that is answered with an error. The message tells the operator what is wrong and what is allowed. */
+/** Fails a request with an HTTP error status. The message says what is wrong and what is allowed. */
 public final class ApiException extends RuntimeException {
     private static final long serialVersionUID = 1;
     private static final int BAD_REQUEST = 400;
@@ -8,12 +8,12 @@ public final class ApiException extends RuntimeException {
     private final int status;
     private final String why;
 
-    /** A request with a mistake. */
+    /** Creates an exception with status 400 (Bad Request). */
     ApiException(String why) {
         this(BAD_REQUEST, why);
     }
 
-    /** @param status the status code of HTTP */
+    /** @param status the HTTP status code */
     ApiException(int status, String why) {
         super(why, null, false, false);
         this.status = status;

@@ -16,9 +16,12 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs every request that changes something: who has sent it, from where, and what came of it. Lists the newest ones of all nodes. Only the management loop uses this. */
+/**
+ * Logs every mutating request with its user, source address and status, and serves the recent entries of all nodes.
+ * Confined to the management event loop.
+ */
 final class AuditLog implements Routes {
-    /** How many changes a node remembers. The log has all. */
+    /** The number of entries that a node keeps in memory. The log file has all entries. */
     static final int KEPT = 1_000;
 
     private static final int LISTED = 100;
@@ -33,7 +36,10 @@ final class AuditLog implements Routes {
         clusterRpc.on("audit", (asked, answer) -> answer.accept(new JsonObject().put("changes", newest())));
     }
 
-    /** Notes in words what a request does, where its path and parameters do not tell. Must not contain secrets. Control characters could end the log's line. */
+    /**
+     * Sets the audit description of a request whose URL does not show what it does. The text must not contain secrets.
+     * Control characters are replaced to prevent log injection.
+     */
     static void setWhat(RoutingContext context, String what) {
         context.put(WHAT, what.replaceAll("\\p{Cntrl}", "?"));
     }

@@ -15,7 +15,7 @@ record AuthorizationHeader(@Nullable String user, byte[] secret) {
     private static final String BASIC = "basic ";
     private static final String BEARER = "bearer ";
 
-    /** Returns null if the header has another form. */
+    /** Parses an Authorization header. Returns null if it is malformed or uses another scheme. */
     static @Nullable AuthorizationHeader of(String header) {
         String scheme = header.toLowerCase(Locale.ROOT);
         if (scheme.startsWith(BEARER)) {
@@ -55,7 +55,7 @@ record AuthorizationHeader(@Nullable String user, byte[] secret) {
         return System.identityHashCode(this);
     }
 
-    /** Leaves out everything, so that it never gets into a log. */
+    /** Omits all fields, so that credentials never reach a log. */
     @Override
     public String toString() {
         return "AuthorizationHeader";

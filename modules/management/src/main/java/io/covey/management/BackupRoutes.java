@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends an operator a backup of the running cluster, for {@code covey restore}. Each bucket is copied as it is at a moment of its own, as the disks of killed
- * nodes have them. Only one bucket at a time is in memory.
+ * Streams a backup file of the running cluster, for {@code covey restore}. Each bucket is copied at a different moment,
+ * so the backup is crash-consistent. Only one bucket is in memory at a time.
  */
 public final class BackupRoutes implements Routes {
     private static final int UNAVAILABLE = 503;
@@ -21,19 +21,19 @@ public final class BackupRoutes implements Routes {
     private final Source source;
     private boolean busy;
 
-    /** Gives the parts of a backup. Its methods may block. */
+    /** Supplies the parts of a backup file. Its methods may block. */
     public interface Source {
-        /** How many partitions there are. */
+        /** Returns the number of partitions. */
         int partitions();
 
-        /** The first bytes of the backup. */
+        /** Returns the header of the backup file. */
         byte[] head();
 
-        /** The bytes for this partition, or null if nobody has its bucket at the moment. */
+        /** Returns the serialized bucket of a partition, or null if the bucket is currently unavailable. */
         byte @Nullable [] part(int partition) throws InterruptedException;
     }
 
-    /** @param vertx the event loop of the management port */
+    /** @param vertx provides the management event loop */
     public BackupRoutes(Vertx vertx, Source source) {
         this.vertx = vertx;
         this.source = source;
@@ -59,7 +59,7 @@ public final class BackupRoutes implements Routes {
     private void next(RoutingContext context, int partition) {
         HttpServerResponse response = context.response();
         if (response.closed()) {
-            return; // the operator has given up
+            return; // the download was cancelled
         }
         if (partition == source.partitions()) {
             response.end();
@@ -81,7 +81,10 @@ public final class BackupRoutes implements Routes {
         });
     }
 
-    /** Nobody takes half a backup for a whole one: the connection breaks off, and {@code covey restore} refuses the file. */
+    /**
+     * Aborts the download by closing the connection, so that a partial backup never looks complete.
+     * {@code covey restore} rejects the truncated file.
+     */
     private static void fail(RoutingContext context, int partition, @Nullable Throwable cause) {
         LOG.warn("a backup could not be completed; partition={}", partition, cause);
         if (context.response().headWritten()) {

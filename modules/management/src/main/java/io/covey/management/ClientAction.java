@@ -12,15 +12,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an operator does to clients.
+ * An administrative action on clients, such as a disconnect or a queue purge.
  *
- * @param change the subscription, or null where the kind is another one
- * @param to the client id that gets the messages of {@link Kind#MOVE}, or the empty string
+ * @param change the subscription to add or remove; null for other kinds
+ * @param to the target client id of {@link Kind#MOVE}, or the empty string
  */
 record ClientAction(Kind kind, @Nullable SubscriptionChange change, String to) {
     private static final int RETAIN_HANDLING_MAX = 2;
 
-    /** The names in lower case are part of the interface. */
+    /** The type of action. The lower-case names are part of the REST API. */
     enum Kind {
         DISCONNECT,
         END,
@@ -34,7 +34,7 @@ record ClientAction(Kind kind, @Nullable SubscriptionChange change, String to) {
         }
     }
 
-    /** Reads the body of a request. Throws {@link ApiException} for a mistake in it. */
+    /** Parses a request body. Throws {@link ApiException} if it is invalid. */
     static ClientAction of(@Nullable JsonObject body) {
         String word = body == null ? "" : MessageJson.text(body, "action", "").toLowerCase(Locale.ROOT);
         List<String> words = Arrays.stream(Kind.values()).map(Kind::word).toList();
@@ -89,7 +89,7 @@ record ClientAction(Kind kind, @Nullable SubscriptionChange change, String to) {
         return Boolean.TRUE.equals(value);
     }
 
-    /** For another node, which reads it with {@link #of}. */
+    /** Serializes the action for another node, which parses it with {@link #of}. */
     JsonObject toJson() {
         JsonObject json = new JsonObject().put("action", kind.word());
         if (change != null) {
@@ -103,7 +103,7 @@ record ClientAction(Kind kind, @Nullable SubscriptionChange change, String to) {
         return json;
     }
 
-    /** For the list of changes. */
+    /** Describes the action for the audit log. */
     String words() {
         return switch (kind) {
             case SUBSCRIBE, UNSUBSCRIBE ->

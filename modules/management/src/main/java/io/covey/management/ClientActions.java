@@ -20,17 +20,23 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Disconnects clients, ends sessions, empties and moves queues, and changes subscriptions, at whichever node they are. Only the management loop uses this. */
+/**
+ * Executes administrative actions on clients anywhere in the cluster: disconnects them, deletes sessions, purges and
+ * moves queues, and changes subscriptions. Confined to the management event loop.
+ */
 final class ClientActions {
     private static final String DISCONNECT = "disconnect";
     private static final String CLIENTS = "clients";
 
-    /** How many clients are worked on at once. */
+    /** The number of clients that are processed concurrently. */
     private static final int AT_ONCE = 50;
 
     private static final int FAILED_MAX = 100;
 
-    /** A connection reports its end to the bucket before its session can end. */
+    /**
+     * The maximum number of attempts to delete a session, which succeeds only after its bucket has recorded the
+     * disconnect.
+     */
     private static final int TRIES_MAX = 30;
 
     private static final long TRY_AGAIN_MILLIS = 100;
@@ -56,15 +62,15 @@ final class ClientActions {
     }
 
     /**
-     * What has become of an action.
+     * The result of an action.
      *
-     * @param done for how many clients it was done
-     * @param failed an object with {@code clientId} and {@code error} for each of the first clients for which it was not
-     * @param silent the nodes that did not confirm it
+     * @param done the number of clients for which it succeeded
+     * @param failed {@code clientId} and {@code error} for the first clients for which it failed
+     * @param silent the nodes that did not confirm the action
      */
     record Outcome(int done, List<JsonObject> failed, List<String> silent) {}
 
-    /** Does the same to these clients. */
+    /** Applies an action to each of the given clients. */
     void act(ClientAction action, List<String> clientIds, Consumer<Outcome> told) {
         switch (action.kind()) {
             case PURGE -> new Work(clientIds, AT_ONCE, this::purge, told).next();
@@ -76,7 +82,7 @@ final class ClientActions {
                                         subscriptions.change(clientId, action, done),
                                 told)
                         .next();
-            // One after the other, since they share the room of one queue.
+            // Move sequentially, since all moves share the capacity of the target queue.
             case MOVE ->
                 new Work(
                                 clientIds,
@@ -133,12 +139,12 @@ final class ClientActions {
         });
     }
 
-    /** One step for one client. It tells null, or why it has failed. */
+    /** An asynchronous operation on one client. It completes with null on success, or with an error message. */
     private interface Step {
         void begin(String clientId, Consumer<@Nullable String> done);
     }
 
-    /** Takes the clients in their order, some at once. */
+    /** Runs an operation on a list of clients, in order and with bounded concurrency. */
     private static final class Work {
         private final Deque<String> left;
         private final int atOnce;
@@ -237,7 +243,10 @@ final class ClientActions {
         });
     }
 
-    /** The session has gone with its connection, or the connection has not reported its end yet. */
+    /**
+     * Handles a delete that matched no session. Succeeds if the session expired with its connection, and retries if the
+     * disconnect is not recorded yet.
+     */
     private void endLater(Node node, String clientId, int tries, Consumer<@Nullable String> done) {
         Context own = vertx.getOrCreateContext();
         node.describe(clientId, new SessionCallback() {

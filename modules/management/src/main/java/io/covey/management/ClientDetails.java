@@ -15,9 +15,9 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Answers requests about one client: its session, its connection, its queue and its history. Only the management loop uses this. */
+/** Handles requests for one client's session, connection, queue and history. Confined to the management event loop. */
 final class ClientDetails {
-    /** Some clients have hundreds of thousands, which no page can show. */
+    /** The maximum number of subscriptions in a response. Some clients have hundreds of thousands. */
     private static final int SUBSCRIPTIONS_MAX = 1_000;
 
     private static final int MESSAGES = 20;
@@ -42,7 +42,7 @@ final class ClientDetails {
         return Objects.requireNonNull(context.pathParam("clientId"), "the path has it");
     }
 
-    /** Shows a client. One without a session is shown as long as some node remembers its connections. */
+    /** Responds with a client's details, or with 404 if it has no session. */
     void show(RoutingContext context) {
         String clientId = clientId(context);
         ask(
@@ -51,12 +51,15 @@ final class ClientDetails {
                 reason -> Responses.refuse(context, UNAVAILABLE, reason));
     }
 
-    /** Refuses the request if the client has no session, and otherwise goes on: also where nobody can tell, since its connection may be there. */
+    /**
+     * Runs the action unless the client is known to have no session. If the lookup fails, the action still runs, since
+     * the client may be connected.
+     */
     void ifThere(RoutingContext context, Runnable goOn) {
         ask(context, report -> goOn.run(), reason -> goOn.run());
     }
 
-    /** Asks for the client's session, and refuses the request where there is none. */
+    /** Looks up the client's session, and responds with 404 if there is none. */
     private void ask(RoutingContext context, Consumer<SessionReport> found, Consumer<String> unavailable) {
         Context own = context.vertx().getOrCreateContext();
         broker.demanded().describe(clientId(context), new SessionCallback() {
@@ -115,7 +118,7 @@ final class ClientDetails {
                 }));
     }
 
-    /** Shows the first messages of a client's queue. */
+    /** Responds with the first messages in a client's queue. */
     void showQueue(RoutingContext context) {
         Parameters given = Parameters.of(context);
         int max = (int) given.number("limit", MESSAGES, 1, MESSAGES_MAX);

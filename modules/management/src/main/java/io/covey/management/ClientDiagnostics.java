@@ -8,28 +8,31 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** What the cluster has told of a client, and of a topic that it is to get. Only the management loop uses this. */
+/**
+ * The facts collected from the cluster to diagnose a client and, optionally, a topic that it should receive. Confined
+ * to the management event loop.
+ */
 final class ClientDiagnostics {
     final String client;
     final @Nullable String topic;
 
-    /** Null where there is no session, or nobody could tell. */
+    /** The client's session; null if there is none or the lookup failed. */
     @Nullable
     SessionReport session;
 
-    /** Why nobody could tell of the session; the empty string where it is known. */
+    /** The error of the session lookup, or the empty string if it succeeded. */
     String sessionTrouble = "";
 
-    /** The newest events of its connections, newest first, as {@code ConnectionEvent}s of the API's document. */
+    /** The client's recent connection events, newest first, in the OpenAPI schema {@code ConnectionEvent}. */
     List<JsonObject> events = List.of();
 
-    /** How often its connection was ended by another one within the last minute. */
+    /** The number of takeovers of the client id in the last minute. */
     int takeovers;
 
-    /** A client id that differs in a few letters, or the empty string. */
+    /** A known client id with a similar spelling, or the empty string. */
     String near = "";
 
-    /** Null where it is allowed, or the client is not connected; else the rule. */
+    /** The ACL rule that denies subscribing to the topic; null if that is allowed or the client is offline. */
     @Nullable
     String subscribeForbidden;
 
@@ -39,7 +42,7 @@ final class ClientDiagnostics {
     boolean published;
     final Set<String> publishedAlike = new TreeSet<>();
 
-    /** Who gets the topic, as the route for subscriptions tells it. */
+    /** The subscriptions that match the topic, in the format of {@code GET /api/v1/subscriptions}. */
     List<JsonObject> receivers = List.of();
 
     boolean retainedKnown;

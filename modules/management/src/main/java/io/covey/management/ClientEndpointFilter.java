@@ -6,11 +6,11 @@ import io.vertx.core.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which clients an operator looks for, by where and as whom they have connected last. Empty texts select all.
+ * Filters clients by the endpoint of their latest connection. An empty string matches everything.
  *
- * @param user a pattern for the User Name
- * @param address the beginning of the address
- * @param protocol the version of MQTT
+ * @param user a wildcard pattern for the User Name
+ * @param address a prefix of the remote address
+ * @param protocol the MQTT version
  */
 record ClientEndpointFilter(String user, String address, String listener, String protocol) {
     private static final String ALL = "*";
@@ -31,7 +31,7 @@ record ClientEndpointFilter(String user, String address, String listener, String
                 .put("protocol", protocol);
     }
 
-    /** Whether it selects every client, also those that no node remembers. */
+    /** Returns whether the filter matches every client, including those whose endpoint is unknown. */
     boolean isAny() {
         return user.equals(ALL) && address.isEmpty() && listener.isEmpty() && protocol.isEmpty();
     }

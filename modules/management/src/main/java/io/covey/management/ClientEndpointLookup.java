@@ -19,7 +19,7 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Asks all nodes from where clients have connected last. Only the management loop uses this. */
+/** Queries all nodes for the endpoints of clients' latest connections. Confined to the management event loop. */
 final class ClientEndpointLookup {
     private static final String FIND = "clientContacts";
     private static final String SEARCH = "clientSearch";
@@ -43,18 +43,23 @@ final class ClientEndpointLookup {
     }
 
     /**
-     * Client ids that may be meant, sorted.
+     * The sorted client ids that may match a search.
      *
-     * @param more whether others may follow
+     * @param more whether further candidates may follow
      */
     record Candidates(List<String> clientIds, boolean more, Answers answers) {}
 
-    /** Finds the newest connection of each of these clients. Those that no node remembers are missing in the map. */
+    /** Finds the latest connection of each client. Clients that are in no node's history are omitted from the map. */
     void find(List<String> clientIds, BiConsumer<Map<String, JsonObject>, Answers> done) {
         find(clientIds, List.of(), done);
     }
 
-    /** @param counted those of the clients whose subscriptions their nodes are to count, since they may be in no bucket */
+    /**
+     * Finds the latest connection of each client, and counts transient subscriptions.
+     *
+     * @param counted the clients whose subscriptions the nodes should count, since buckets do not store those of
+     *     transient sessions
+     */
     void find(List<String> clientIds, List<String> counted, BiConsumer<Map<String, JsonObject>, Answers> done) {
         JsonObject asked =
                 new JsonObject().put(CLIENTS, new JsonArray(clientIds)).put(COUNTED, new JsonArray(counted));
@@ -70,7 +75,9 @@ final class ClientEndpointLookup {
         });
     }
 
-    /** A connection that is open counts before one that has ended, since that node knows better than any clock. */
+    /**
+     * Returns the more recent of two connections. An open connection wins over a closed one, regardless of timestamps.
+     */
     private static JsonObject newer(JsonObject one, JsonObject other) {
         Comparator<JsonObject> order = Comparator.comparing((JsonObject each) -> !each.getBoolean("connected"))
                 .thenComparing(each -> -each.getLong("connectedAt"));
@@ -119,11 +126,11 @@ final class ClientEndpointLookup {
     }
 
     /**
-     * Looks for clients by where they connected from. A node may remember a connection that is not the client's newest, so the caller has to check what
-     * {@link #find} says.
+     * Searches clients by endpoint. A node may match an outdated connection, so the caller must verify the candidates
+     * with {@link #find}.
      *
-     * @param clientIds a pattern of client ids
-     * @param after only client ids that come after this one
+     * @param clientIds a wildcard pattern for client ids
+     * @param after the pagination cursor: only greater client ids match
      */
     void search(ClientEndpointFilter filter, String clientIds, String after, int max, Consumer<Candidates> done) {
         JsonObject asked =
@@ -131,7 +138,9 @@ final class ClientEndpointLookup {
         clusterRpc.ask(SEARCH, asked, answers -> done.accept(merge(answers, max)));
     }
 
-    /** A node that has reached its maximum has said nothing of the client ids behind its last one. */
+    /**
+     * Merges the nodes' results. Stops at the smallest last id of any truncated result, since later ids may be missing.
+     */
     private static Candidates merge(Answers answers, int max) {
         TreeSet<String> all = new TreeSet<>();
         String reached = null;

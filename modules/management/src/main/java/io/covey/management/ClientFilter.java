@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Which clients a request means: by their sessions, and by where they connected from. */
+/** The client filter of a request: conditions on the session and on the connection's endpoint. */
 record ClientFilter(SessionFilter sessions, ClientEndpointFilter contact) {
     private static final String[] NAMES = {
         "clientId", "user", "address", "listener", "protocol", "state", "queued", "dropped", "awaySeconds"
@@ -17,7 +17,7 @@ record ClientFilter(SessionFilter sessions, ClientEndpointFilter contact) {
     private static final List<String> PROTOCOLS = List.of("", "3.1", "3.1.1", "5.0");
     private static final long SECONDS_MAX = 100L * 366 * 86_400;
 
-    /** Whether any condition is given. */
+    /** Returns whether the request has any filter parameter. */
     static boolean isGiven(Parameters given) {
         return Arrays.stream(NAMES).anyMatch(name -> given.text(name) != null);
     }
@@ -51,7 +51,7 @@ record ClientFilter(SessionFilter sessions, ClientEndpointFilter contact) {
         return Objects.requireNonNullElse(given.text(name), "");
     }
 
-    /** A text without {@code *} may stand anywhere. */
+    /** Converts a parameter to a wildcard pattern. A value without {@code *} matches as a substring. */
     private static String pattern(@Nullable String given) {
         if (given == null) {
             return "*";

@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks all nodes what they remember of clients. Events are told as {@code ConnectionEvent} of the API's document. Nodes tell each other the cluster's time of events,
- * since the clocks of their machines may differ. Only the management loop uses this.
+ * Queries the client history of all nodes, and returns events in the OpenAPI schema {@code ConnectionEvent}. Nodes
+ * exchange timestamps in cluster time, since their system clocks may differ. Confined to the management event loop.
  */
 public final class ClientHistories {
     private static final String OF_CLIENT = "clientHistory";
@@ -32,8 +32,8 @@ public final class ClientHistories {
     private final Health health;
 
     /**
-     * @param own what this node remembers
-     * @param health tells the time of the cluster
+     * @param own this node's client history
+     * @param health provides the cluster time
      */
     public ClientHistories(Vertx vertx, ClusterRpc clusterRpc, ClientHistory own, Health health) {
         this.health = health;
@@ -45,16 +45,19 @@ public final class ClientHistories {
     }
 
     /**
-     * Asks for the events of one client id at all nodes.
+     * Fetches the events of one client id from all nodes.
      *
-     * @param done gets the events, newest first, and the answers, which tell the nodes that are missing
+     * @param done receives the events, newest first, and the RPC result, which names the nodes that did not respond
      */
     void of(String clientId, BiConsumer<List<JsonObject>, Answers> done) {
         JsonObject asked = new JsonObject().put("clientId", clientId);
         clusterRpc.ask(OF_CLIENT, asked, answers -> done.accept(events(answers), answers));
     }
 
-    /** Asks for the newest refusals and violations of the protocol at all nodes. Takes the same as {@link #of}. */
+    /**
+     * Fetches recent refusals and protocol violations from all nodes. {@code done} receives the same arguments as in
+     * {@link #of}.
+     */
     void refusals(RefusalFilter filter, int max, BiConsumer<List<JsonObject>, Answers> done) {
         JsonObject asked = filter.toJson().put("max", max);
         clusterRpc.ask(
@@ -108,7 +111,7 @@ public final class ClientHistories {
         };
     }
 
-    /** A version of MQTT as the API names it, or null. */
+    /** Returns the API name of an MQTT version, or null if the version is unknown. */
     static @Nullable String protocol(@Nullable ProtocolVersion version) {
         return version == null ? null : SessionJson.version(version);
     }

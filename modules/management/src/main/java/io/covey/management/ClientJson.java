@@ -5,18 +5,20 @@ import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** Writes clients as the API's document describes them. */
+/** Serializes clients to JSON as specified in the OpenAPI document. */
 final class ClientJson {
     private static final long NEVER_SECONDS = 0xFFFF_FFFFL;
 
-    /** In a contact: how many subscriptions the client has, where its bucket does not know them. */
+    /** The endpoint field with the number of transient subscriptions, which the client's bucket does not store. */
     static final String SUBSCRIPTIONS = "subscriptions";
 
     private ClientJson() {}
 
     /**
-     * @param contact the client's newest connection, or null if no node remembers it
-     * @param clusterMillis the present time of the cluster, in which the session has its times
+     * Builds a client's list entry.
+     *
+     * @param contact the client's latest connection, or null if it is in no node's history
+     * @param clusterMillis the current cluster time, the time base of the session's timestamps
      */
     static JsonObject summary(SessionLine line, @Nullable JsonObject contact, long clusterMillis) {
         JsonObject json =
@@ -43,7 +45,7 @@ final class ClientJson {
         json.put("connectedAt", contact == null ? null : time(contact.getLong("connectedAt"), clusterMillis));
     }
 
-    /** Writes a time of the cluster by the clock of this machine. */
+    /** Converts a cluster timestamp to this machine's clock, in ISO 8601. Returns null for a negative timestamp. */
     static @Nullable String time(long millis, long clusterMillis) {
         return millis < 0
                 ? null

@@ -19,14 +19,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists clients by client id, page by page. The buckets know their sessions, and the nodes from where they connected. A search by the latter begins at the
- * nodes, and goes on until the page is full. Only the management loop uses this.
+ * Lists clients in pages, ordered by client id. Joins the sessions from the buckets with the endpoints from the nodes.
+ * A search by endpoint queries the nodes first, and repeats until the page is full. Confined to the management event
+ * loop.
  */
 final class ClientPages {
-    /** A search that takes longer answers with what it has found, and the next page goes on from there. */
+    /** The time limit of a search. After it, the response is a partial page with a cursor for continuing. */
     private static final long NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
 
-    /** Candidates of a step at least, so that a search for few among many takes few steps. */
+    /** The minimum number of candidates fetched per round, which keeps a selective search to few round trips. */
     private static final int CANDIDATES_MIN = 500;
 
     private final Vertx vertx;
@@ -42,16 +43,16 @@ final class ClientPages {
     }
 
     /**
-     * Some clients, sorted by client id.
+     * One page of clients, sorted by client id.
      *
-     * @param clients as {@code ClientSummary} of the API's document
-     * @param next the client id after which the next page begins, or null on the last page
-     * @param missing which part of the cluster has not answered
-     * @param obstacle why nobody can tell at the moment, or null
+     * @param clients the entries, in the OpenAPI schema {@code ClientSummary}
+     * @param next the cursor for the next page, or null on the last page
+     * @param missing the nodes and partitions that did not respond
+     * @param obstacle the error if the listing failed, or null
      */
     record Page(List<JsonObject> clients, @Nullable String next, JsonObject missing, @Nullable String obstacle) {}
 
-    /** Lists clients whose ids come after this one. */
+    /** Lists the clients whose ids sort after the cursor. */
     void list(ClientFilter filter, String after, int max, Consumer<Page> done) {
         new Search(filter, after, max, done).step();
     }
@@ -93,7 +94,8 @@ final class ClientPages {
                 tell(null);
                 return;
             }
-            // Buckets list at most max of them. Then the next step begins behind the last one that they have listed.
+            // The buckets return at most max sessions. If they truncate, the next round continues after the last one
+            // returned.
             ask(filter.sessions().among(clientIds), after, max, next -> {
                 String last = clientIds.get(clientIds.size() - 1);
                 joined(next != null ? next : found.more() ? last : null);
@@ -154,7 +156,11 @@ final class ClientPages {
                             contact.getString("protocol"));
         }
 
-        /** @param next where to go on, or null if nothing follows */
+        /**
+         * Completes the page or starts another round.
+         *
+         * @param next the cursor at which to continue, or null if there are no more clients
+         */
         private void joined(@Nullable String next) {
             if (next == null || page.size() >= max || System.nanoTime() > untilNanos) {
                 tell(next);

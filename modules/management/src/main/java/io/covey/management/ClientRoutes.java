@@ -16,14 +16,17 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Lists the clients of the cluster, shows one, and acts on one or on all that a filter selects. */
+/**
+ * The routes under {@code /api/v1/clients}: list clients, show one, and run actions on one client or on all that match
+ * a filter.
+ */
 public final class ClientRoutes implements Routes {
     static final String ALL = "/api/v1/clients";
 
     private static final int LISTED = 100;
     private static final int LISTED_MAX = 1_000;
 
-    /** How many clients one request acts on. The answer tells whether there are more. */
+    /** The maximum number of clients per bulk action. The response indicates whether more clients match. */
     private static final int SELECTED_MAX = 10_000;
 
     private static final int UNAVAILABLE = 503;
@@ -32,7 +35,7 @@ public final class ClientRoutes implements Routes {
     private final ClientDetails one;
     private final ClientActions actions;
 
-    /** @param vertx the event loop of the management port */
+    /** @param vertx provides the management event loop */
     public ClientRoutes(
             Vertx vertx,
             RunningBroker broker,

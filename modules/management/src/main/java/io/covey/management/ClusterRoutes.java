@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Tells about the nodes of the cluster, their load and their bridges. */
+/** The routes that report the cluster's nodes, their load history and their bridges. */
 public final class ClusterRoutes implements Routes {
     private static final int MINUTES = 15;
     private static final int MINUTES_MAX = 60;
@@ -40,7 +40,7 @@ public final class ClusterRoutes implements Routes {
     private final Supplier<List<BridgeStatus>> bridges;
     private final long startedNanos = System.nanoTime();
 
-    /** @param vertx the event loop of the management port */
+    /** @param vertx provides the management event loop */
     public ClusterRoutes(
             Vertx vertx,
             String clusterName,
@@ -96,7 +96,7 @@ public final class ClusterRoutes implements Routes {
                 .put("memoryBytes", (long) meters.sum(Metric.BUCKETS_BYTES))
                 .put("memoryBytesMax", (long) meters.sum(Metric.BUCKETS_LIMIT_BYTES));
         history.putNewest(json);
-        // These change at once, while the history has them every few seconds.
+        // Override these with current values, since the history is sampled only every few seconds.
         return json.put("connections", (long) meters.sum(Metric.CONNECTIONS))
                 .put("queueMessages", (long) meters.sum(Metric.QUEUE_MESSAGES))
                 .put("heapBytes", LoadHistory.heapBytes());
@@ -125,7 +125,10 @@ public final class ClusterRoutes implements Routes {
         });
     }
 
-    /** The names of nodes that have left and are expected back. One that has not answered since this node began has no name here. */
+    /**
+     * Returns the names of the nodes that have left but still count toward the cluster size. A node that never
+     * responded to this node is listed by its incarnation.
+     */
     private List<String> gone(@Nullable Node node, Set<String> present) {
         if (node == null) {
             return List.of();
@@ -209,7 +212,9 @@ public final class ClusterRoutes implements Routes {
         return bridge.put(NODE, runs ? node : null).put("state", runs ? bridge.getString("state") : "");
     }
 
-    /** Several nodes have run the bridge, one after the other. */
+    /**
+     * Merges two nodes' statuses of a bridge. Sums the counters, since the bridge may have run on both nodes in turn.
+     */
     private static JsonObject merged(JsonObject one, JsonObject other) {
         JsonObject runs = one.getString(NODE) == null ? other : one;
         JsonObject sum = runs.copy();

@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Recognises requests that a browser sends for a page from elsewhere. That page acts in the name of a person who knows nothing of it. */
+/** Detects cross-site request forgery (CSRF): requests that a browser sends on behalf of another site's page. */
 final class CsrfCheck {
     private static final Set<String> OWN = Set.of("same-origin", "none");
     private static final String DASHBOARD_HEADER = "x-covey-dashboard";

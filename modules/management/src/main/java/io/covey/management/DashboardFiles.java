@@ -16,12 +16,17 @@ import java.util.stream.Collectors;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** The files of the dashboard in memory, as they are and compressed. Their common hash is part of their paths, so that browsers may keep them for ever. */
+/**
+ * The dashboard's static files, cached in memory both plain and gzipped. Their URLs contain a hash of all files, so
+ * browsers can cache them indefinitely.
+ */
 final class DashboardFiles {
-    /** Where the files are served, followed by their hash and their name. */
+    /** The URL prefix of the files. It is followed by the hash and the file name. */
     static final String PATH = "/ui/";
 
-    /** Our own, in {@code dashboard/} beside this class. A test compares the list with the directory. */
+    /**
+     * Covey's own files, in the resource directory {@code dashboard/}. A test compares this list with the directory.
+     */
     static final List<String> OWN = List.of(
             "style.css",
             "parts.css",
@@ -58,7 +63,7 @@ final class DashboardFiles {
             "trace.js",
             "users.js");
 
-    /** Files of libraries, by the names under which the page asks for them. */
+    /** The third-party files: the served name, mapped to the WebJar and the path inside it. */
     private static final Map<String, String> OF_LIBRARIES = Map.of(
             "preact.js", "preact:dist/preact.module.js",
             "hooks.js", "preact:hooks/dist/hooks.module.js",
@@ -88,12 +93,12 @@ final class DashboardFiles {
         page = Content.of("index.html", page(template, all).getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Reads all files. Takes some ten milliseconds. */
+    /** Loads all files, which blocks for tens of milliseconds. */
     static DashboardFiles read() {
         return new DashboardFiles();
     }
 
-    /** The page at {@code /}. */
+    /** Returns the HTML page that is served at {@code /}. */
     Content page() {
         return page;
     }
@@ -107,7 +112,10 @@ final class DashboardFiles {
         return hash;
     }
 
-    /** Names the files in the page, all at once: else the browser would find them one after the other. */
+    /**
+     * Fills the HTML template with links to all files, so that the browser fetches them in parallel instead of import
+     * by import.
+     */
     private String page(byte[] template, Map<String, byte[]> all) {
         String base = PATH.substring(1) + hash;
         String links = all.keySet().stream()
@@ -128,7 +136,7 @@ final class DashboardFiles {
     private static byte[] ofLibrary(String name) {
         String[] place = OF_LIBRARIES.getOrDefault(name, "").split(":");
         byte[] bytes = read("/META-INF/resources/webjars/" + place[0] + "/" + version(place[0]) + "/" + place[1]);
-        // A browser finds a module by its path only, and this one names another by its package.
+        // Browsers resolve imports only by path, but hooks.js imports Preact by package name.
         return name.equals("hooks.js")
                 ? new String(bytes, StandardCharsets.UTF_8)
                         .replace("from\"preact\"", "from\"./preact.js\"")
@@ -136,7 +144,7 @@ final class DashboardFiles {
                 : bytes;
     }
 
-    /** The version of a library is part of the path in its jar. */
+    /** Returns the version of a WebJar, which is part of its resource paths. */
     private static String version(String library) {
         String properties = new String(
                 read("/META-INF/maven/org.webjars.npm/" + library + "/pom.properties"), StandardCharsets.UTF_8);
@@ -166,7 +174,7 @@ final class DashboardFiles {
             byte[] whole = digest.digest(template);
             return HexFormat.of().formatHex(whole).substring(0, HASH_LETTERS);
         } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible); // every Java has it
+            throw new IllegalStateException(impossible); // every JVM supports SHA-256
         }
     }
 

@@ -11,12 +11,18 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the dashboard at {@code /}: a page that asks the rest of this interface. Its files are read when the first browser comes. */
+/**
+ * Serves the dashboard at {@code /}, a single-page application that uses the REST API. The files are loaded on the
+ * first request.
+ */
 public final class DashboardRoutes implements Routes {
     private static final int NOT_MODIFIED = 304;
     private static final int NOT_FOUND = 404;
 
-    /** The page takes nothing from elsewhere, and runs no script but its own, whatever a client id or a payload contains. */
+    /**
+     * The Content Security Policy. It blocks external resources and inline scripts, so client ids and payloads cannot
+     * inject code.
+     */
     private static final String POLICY =
             "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' data:;"
                     + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
@@ -47,7 +53,7 @@ public final class DashboardRoutes implements Routes {
     private static void page(RoutingContext context, DashboardFiles all) {
         String tag = "W/\"" + all.hash() + "\"";
         secure(context.response())
-                .putHeader(HttpHeaders.CACHE_CONTROL, "no-cache") // the browser asks each time whether it has changed
+                .putHeader(HttpHeaders.CACHE_CONTROL, "no-cache") // the browser revalidates on every load
                 .putHeader(HttpHeaders.ETAG, tag);
         if (tag.equals(context.request().getHeader(HttpHeaders.IF_NONE_MATCH))) {
             context.response().setStatusCode(NOT_MODIFIED).end();
@@ -63,7 +69,8 @@ public final class DashboardRoutes implements Routes {
             Responses.refuse(context, NOT_FOUND, "no such path");
             return;
         }
-        // Behind a load balancer the page may be of a node of another release. It gets what there is, and keeps it not.
+        // Behind a load balancer, the page may have come from a node of another release. Serve this node's file, but
+        // forbid caching.
         boolean lasting = all.hash().equals(context.pathParam("hash"));
         secure(context.response())
                 .putHeader(HttpHeaders.CACHE_CONTROL, lasting ? "private, max-age=31536000, immutable" : "no-store");
@@ -83,7 +90,7 @@ public final class DashboardRoutes implements Routes {
         response.end(compressed ? content.compressed() : content.plain());
     }
 
-    /** Adds what keeps pages of others, and texts of strangers, from using the dashboard. */
+    /** Adds the security headers that protect against cross-site scripting, clickjacking and cross-origin embedding. */
     static HttpServerResponse secure(HttpServerResponse response) {
         return secure(response, POLICY);
     }

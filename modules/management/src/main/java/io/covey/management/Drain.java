@@ -1,22 +1,26 @@
 package io.covey.management;
 
-/** Lets the management interface drain the node, that is, move its clients and buckets to other nodes. Any thread may call this; it must not block. */
+/**
+ * Lets the REST API drain the node, that is, move its clients and buckets to other nodes. Implementations must be
+ * thread-safe and must not block.
+ */
 public interface Drain {
     /**
      * The progress of a drain.
      *
      * @param state {@code serving}, {@code draining}, {@code drained} or {@code failed}; scripts depend on these names
-     * @param detail the present step or the reason of a failure, for the operator
-     * @param connections how many clients are still connected
-     * @param partitions how many buckets this node still has
-     * @param secondsLeft the time to the deadline, or 0 if none runs
-     * @param missing if the drain has failed since too few nodes would stay: how many are down and may come back
+     * @param detail a human-readable description of the current step or the failure
+     * @param connections the number of clients still connected
+     * @param partitions the number of buckets still on this node
+     * @param secondsLeft the time until the deadline, or 0 if no drain is running
+     * @param missing if the drain failed because too few nodes would remain: the number of nodes that are down and may
+     *     return
      */
     record Progress(String state, String detail, int connections, int partitions, long secondsLeft, int missing) {}
 
-    /** The present progress. */
+    /** Returns the current progress. */
     Progress drainProgress();
 
-    /** Begins a drain, or continues one that has failed. A drain that runs keeps its deadline. */
+    /** Starts a drain, or resumes a failed one. A running drain keeps its deadline. */
     Progress drain(int deadlineSeconds);
 }

@@ -4,7 +4,7 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import org.jspecify.annotations.Nullable;
 
-/** Shows and starts a drain over HTTP. {@link AccessGuard} decides who may. */
+/** The routes that start a drain and report its progress. {@link AccessGuard} authorizes the requests. */
 final class DrainRoutes {
     static final String PATH = "/api/v1/node/drain";
 

@@ -3,7 +3,9 @@ package io.covey.management;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonObject;
 
-/** An answer that goes on: server-sent events, or lines of JSON for a file. Only the management loop uses this. */
+/**
+ * A streaming HTTP response, as server-sent events or as newline-delimited JSON. Confined to the management event loop.
+ */
 final class EventStream {
     private final HttpServerResponse response;
     private final boolean events;
@@ -13,22 +15,26 @@ final class EventStream {
         this.events = events;
     }
 
-    /** @param events server-sent events; else lines */
+    /**
+     * Starts a streaming response.
+     *
+     * @param events true for server-sent events, false for newline-delimited JSON
+     */
     static EventStream begin(HttpServerResponse response, boolean events) {
         response.setChunked(true)
                 .putHeader("content-type", events ? "text/event-stream" : "application/x-ndjson")
-                .putHeader("x-accel-buffering", "no"); // nginx would hold the events back
+                .putHeader("x-accel-buffering", "no"); // disables response buffering in nginx
         EventStream stream = new EventStream(response, events);
         stream.stillHere();
         return stream;
     }
 
-    /** Keeps the connection open while nothing happens: the port, and perhaps a proxy, close it without traffic. */
+    /** Sends a heartbeat, so that neither the server's idle timeout nor a proxy closes the connection. */
     void stillHere() {
-        write(events ? ": still here\n\n" : " "); // blanks before a line of JSON mean nothing
+        write(events ? ": still here\n\n" : " "); // JSON parsers ignore leading spaces
     }
 
-    /** Whether the reader does not keep up. */
+    /** Returns whether the write queue is full because the client reads too slowly. */
     boolean isFull() {
         return response.writeQueueFull();
     }
@@ -37,7 +43,7 @@ final class EventStream {
         write(events ? "data: " + json.encode() + "\n\n" : json.encode() + "\n");
     }
 
-    /** Sends an event of another kind than the others. Only for server-sent events. */
+    /** Sends a named event. Valid only for server-sent events. */
     void send(String event, JsonObject json) {
         write("event: " + event + "\ndata: " + json.encode() + "\n\n");
     }

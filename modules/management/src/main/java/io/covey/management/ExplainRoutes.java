@@ -26,7 +26,10 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Gathers what the cluster knows of a client and a topic, and explains it. Only the management loop uses this. */
+/**
+ * The route {@code /api/v1/explain}, which collects facts about a client and a topic from the cluster and diagnoses
+ * delivery problems. Confined to the management event loop.
+ */
 public final class ExplainRoutes implements Routes {
     private static final String CLUES = "clues";
     private static final int RECEIVERS_MAX = 1_000;
@@ -39,7 +42,7 @@ public final class ExplainRoutes implements Routes {
     private final BrokerMetrics metrics;
     private final SimilarClientIds near;
 
-    /** From now on this node answers when others explain something. */
+    /** Creates the route and registers the RPC handlers that serve other nodes' diagnoses. */
     public ExplainRoutes(
             Vertx vertx,
             ClusterRpc clusterRpc,
@@ -98,7 +101,7 @@ public final class ExplainRoutes implements Routes {
         Responses.json(context, new Explanation(facts, time).toJson());
     }
 
-    /** Questions under way for one explanation. Each has its own time limit. */
+    /** Tracks the pending queries of one diagnosis. Each query has its own timeout. */
     private final class Gathering {
         private final ClientDiagnostics facts;
         private final Runnable complete;
@@ -192,7 +195,7 @@ public final class ExplainRoutes implements Routes {
 
                 @Override
                 public void unavailable(String reason) {
-                    answered(() -> {}); // only the number of others in a Shared Subscription comes from there
+                    answered(() -> {}); // optional: only used to count the other members of a Shared Subscription
                 }
             });
         }
@@ -224,13 +227,13 @@ public final class ExplainRoutes implements Routes {
 
                 @Override
                 public void unavailable(String reason) {
-                    answered(() -> {}); // nothing is said of retained messages then
+                    answered(() -> {}); // optional: the diagnosis then omits retained messages
                 }
             });
         }
     }
 
-    /** Answers what this node knows of a client and a topic beyond its session. */
+    /** Responds with this node's facts about a client and a topic: takeovers, ACL decisions and recent publishes. */
     private void tellClues(JsonObject asked, Consumer<JsonObject> answer) {
         String client = asked.getString("client");
         String topic = asked.getString("topic");

@@ -19,9 +19,9 @@ import java.util.Objects;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Concludes from facts why a client does not connect, gets nothing, or gets it late. */
+/** Diagnoses from the collected facts why a client cannot connect, or receives messages late or not at all. */
 final class Explanation {
-    /** So many takeovers within a minute are a fight of two clients, and not one that connects again. */
+    /** This many takeovers within a minute indicate a duplicate client id rather than a reconnecting client. */
     private static final int FIGHT = 4;
 
     private static final Duration LEAVES_WITHIN = Duration.ofSeconds(5);
@@ -33,14 +33,14 @@ final class Explanation {
 
     private record Found(Finding finding, Map<String, String> values) {}
 
-    /** @param time writes cluster time for the operator */
+    /** @param time formats a cluster timestamp for display */
     Explanation(ClientDiagnostics facts, LongFunction<String> time) {
         this.facts = facts;
         this.time = time;
         this.topic = Objects.requireNonNullElse(facts.topic, "");
     }
 
-    /** The answer of the API. */
+    /** Runs the diagnosis and returns the API response. */
     JsonObject toJson() {
         SessionReport session = facts.session;
         if (session == null) {
@@ -82,14 +82,17 @@ final class Explanation {
                                 .put("partitions", facts.partitionsMissing));
     }
 
-    /** A session that ends with its connection has its subscriptions there. */
+    /**
+     * Returns whether the subscriptions are known. Those of a transient session are available only from its
+     * connection's node.
+     */
     private static boolean isSubscriptionsKnown(SessionReport session) {
         return session.live() != null
                 || session.session().owner() == null
                 || !session.subscriptions().isEmpty();
     }
 
-    /** All is in order if nothing else could be said. */
+    /** Adds the finding that all is well if the client is connected and no other finding is a verdict. */
     private void explainOrder(SessionReport session) {
         if (session.live() != null && all.stream().noneMatch(found -> found.finding.isVerdict())) {
             add(facts.topic == null ? Finding.FINE_CLIENT : Finding.FINE);
@@ -106,7 +109,11 @@ final class Explanation {
         return Objects.requireNonNull(first, "every way ends with a verdict");
     }
 
-    /** @param values names and values by turns */
+    /**
+     * Adds a finding.
+     *
+     * @param values alternating placeholder names and values
+     */
     private void add(Finding finding, String... values) {
         Map<String, String> named = new LinkedHashMap<>();
         named.put("client", facts.client);
@@ -119,7 +126,7 @@ final class Explanation {
         all.add(new Found(finding, named));
     }
 
-    // The connection.
+    // Findings about the connection.
 
     private @Nullable JsonObject newest(String... kinds) {
         List<String> wanted = List.of(kinds);
@@ -222,7 +229,7 @@ final class Explanation {
                 filter);
     }
 
-    // What waits for it, and what was lost.
+    // Findings about queued and dropped messages.
 
     private void explainQueue(SessionReport session) {
         String waiting = Integer.toString(session.waiting());
@@ -263,7 +270,7 @@ final class Explanation {
         }
     }
 
-    // The topic.
+    // Findings about the topic.
 
     private void explainTopic(SessionReport session) {
         List<Subscription> matching = session.subscriptions().stream()
@@ -326,7 +333,7 @@ final class Explanation {
         add(nearest.finding(), "filter", nearest.filter());
     }
 
-    /** Whether the client went as soon as a subscription was refused, as mosquitto_sub does. */
+    /** Returns whether the client disconnected right after a rejected subscription, as mosquitto_sub does. */
     private boolean leftWithoutSubscription(JsonObject end) {
         JsonObject refused = refusedSubscription();
         return refused != null
@@ -344,7 +351,7 @@ final class Explanation {
         }
     }
 
-    /** The newest subscription that was refused since the client has connected, or null. */
+    /** Returns the latest subscription rejection since the client last connected, or null. */
     private @Nullable JsonObject refusedSubscription() {
         JsonObject newest = newest("connected", "subscriptionRefused");
         return newest != null && newest.getString("event").equals("subscriptionRefused") ? newest : null;

@@ -7,15 +7,22 @@ import java.util.Locale;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Finds among filters that do not match a topic the one that was probably meant to, and how it differs. */
+/**
+ * Among Topic Filters that do not match a topic, identifies the one that was probably meant to match, and the mistake
+ * in it.
+ */
 record FilterMismatch(Finding finding, String filter) {
-    /** Filters that are compared by their spelling. That takes long, and an event loop does it. */
+    /** The maximum number of filters compared by edit distance, which is expensive and runs on an event loop. */
     private static final int COMPARED_MAX = 200;
 
-    /** Longer filters are not compared by their spelling. */
+    /** Longer filters are not compared by edit distance. */
     private static final int COMPARED_LENGTH_MAX = 200;
 
-    /** @param filters at least one; without {@code $share} */
+    /**
+     * Finds the closest filter.
+     *
+     * @param filters at least one Topic Filter, without the {@code $share} prefix
+     */
     static FilterMismatch of(List<String> filters, String topic) {
         FilterMismatch found = first(filters, Finding.FILTER_CASE, filter -> matchesIgnoringCase(filter, topic));
         found = found != null ? found : first(filters, Finding.FILTER_SLASH, filter -> matchesBare(filter, topic));

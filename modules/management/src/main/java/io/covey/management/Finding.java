@@ -5,11 +5,11 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * What can be said of a client that connects, receives or does not. The first of several problems in this order is the verdict. Names in lower case, and the
- * words in braces, are part of the interface: the dashboard translates by them.
+ * The possible findings of a client diagnosis, in order of priority: the first that applies is the verdict. The
+ * lower-case names and the placeholders are part of the REST API, and the dashboard's message ids depend on them.
  */
 enum Finding {
-    // Why the client is not connected, or not for long.
+    // Reasons why the client is not connected or keeps being disconnected.
     REFUSED(Result.PROBLEM, "Node {node} refused {client} at {at}: {why}. Refusals so far: {times}.", "{remedy}"),
     BROKE_PROTOCOL(
             Result.PROBLEM,
@@ -35,7 +35,7 @@ enum Finding {
             Result.PROBLEM,
             "Connections with the client id {client} throw each other out, the last time at {at}, when the one from {address} had to go. So far: {times}.",
             "Give each device a client id of its own."),
-    // Why it is not to get the topic.
+    // Reasons why the client has no effective subscription to the topic.
     SUBSCRIBE_FORBIDDEN(
             Result.PROBLEM,
             "{client} has no subscription to {topic}, and access rules forbid it one: {rule}.",
@@ -70,7 +70,7 @@ enum Finding {
             Result.PROBLEM,
             "{client} is subscribed, but access rules do not let it have messages of {topic}: {rule}.",
             "Allow it to receive the topic in the access rules."),
-    // Why it does not get it now.
+    // Reasons why messages are not being delivered now.
     QOS0_AWAY(
             Result.PROBLEM,
             "{client} is away since {at} ({why}), and subscribed to {filter} at QoS 0: such messages are not kept for it.",
@@ -95,7 +95,7 @@ enum Finding {
             Result.PROBLEM,
             "Nothing was published to {topic} lately as far as the nodes remember, but to {near}.",
             "Publish and subscribe to exactly the same topic: letter case and outer slashes count."),
-    // What was lost since the session or the connection began. It may be long ago, so that the present comes first.
+    // Messages dropped since the session or connection started. The drops may be old, so current problems rank higher.
     QUEUE_FULL(
             Result.PROBLEM,
             "So far {dropped} messages for {client} were dropped, because its queue was full.",
@@ -112,7 +112,7 @@ enum Finding {
             Result.PROBLEM,
             "So far {dropped} messages of QoS 0 for {client} were dropped, because it did not read fast enough.",
             "Subscribe at QoS 1, or let the client read faster."),
-    // What explains something without being wrong.
+    // Findings that are not errors but may explain the behavior.
     SHARED(
             Result.INFO,
             "{client} shares {filter} with {others} others: each message goes to one of them.",
@@ -154,7 +154,7 @@ enum Finding {
             "{client} is connected, and nothing waits for it.",
             "Name a topic to learn whether it gets that."),
 
-    // Steps that are never the verdict.
+    // Supporting findings, which are never the verdict.
     CONNECTED(Result.OK, "{client} is connected to node {node}, from {address}."),
     SUBSCRIBED(Result.OK, "It is subscribed to {filter} at QoS {qos}, which matches."),
     MAY_RECEIVE(Result.OK, "Access rules let it have the topic."),
@@ -170,7 +170,7 @@ enum Finding {
     private final String text;
     private final String advice;
 
-    /** Whether a finding is good news. The names in lower case are part of the interface. */
+    /** The severity of a finding. The lower-case names are part of the REST API. */
     enum Result {
         OK,
         PROBLEM,
@@ -188,7 +188,7 @@ enum Finding {
         this.advice = advice;
     }
 
-    /** Whether it may be the verdict. */
+    /** Returns whether this finding can be the verdict. */
     boolean isVerdict() {
         return !advice.isEmpty();
     }
@@ -197,12 +197,12 @@ enum Finding {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** As a {@code Step} of the API's document. */
+    /** Returns the finding in the OpenAPI schema {@code Step}. */
     JsonObject step(Map<String, String> values) {
         return json(code(), result, text, values);
     }
 
-    /** What to do about it, as a {@code Step}. */
+    /** Returns the advice for this finding in the OpenAPI schema {@code Step}. */
     JsonObject advice(Map<String, String> values) {
         return json("advice_" + code(), Result.INFO, advice, values);
     }
@@ -217,7 +217,7 @@ enum Finding {
                 .put("values", all);
     }
 
-    /** Puts values into a text in one pass, since a stranger's client id may look like a place for a value. */
+    /** Substitutes placeholders in a single pass, since a client-supplied value may itself look like a placeholder. */
     private static String filled(String text, Map<String, String> values) {
         StringBuilder filled = new StringBuilder();
         int at = 0;

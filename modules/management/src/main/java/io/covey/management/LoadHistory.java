@@ -12,11 +12,11 @@ import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Remembers the load of this node for an hour, so that a dashboard has something to show when it is opened. Only the management loop uses this. */
+/** Keeps one hour of this node's load samples for the dashboard's charts. Confined to the management event loop. */
 final class LoadHistory {
     static final int SECONDS_PER_POINT = 5;
 
-    /** An hour. */
+    /** The number of samples in one hour. */
     private static final int POINTS = 720;
 
     private static final double P99 = 0.99;
@@ -31,7 +31,7 @@ final class LoadHistory {
     private double sent;
     private double dropped;
 
-    /** What is remembered. The names are fields of the API. */
+    /** The recorded time series, each with its JSON field name. */
     enum Series {
         CONNECTIONS("connections"),
         RECEIVED("receivedPerSecond"),
@@ -58,7 +58,7 @@ final class LoadHistory {
         this.acknowledgements = new LatencyWindow(meters, Metric.PUBLISH_ACKNOWLEDGE_SECONDS);
     }
 
-    /** Adds a point. To be called every {@link #SECONDS_PER_POINT}. */
+    /** Takes a sample. Call this every {@link #SECONDS_PER_POINT} seconds. */
     void look() {
         long nanos = System.nanoTime();
         double seconds = Math.max(1e-3, (nanos - lookedNanos) / (double) TimeUnit.SECONDS.toNanos(1));
@@ -89,7 +89,10 @@ final class LoadHistory {
         points[series.ordinal()][written % POINTS] = (float) value;
     }
 
-    /** Writes the newest value of each series that has a value. The API allows null only for the time to acknowledge. */
+    /**
+     * Adds the latest sample of each series to the JSON object. Omits missing values, except the acknowledgement
+     * latency, which the API allows to be null.
+     */
     void putNewest(JsonObject to) {
         for (Series series : Series.values()) {
             Object newest = written == 0 ? null : number(at(series, written - 1));
@@ -99,7 +102,7 @@ final class LoadHistory {
         }
     }
 
-    /** All series of the last minutes, the oldest point first. */
+    /** Returns all series for the given number of minutes, oldest sample first. */
     JsonObject last(int minutes) {
         int count = Math.min(Math.min(written, POINTS), (int) TimeUnit.MINUTES.toSeconds(minutes) / SECONDS_PER_POINT);
         JsonObject all = new JsonObject();
@@ -120,7 +123,10 @@ final class LoadHistory {
         return points[series.ordinal()][point % POINTS];
     }
 
-    /** JSON has no infinity, so a time beyond the largest bound is told as that bound: no client waits for longer. */
+    /**
+     * Converts a sample to JSON. JSON has no infinity, so a latency above the largest histogram bound is reported as
+     * that bound.
+     */
     private static @Nullable Object number(float value) {
         return Float.isNaN(value) || value < 0 ? null : Float.isInfinite(value) ? 10_000 : round(value);
     }

@@ -18,8 +18,9 @@ final class LocalRequest {
     private LocalRequest() {}
 
     /**
-     * Whether the client's address is a loopback address, or the same as the server's. Requests with a forwarding header do not count. A local proxy that
-     * adds no such header, as nginx and HAProxy by default, cannot be recognised.
+     * Returns whether the client's address is a loopback address or equals the server's. Requests with a forwarding
+     * header are not local. A local proxy that adds no such header, which is the default in nginx and HAProxy, cannot
+     * be detected.
      */
     static boolean isFromThisHost(HttpServerRequest request) {
         SocketAddress remote = request.remoteAddress();
@@ -42,12 +43,13 @@ final class LocalRequest {
     }
 
     /**
-     * Whether the URL of the request has a name that belongs to this machine. A page from elsewhere can have its own name lead to this machine (DNS
-     * rebinding); a browser then takes the node for the page's own server, but still sends the page's name.
+     * Returns whether the Host header names this machine. This blocks DNS rebinding, in which an attacker's domain
+     * resolves to this machine: the browser treats the request as same-origin, but still sends the attacker's domain as
+     * the Host.
      */
     static boolean hasNameOfThisHost(HttpServerRequest request, Set<String> hosts) {
         String header = request.getHeader(HttpHeaders.HOST);
-        return header == null || isNameOfThisHost(header, hosts); // null in HTTP 1.0, which no browser speaks
+        return header == null || isNameOfThisHost(header, hosts); // null only in HTTP/1.0, which browsers do not use
     }
 
     /** Returns whether {@code host[:port]} is an address or a name of this machine, which DNS rebinding cannot use. */

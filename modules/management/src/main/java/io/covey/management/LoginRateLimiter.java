@@ -5,8 +5,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Makes those wait who try one password after the other. After {@link #FREE} failures, each doubles the wait, from a second to a minute. Waits are kept by
- * address and user name, so that one program with a wrong password keeps nobody else out. Only the management loop uses this.
+ * Slows down password guessing with exponential backoff. After {@link #FREE} failures, each failure doubles the delay,
+ * from one second up to one minute. Failures are counted per address and user name, so one misconfigured client does
+ * not lock out others. Confined to the management event loop.
  */
 final class LoginRateLimiter {
     static final int FREE = 5;
@@ -23,10 +24,10 @@ final class LoginRateLimiter {
         }
     }
 
-    /** The one whose failure is longest ago comes first. */
+    /** The failures per address and user name, ordered by the time of the last failure, oldest first. */
     private final Map<String, Failures> known = new LinkedHashMap<>();
 
-    /** How long this one must wait before it may try again. */
+    /** Returns how long the caller must wait before its next attempt, or 0. */
     long waitMillis(String who, long nowMillis) {
         Failures failures = known.get(who);
         return failures == null ? 0 : Math.max(0, failures.endMillis() - nowMillis);

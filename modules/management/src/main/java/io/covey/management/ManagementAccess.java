@@ -5,12 +5,13 @@ import javax.net.ssl.X509KeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may use the management port. Health is for everybody.
+ * The access control settings of the management port. The health endpoints are always public.
  *
- * @param hosts names of this machine, in lower case, beside localhost and literal addresses. Requests without credentials must use one of them
- * @param metricsOpen whether metrics are for everybody
+ * @param hosts the allowed Host names, in lower case, in addition to localhost and IP addresses. Requests without
+ *     credentials must use one of them
+ * @param metricsOpen whether {@code /metrics} is public
  * @param localTrust whether requests from the node's own host need credentials
- * @param certificate what the port shows its clients, or null if it speaks HTTP
+ * @param certificate the server certificate for HTTPS, or null for plain HTTP
  */
 public record ManagementAccess(
         Operators operators,

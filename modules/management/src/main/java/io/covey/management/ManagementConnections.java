@@ -8,8 +8,9 @@ import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Bounds the connections to the management port: to {@link #COUNT_MAX}, or fewer if the process has few file descriptors. One more closes the oldest. So a
- * program that keeps many connections open can neither lock out health checks nor use up the file descriptors. Only the management loop uses this.
+ * Limits the connections to the management port to {@link #COUNT_MAX}, or fewer if file descriptors are scarce. A new
+ * connection above the limit closes the oldest, so a client that hoards connections can neither block health checks nor
+ * exhaust the descriptors. Confined to the management event loop.
  */
 final class ManagementConnections {
     static final int COUNT_MAX = 256;

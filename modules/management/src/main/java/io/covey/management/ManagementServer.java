@@ -38,11 +38,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The HTTP interface for operators: {@code /metrics}, {@code /health/live|ready|started}, {@code /api/v1/sessions} and
- * {@code /api/v1/node/drain}. Health requests get status 200 or 503, with the reasons as JSON, within a second. Other answers take a few seconds at most.
+ * The HTTP server of the management port: {@code /metrics}, {@code /health/live|ready|started}, the REST API and the
+ * dashboard. Health checks respond within a second, with status 200 or 503 and the reasons as JSON. Other requests take
+ * a few seconds at most.
  */
 public final class ManagementServer {
-    /** The node counts as stuck when an event loop takes longer to answer. */
+    /** The liveness check fails if an event loop takes longer than this to run a task. */
     static final long LOOPS_MILLIS_MAX = 800;
 
     /** Connections without traffic are closed after this time. */
@@ -50,7 +51,7 @@ public final class ManagementServer {
 
     private static final long REPETITIONS_MILLIS = 5_000;
 
-    /** Clients may be sent payloads of this size by default; the text around one is small. */
+    /** The maximum request body size. It leaves space for a payload of the default maximum packet size in JSON. */
     static final int BODY_BYTES_MAX = 4 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(ManagementServer.class);
@@ -61,10 +62,13 @@ public final class ManagementServer {
     private static final int DEFECT = 500;
     private static final int UNAVAILABLE = 503;
 
-    /** How often to try another port if the system chooses one that is not free on all addresses. */
+    /** How many ephemeral ports to try to find one that is free on all addresses. */
     private static final int ANY_PORT_TRIES = 10;
 
-    /** Other brokers have paths such as /health and /health/ping, which their operators' probes go on asking for. */
+    /**
+     * The response for other brokers' probe paths, such as /health and /health/ping, which migrated deployments may
+     * still request.
+     */
     private static final String OTHER_HEALTH =
             "no such path; /health/ready tells whether the node serves clients, /health/live whether its process does its work";
 
@@ -75,14 +79,15 @@ public final class ManagementServer {
     }
 
     /**
-     * Opens the port. Fails if it is in use.
+     * Starts the server. The future fails if the port is in use.
      *
-     * @param hosts the addresses to listen on, all with the same port
-     * @param connectionsMax how many connections may be open, at most 256; one more closes the oldest
-     * @param access who may ask for more than health
-     * @param clusterRpc asks the management interfaces of the other nodes
-     * @param more further parts of the interface
-     * @param vertx handles all requests on one of its event loops. No MQTT clients should use that loop, since a page of metrics takes milliseconds
+     * @param hosts the bind addresses, which all use the same port
+     * @param connectionsMax the connection limit, at most 256; a further connection closes the oldest
+     * @param access the access control settings
+     * @param clusterRpc sends requests to the other nodes
+     * @param more additional routes
+     * @param vertx handles all requests on one event loop. MQTT clients should not share that loop, since a metrics
+     *     scrape takes milliseconds
      */
     public static Future<ManagementServer> listen(
             Vertx vertx,
@@ -107,7 +112,7 @@ public final class ManagementServer {
         open(router, "/health/ready").handler(context -> ready(context, health.conditions()));
         open(router, "/health/started").handler(context -> started(context, health));
         open(router, "/health*").handler(context -> Responses.refuse(context, NOT_FOUND, OTHER_HEALTH));
-        router.route().handler(guard::check); // all routes that follow
+        router.route().handler(guard::check); // guards all routes below
         AuditLog audit = new AuditLog(clusterRpc);
         router.route().handler(audit::watch);
         router.route()
@@ -126,9 +131,8 @@ public final class ManagementServer {
                 port,
                 () -> vertx.createHttpServer(options(access.certificate()))
                         .connectionHandler(connections::opened)
-                        // Each request gets a turn of the event loop, so that others need not wait for a client that
-                        // sends many requests at once.
-                        // The body waits until the handlers that read it are there.
+                        // Handle each request in a separate task, so that a client that pipelines requests cannot
+                        // starve others. The body is paused until its handler is installed.
                         .requestHandler(request -> {
                             request.pause();
                             vertx.runOnContext(turn -> handle(request, router));
@@ -147,13 +151,15 @@ public final class ManagementServer {
         }
         return all.map(last -> new ManagementServer(open)).recover(failure -> {
             open.forEach(HttpServer::close);
-            // The system has chosen a port that is free on the first address, but not on this one.
+            // The ephemeral port was free on the first address but is taken on another.
             boolean again = port == 0 && !open.isEmpty() && tries > 1;
             return again ? listen(hosts, port, server, tries - 1) : Future.failedFuture(failure);
         });
     }
 
-    /** Answers a request that a handler has refused, that came while the node stops, or in which a defect has come up. */
+    /**
+     * Maps a failure to an HTTP error response: an invalid request, a node that is shutting down, or an internal error.
+     */
     private static void failed(RoutingContext context) {
         Throwable failure = context.failure();
         if (failure instanceof ApiException refused) {
@@ -162,7 +168,7 @@ public final class ManagementServer {
             Responses.refuse(context, BAD_REQUEST, "the body is no JSON object: " + notJson.getMessage());
         } else if (context.statusCode() == TOO_LARGE) {
             Responses.refuse(context, TOO_LARGE, "a body has at most " + BODY_BYTES_MAX + " bytes");
-        } else if (failure instanceof RejectedExecutionException) { // by an event loop that has ended
+        } else if (failure instanceof RejectedExecutionException) { // thrown by an event loop that has shut down
             Responses.refuse(context, UNAVAILABLE, "this node stops; ask another one");
         } else if (failure instanceof HttpClosedException) {
             LOG.debug("a client has left before its request was complete; path={}", context.normalizedPath());
@@ -190,7 +196,7 @@ public final class ManagementServer {
         if (isWellFormed(request)) {
             router.handle(request);
         } else {
-            // Answered here, since the router would log a stack trace.
+            // Respond here, since the router would log a stack trace.
             request.response().setStatusCode(BAD_REQUEST).end();
         }
     }
@@ -208,8 +214,8 @@ public final class ManagementServer {
     }
 
     /**
-     * Answers whether the node is alive: that is so if all event loops run the task that they get here. Those of a node that stops have ended, which is no reason
-     * to kill it.
+     * Handles the liveness probe: the node is live if every event loop runs a test task in time. Loops that have shut
+     * down count as live, so that a stopping node is not killed.
      */
     private static void live(RoutingContext context, Health health) {
         List<EventLoop> loops = health.loops();
@@ -247,7 +253,7 @@ public final class ManagementServer {
         }
     }
 
-    /** A path for everybody. Load balancers and other probes also ask for its head alone. */
+    /** Adds a public route for GET and HEAD, since some load balancers probe with HEAD. */
     private static Route open(Router router, String path) {
         return router.get(path).method(HttpMethod.HEAD);
     }
@@ -292,7 +298,7 @@ public final class ManagementServer {
         return loops.isEmpty() ? System.currentTimeMillis() : loops.get(0).clusterMillis();
     }
 
-    /** The port on which the server listens. */
+    /** Returns the bound port. */
     public int port() {
         return servers.get(0).actualPort();
     }

@@ -18,19 +18,21 @@ import java.util.Arrays;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/** Writes messages as JSON, and reads those that an operator publishes. */
+/** Serializes MQTT messages to JSON, and parses the messages that are published through the REST API. */
 final class MessageJson {
-    /** Bytes of a payload that lists show unless the operator wants more. */
+    /** The default number of payload bytes included in listings. */
     static final int PAYLOAD_BYTES = 1_024;
 
-    /** Bytes of a character in UTF-8 at most. */
+    /** The maximum length of a UTF-8 character in bytes. */
     private static final int CHARACTER_BYTES_MAX = 4;
 
     private MessageJson() {}
 
     /**
-     * @param payloadBytes how much of the payload to write
-     * @param clusterMillis the present time of the cluster, in which the message has its times
+     * Serializes a message.
+     *
+     * @param payloadBytes the payload is truncated to this size
+     * @param clusterMillis the current cluster time, the time base of the message's timestamps
      */
     static JsonObject of(Message message, QoS qos, boolean retain, int payloadBytes, long clusterMillis) {
         JsonObject json = new JsonObject().put("topic", message.topic());
@@ -52,7 +54,7 @@ final class MessageJson {
                 .toString();
     }
 
-    /** Writes UTF-8 as text, also where the end is cut off within a character, and other bytes in Base64. */
+    /** Adds the payload as text if it is UTF-8, even if truncation splits a character, and otherwise as Base64. */
     private static void putPayload(JsonObject json, byte[] payload, int bytesMax) {
         int length = Math.min(payload.length, bytesMax);
         int cut = length < payload.length ? CHARACTER_BYTES_MAX : 1;
@@ -88,13 +90,13 @@ final class MessageJson {
                     UserProperty each = (UserProperty) entry.value();
                     user.add(new JsonObject().put("name", each.name()).put("value", each.value()));
                 }
-                default -> {} // tells nothing to people
+                default -> {} // other properties are not shown
             }
         }
         return user.isEmpty() ? json : json.put("userProperties", user);
     }
 
-    /** Reads a message that an operator wants to publish. Throws {@link ApiException} for a mistake in it. */
+    /** Parses the body of a publish request. Throws {@link ApiException} if it is invalid. */
     static Publish read(JsonObject json) {
         String topic = text(json, "topic", "");
         if (topic.isEmpty() || !TopicFilters.isValidName(topic) || TopicFilters.hasWildcard(topic)) {

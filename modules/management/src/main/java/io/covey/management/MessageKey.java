@@ -3,11 +3,11 @@ package io.covey.management;
 import io.covey.protocol.Message;
 
 /**
- * A number by which nodes recognise the same message without a field for it. Messages of the same topic that are published in the same millisecond and have
- * the same payload get the same number.
+ * Computes a hash by which traces correlate a message across nodes, since messages carry no id. Messages with the same
+ * topic, payload and publish time (in milliseconds) get the same hash.
  */
 final class MessageKey {
-    /** Payload bytes that count at each end, so that large payloads cost nothing. */
+    /** Only this many bytes at each end of the payload are hashed, so the cost is independent of the payload size. */
     private static final int SAMPLE_BYTES = 64;
 
     private static final long PRIME = 0x9E37_79B9_7F4A_7C15L;

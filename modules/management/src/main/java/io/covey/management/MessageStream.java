@@ -20,11 +20,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Sends an operator the messages of a Topic Filter as they come, as server-sent events. Messages that come faster than the operator reads are left out, and an
- * event tells how many.
+ * Streams the messages that match a Topic Filter to an HTTP client as server-sent events. If the client reads too
+ * slowly, messages are dropped and a {@code lost} event reports their number.
  */
 final class MessageStream implements OperatorClient.Owner {
-    /** Messages on their way from the shard's event loop to that of the management port. */
+    /** The maximum number of messages in transit from the shard's event loop to the management event loop. */
     private static final int PENDING_MAX = 1_000;
 
     private static final long HEARTBEAT_MILLIS = 15_000;
@@ -48,7 +48,7 @@ final class MessageStream implements OperatorClient.Owner {
         this.payloadBytes = payloadBytes;
     }
 
-    /** Begins a stream. On the event loop of the management port. */
+    /** Starts a stream. Call this on the management event loop. */
     static void begin(RoutingContext context, Node node, EventLoop loop) {
         Parameters parameters = Parameters.of(context);
         String filter = parameters.required("filter");

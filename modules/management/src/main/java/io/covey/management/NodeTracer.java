@@ -27,22 +27,22 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Puts into words what the core tells of messages and connections. From any thread. */
+/** Converts the broker's message and connection events to human-readable trace steps. Thread-safe. */
 final class NodeTracer implements Tracer {
     private final Sink steps;
     private final PendingPacketIds open = new PendingPacketIds();
     private final long startedMicros;
     private final long startedNanos = System.nanoTime();
 
-    /** Who wants the steps. */
+    /** Receives trace steps. */
     interface Sink {
-        /** Whether steps of messages of this topic are wanted. */
+        /** Returns whether any active trace covers the topic. */
         boolean takesTopic(String topic);
 
         void accept(TraceStep step);
     }
 
-    /** @param clusterMillis the present time of the cluster */
+    /** @param clusterMillis the current cluster time */
     NodeTracer(long clusterMillis, Sink steps) {
         this.startedMicros = TimeUnit.MILLISECONDS.toMicros(clusterMillis);
         this.steps = steps;
@@ -56,11 +56,11 @@ final class NodeTracer implements Tracer {
         return value.name().toLowerCase(Locale.ROOT);
     }
 
-    // Connections.
+    // Connection events.
 
     private void step(Kind kind, ClientName client, String topic, int qos, String reason, String words, String detail) {
         if (SelfTestClient.matches(client.clientId())) {
-            return; // of an operator, who publishes or subscribes here
+            return; // an internal client, such as those that publish and subscribe for the REST API
         }
         steps.accept(new TraceStep(
                 nowMicros(),
@@ -101,7 +101,7 @@ final class NodeTracer implements Tracer {
                         word(reason),
                         "breaks the protocol: {}",
                         TraceReasons.of(reason));
-            default -> {} // told with the message or the subscription
+            default -> {} // traced with the message or the subscription
         }
     }
 
@@ -173,7 +173,7 @@ final class NodeTracer implements Tracer {
         }
     }
 
-    // Messages on the side of their publishers.
+    // Message events on the publisher's side.
 
     private void publishing(
             Kind kind, String publisher, String address, Message message, String reason, String words, String detail) {
@@ -272,14 +272,14 @@ final class NodeTracer implements Tracer {
         publishing(Kind.DROPPED, publisher, "", message, word(reason), "dropped: {}", TraceReasons.of(reason));
     }
 
-    // Messages on the side of their receivers.
+    // Message events on the subscriber's side.
 
     private @Nullable TraceStep receiving(
             Kind kind, String clientId, String address, Message message, QoS qos, String reason, String words) {
         return receiving(kind, clientId, address, message, qos, reason, words, "");
     }
 
-    /** Tells a step, and returns it; null where nobody wants it. */
+    /** Emits a step and returns it. Returns null if no trace covers it. */
     private @Nullable TraceStep receiving(
             Kind kind,
             String clientId,

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 
-/** Serves the OpenAPI document, by which this interface is written and tested, and tells who asks. */
+/** Serves the OpenAPI document, which specifies the REST API, and the caller's identity at {@code /api/v1/me}. */
 public final class OpenApiRoutes implements Routes {
     static final String PATH = "/api/v1/openapi.json";
 
@@ -19,7 +19,7 @@ public final class OpenApiRoutes implements Routes {
         this.clusterName = clusterName;
     }
 
-    /** The document, as it is in the jar. */
+    /** Reads the OpenAPI document from the classpath. */
     static Buffer document() {
         try (InputStream file = OpenApiRoutes.class.getResourceAsStream("openapi.json")) {
             if (file == null) {

@@ -18,14 +18,15 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client without a socket, by which an operator publishes and subscribes. Its packets take the way of all clients' packets. It needs no credentials, access
- * rules do not apply to it, and lists of clients leave it out. Owned by the event loop.
+ * An in-process MQTT client through which the REST API publishes and subscribes. Its packets take the same path as
+ * other clients' packets, but it bypasses authentication and ACLs and is hidden from client listings. Confined to its
+ * event loop.
  */
 final class OperatorClient implements ClientConnection {
-    /** The shard whose loop these clients use. */
+    /** The shard on which these clients run. */
     private static final int SHARD = 0;
 
-    /** The beginning of their client ids. */
+    /** The prefix of these clients' ids. */
     private static final String ID = SelfTestClient.id("operator/");
 
     private static final int RECEIVE_MAXIMUM_DEFAULT = 65_535;
@@ -36,22 +37,22 @@ final class OperatorClient implements ClientConnection {
     private String why = "this node has closed the connection";
     private boolean over;
 
-    /** What the client has to tell. All calls are on the event loop, and may send packets. */
+    /** Receives the client's events. All methods are called on the event loop and, unless noted, may send packets. */
     interface Owner {
         /**
-         * The client is connected.
+         * Reports that the client is connected.
          *
-         * @param receiveMaximum how many publishes this node takes before it has acknowledged the first
+         * @param receiveMaximum the maximum number of unacknowledged publishes that the node accepts
          */
         void connected(OperatorClient client, int receiveMaximum);
 
-        /** A packet came that is no PUBLISH. */
+        /** Delivers a packet other than PUBLISH. */
         void answered(OperatorClient client, ControlPacket packet);
 
-        /** A message came. Must not send packets. */
+        /** Delivers a message. Must not send packets. */
         void received(Delivery delivery);
 
-        /** The connection has ended, or was refused. Not called after {@link #leave}. */
+        /** Reports that the connection was closed or refused. Not called after {@link #leave}. */
         void ended(String why);
     }
 
@@ -60,7 +61,7 @@ final class OperatorClient implements ClientConnection {
         this.owner = owner;
     }
 
-    /** Connects a client to the node. From any thread. */
+    /** Connects a new client to the node. Thread-safe. */
     static OperatorClient connect(Node node, EventLoop loop, Owner owner) {
         OperatorClient client = new OperatorClient(loop, owner);
         loop.submit(() -> client.begin(node));
@@ -77,14 +78,14 @@ final class OperatorClient implements ClientConnection {
                 ProtocolVersion.V5, false, true, 0, Properties.EMPTY, ID + UUID.randomUUID(), null, null, null));
     }
 
-    /** Sends a packet. On the event loop. */
+    /** Sends a packet to the broker. Call this on the event loop. */
     void packet(ControlPacket packet) {
         if (input != null && !over) {
             input.packet(packet);
         }
     }
 
-    /** Disconnects. From any thread. */
+    /** Disconnects the client. Thread-safe. */
     void leave() {
         loop.submit(() -> {
             packet(new Disconnect(ReasonCode.SUCCESS, Properties.EMPTY));
@@ -103,7 +104,7 @@ final class OperatorClient implements ClientConnection {
 
     @Override
     public void send(ControlPacket packet) {
-        loop.submit(() -> take(packet)); // later, since the node must not be sent a packet while it sends one
+        loop.submit(() -> take(packet)); // deferred, since the broker is not reentrant
     }
 
     private void take(ControlPacket packet) {
@@ -140,12 +141,12 @@ final class OperatorClient implements ClientConnection {
 
     @Override
     public void reading(boolean on) {
-        // The owner keeps to the Receive Maximum, so it never sends more than the node takes.
+        // No back-pressure is needed, since the listener respects the Receive Maximum.
     }
 
     @Override
     public boolean isWritable() {
-        return true; // the owner takes what comes, or drops it
+        return true; // the listener drops messages that it cannot handle
     }
 
     @Override
@@ -168,7 +169,7 @@ final class OperatorClient implements ClientConnection {
         return true;
     }
 
-    /** Whether this is the client id of an operator who publishes or subscribes. */
+    /** Returns whether a client id belongs to one of these in-process clients. */
     static boolean matches(String clientId) {
         return clientId.startsWith(ID);
     }

@@ -17,7 +17,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Publishes messages for an operator, and tells what became of each. Owned by the event loop. */
+/** Publishes messages on behalf of the REST API and reports the result of each. Confined to the event loop. */
 final class OperatorPublisher implements OperatorClient.Owner {
     private static final int IN_FLIGHT_MAX = 100;
 
@@ -30,10 +30,10 @@ final class OperatorPublisher implements OperatorClient.Owner {
     private boolean told;
 
     /**
-     * What became of the messages.
+     * The result of publishing.
      *
-     * @param reasons the reason code of each message that was answered
-     * @param failure why the others were not, or the empty string
+     * @param reasons the reason code of each completed message
+     * @param failure why the remaining messages did not complete, or the empty string
      */
     record Outcome(List<ReasonCode> reasons, String failure) {}
 
@@ -43,9 +43,9 @@ final class OperatorPublisher implements OperatorClient.Owner {
     }
 
     /**
-     * Publishes these messages in their order. From any thread.
+     * Publishes the messages in order. Thread-safe.
      *
-     * @param messages their Packet Identifiers do not count
+     * @param messages the messages; their Packet Identifiers are ignored
      * @param done runs once, on the event loop
      */
     static void begin(Node node, EventLoop loop, List<Publish> messages, Consumer<Outcome> done) {

@@ -3,30 +3,33 @@ package io.covey.management;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The people and programs that may use the management port from other machines. */
+/** Authenticates the users and tokens of the management port. */
 public interface Operators {
-    /** What a request's credentials allow. */
+    /** The result of authentication: the caller's role, or a failure. */
     enum Answer {
-        /** They may see everything. */
+        /** The caller has read-only access. */
         READ,
-        /** They may also change something. */
+        /** The caller may also make changes. */
         OPERATE,
-        /** Nobody has these credentials. */
+        /** The credentials are invalid. */
         WRONG,
-        /** Too many others are being identified. */
+        /** Too many password checks are in progress. */
         BUSY
     }
 
-    /** Whether there are any. Without them, only programs on the node's own host may use more than health and metrics. */
+    /**
+     * Returns whether any user or token is configured. Otherwise, remote callers can reach only health checks and
+     * metrics.
+     */
     boolean areNamed();
 
     /** Returns whether this is the token that the node wrote to its data directory for the command line. */
     boolean isLocalToken(byte[] token);
 
     /**
-     * Finds out who has these credentials. Must not block; any thread may answer.
+     * Verifies credentials. Must not block; the callback may run on any thread.
      *
-     * @param user the user's name, or null if the secret is a token
+     * @param user the user name, or null if the secret is a token
      * @param secret the password or the token
      */
     void identify(@Nullable String user, byte[] secret, Consumer<Answer> answer);

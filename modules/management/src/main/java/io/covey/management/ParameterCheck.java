@@ -32,7 +32,9 @@ final class ParameterCheck {
     private final List<Operation> operations = new ArrayList<>();
 
     /**
-     * @param schemas of the query parameters, by name
+     * One operation of the OpenAPI document.
+     *
+     * @param schemas the schemas of the query parameters, by name
      * @param fields the names of the body's fields, or null if the handler validates them
      */
     private record Operation(

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** The query parameters of a request. All methods throw {@link ApiException} for a value that is not allowed, with what is. */
+/**
+ * Parses the query parameters of a request. For an invalid value, every method throws an {@link ApiException} that
+ * states the allowed values.
+ */
 final class Parameters {
     private final MultiMap given;
 
@@ -19,14 +22,14 @@ final class Parameters {
         return new Parameters(context.queryParams());
     }
 
-    /** The text of a parameter, or null if it is missing or empty. */
+    /** Returns a parameter's value, or null if it is missing or empty. */
     @Nullable
     String text(String name) {
         String value = given.get(name);
         return value == null || value.isEmpty() ? null : value;
     }
 
-    /** The text of a parameter that must be there. */
+    /** Returns the value of a required parameter. */
     String required(String name) {
         String value = text(name);
         if (value == null) {
@@ -46,23 +49,23 @@ final class Parameters {
                 return number;
             }
         } catch (NumberFormatException notANumber) {
-            // told below
+            // reported below, like an out-of-range value
         }
         throw new ApiException(name + " takes a number from " + min + " to " + max + ", not '" + value + "'");
     }
 
-    /** Whether the parameter is {@code true}; {@code false}, or its absence, means no. */
+    /** Returns a boolean parameter, or false if it is missing. */
     boolean flag(String name) {
         return "true".equals(oneOf(name, "false", List.of("true", "false")));
     }
 
-    /** Like {@link #flag}, but null if the parameter is missing. */
+    /** Returns a boolean parameter, or null if it is missing. */
     @Nullable
     Boolean choice(String name) {
         return text(name) == null ? null : flag(name);
     }
 
-    /** One of several words, in any letter case. */
+    /** Returns a parameter that must be one of the given words, ignoring case. */
     String oneOf(String name, String otherwise, List<String> words) {
         String value = text(name);
         if (value == null) {

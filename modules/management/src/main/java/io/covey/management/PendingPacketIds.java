@@ -8,12 +8,15 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What clients will answer, or will be answered, by Packet Identifier alone. The oldest are forgotten beyond a bound. From any thread. */
+/**
+ * Maps the Packet Identifiers of unacknowledged packets to their trace context, since acknowledgements carry only the
+ * identifier. Bounded: the oldest entries are evicted. Thread-safe.
+ */
 final class PendingPacketIds {
     private static final int PART_MAX = 8_192;
     private static final int PARTS = 16;
 
-    /** A packet of one client; sent by the broker or by the client. */
+    /** Identifies an unacknowledged packet on one client's connection. */
     private record Key(String clientId, String address, int packetId) {}
 
     private static final class Bounded<V> extends LinkedHashMap<Key, V> {
@@ -32,7 +35,7 @@ final class PendingPacketIds {
         return Stream.generate(() -> new Bounded<V>()).limit(PARTS).toList();
     }
 
-    /** Each client has its part, so that event loops hardly wait for each other. */
+    /** Returns the client's lock stripe. Striping reduces contention between event loops. */
     private static <V> Bounded<V> part(List<Bounded<V>> all, ClientName client) {
         return all.get(Math.floorMod(client.clientId().hashCode(), PARTS));
     }
@@ -41,7 +44,7 @@ final class PendingPacketIds {
         return new Key(client.clientId(), client.remoteAddress(), packetId);
     }
 
-    /** A PUBLISH goes to a client. */
+    /** Records a PUBLISH that is sent to a client. */
     void sending(ClientName client, int packetId, TraceStep step) {
         Bounded<TraceStep> part = part(sent, client);
         synchronized (part) {
@@ -50,9 +53,9 @@ final class PendingPacketIds {
     }
 
     /**
-     * The PUBLISH that a client acknowledges, if it is known.
+     * Returns the trace step of the PUBLISH that a client acknowledges, or null if it is unknown.
      *
-     * @param last whether no further acknowledgement follows
+     * @param last whether this is the final acknowledgement, which removes the entry
      */
     @Nullable
     TraceStep sent(ClientName client, int packetId, boolean last) {
@@ -62,7 +65,7 @@ final class PendingPacketIds {
         }
     }
 
-    /** A client sends SUBSCRIBE or UNSUBSCRIBE. */
+    /** Records the Topic Filters of a client's SUBSCRIBE or UNSUBSCRIBE. */
     void asked(ClientName client, int packetId, List<String> filters) {
         Bounded<List<String>> part = part(asked, client);
         synchronized (part) {
@@ -70,7 +73,9 @@ final class PendingPacketIds {
         }
     }
 
-    /** The filters that the broker answers, as far as they are known. */
+    /**
+     * Removes and returns the Topic Filters that a SUBACK or UNSUBACK refers to, or an empty list if they are unknown.
+     */
     List<String> answered(ClientName client, int packetId) {
         Bounded<List<String>> part = part(asked, client);
         synchronized (part) {

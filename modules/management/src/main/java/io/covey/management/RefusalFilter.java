@@ -5,11 +5,11 @@ import io.vertx.core.json.JsonObject;
 import java.util.function.Predicate;
 
 /**
- * Which refusals an operator wants to see. Empty texts select all.
+ * Filters refused connections. An empty string matches everything.
  *
- * @param clientId a part of the client id
- * @param user a part of the User Name
- * @param address the beginning of the address
+ * @param clientId a substring of the client id
+ * @param user a substring of the User Name
+ * @param address a prefix of the remote address
  */
 record RefusalFilter(String clientId, String user, String address) implements Predicate<ClientEvent> {
     static RefusalFilter of(JsonObject json) {

@@ -6,7 +6,7 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Objects;
 
-/** Lists the refused connections and violations of the protocol that the nodes remember. */
+/** The route that lists recent refused connections and protocol violations from all nodes. */
 public final class RefusalRoutes implements Routes {
     private static final int LISTED = 100;
     private static final int LISTED_MAX = 1_000;

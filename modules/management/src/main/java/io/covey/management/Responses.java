@@ -6,11 +6,11 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 
-/** Writes answers to requests. */
+/** Writes JSON responses. */
 final class Responses {
     private static final int OK = 200;
 
-    /** How long a client that was refused may go on with its body. */
+    /** How long a client may keep sending the body of a rejected request. */
     private static final long BODY_MILLIS_MAX = 10_000;
 
     private Responses() {}
@@ -34,7 +34,10 @@ final class Responses {
         passOverBody(context);
     }
 
-    /** Many clients send their whole body before they read an answer. One that sends for long is closed. */
+    /**
+     * Discards the request body, since many clients send it all before reading the response. Closes the connection if
+     * that takes too long.
+     */
     private static void passOverBody(RoutingContext context) {
         HttpServerRequest request = context.request();
         request.resume();
@@ -47,7 +50,7 @@ final class Responses {
         }
     }
 
-    /** Tells which part of the cluster an answer lacks. It stands in every answer that is for the whole cluster. */
+    /** Builds the {@code missing} field of a cluster-wide response: the nodes and partitions that did not respond. */
     static JsonObject missing(Answers answers, int partitions) {
         return new JsonObject().put("nodes", new JsonArray(answers.silent())).put("partitions", partitions);
     }

@@ -2,8 +2,11 @@ package io.covey.management;
 
 import io.vertx.ext.web.Router;
 
-/** One part of the management interface. Its requests have passed {@link AccessGuard}, and bodies of at most {@link ManagementServer#BODY_BYTES_MAX} are read. */
+/**
+ * A group of routes on the management port. Their requests have passed {@link AccessGuard}, and the body, at most
+ * {@link ManagementServer#BODY_BYTES_MAX} bytes, has been read.
+ */
 public interface Routes {
-    /** Adds the routes. Their handlers run on the event loop of the management port, and must not block it. */
+    /** Adds the routes. Their handlers run on the management event loop and must not block. */
     void mount(Router router);
 }

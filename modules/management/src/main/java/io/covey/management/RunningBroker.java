@@ -4,16 +4,18 @@ import io.covey.broker.Node;
 import io.covey.control.EventLoop;
 import org.jspecify.annotations.Nullable;
 
-/** Gives the management interface the broker, while it serves. Any thread may ask. */
+/** Gives the REST API access to the broker while the node is serving clients. Thread-safe. */
 public interface RunningBroker {
-    /** The status code of HTTP for a node that cannot answer now. */
+    /** The HTTP status for a node that is not serving. */
     int UNAVAILABLE = 503;
 
-    /** The present incarnation of this node, or null while it does not serve. */
+    /** Returns the current incarnation of this node, or null while the node is not serving. */
     @Nullable
     Node serving();
 
-    /** The present incarnation of this node. Refuses the request while the node does not serve. */
+    /**
+     * Returns the current incarnation of this node. Fails the request with status 503 while the node is not serving.
+     */
     default Node demanded() {
         Node node = serving();
         if (node == null) {
@@ -22,9 +24,9 @@ public interface RunningBroker {
         return node;
     }
 
-    /** The event loop of the node's first shard. Only while the node serves. */
+    /** Returns the event loop of the first shard. Valid only while the node is serving. */
     EventLoop firstLoop();
 
-    /** How many event loops serve clients. */
+    /** Returns the number of event loops that serve clients. */
     int shards();
 }

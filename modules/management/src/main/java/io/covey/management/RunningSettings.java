@@ -4,18 +4,21 @@ import io.covey.config.Configuration;
 import java.util.List;
 import java.util.Map;
 
-/** The configuration of a running node. All methods may block, and throw a {@link io.covey.config.ConfigurationException} that tells the operator's mistake. */
+/**
+ * The configuration of a running node. All methods may block, and throw a
+ * {@link io.covey.config.ConfigurationException} for an invalid value.
+ */
 public interface RunningSettings {
-    /** What is in force. */
+    /** Returns the effective configuration. */
     Configuration inForce();
 
-    /** Changes keys until the node starts again. If one of them is not allowed, none is changed. */
+    /** Overrides keys until the next restart. If any change is invalid, none is applied. */
     void change(Map<String, String> values);
 
     /** Reads the configuration and its files again. Returns the changed keys that take effect only after a restart. */
     List<String> reload();
 
-    /** The names of the users in the password file of clients. */
+    /** Returns the user names in the MQTT password file. */
     List<String> users();
 
     /** Hashes a password for {@link #setUser}. */

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Writes sessions as JSON. Programs of operators depend on the names of the fields, so they must not change. */
+/** Serializes sessions to JSON. The field names are part of the REST API and must not change. */
 final class SessionJson {
     private static final long NEVER_SECONDS = 0xFFFF_FFFFL;
 
@@ -27,8 +27,10 @@ final class SessionJson {
     }
 
     /**
-     * @param nowMillis the present time of the cluster, in which the report has its times
-     * @param wallMillis the present time by the machine's clock, to which times are converted for the operator
+     * Serializes a session.
+     *
+     * @param nowMillis the current cluster time, the time base of the report's timestamps
+     * @param wallMillis the current system time, to which the timestamps are converted
      */
     static JsonObject of(SessionReport report, long nowMillis, long wallMillis) {
         return new SessionJson(nowMillis, wallMillis).of(report);
@@ -55,7 +57,7 @@ final class SessionJson {
         return json.put("connection", live == null ? null : connection(live));
     }
 
-    /** Writes a list of sessions. The times are as in {@link #of(SessionReport, long, long)}. */
+    /** Serializes a list of sessions. Timestamps are converted as in {@link #of(SessionReport, long, long)}. */
     static JsonArray of(List<Result.SessionLine> lines, long nowMillis, long wallMillis) {
         SessionJson json = new SessionJson(nowMillis, wallMillis);
         return new JsonArray(lines.stream().map(json::of).toList());

@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Lists and ends sessions over HTTP. {@link AccessGuard} decides who may. */
+/** The routes that list, show and delete sessions. {@link AccessGuard} authorizes the requests. */
 final class SessionRoutes {
     /** The path of one session. A client id may have slashes. */
     static final String ONE = "/api/v1/sessions/(?<clientId>.+)";
@@ -88,7 +88,7 @@ final class SessionRoutes {
         }
     }
 
-    /** Ends all sessions without a connection that {@link #list} would select by the same parameters. */
+    /** Deletes all offline sessions that {@link #list} would return for the same parameters. */
     private static void end(RoutingContext context, Sessions sessions, Health health) {
         HttpServerRequest request = context.request();
         String match = request.getParam("match");
@@ -102,7 +102,7 @@ final class SessionRoutes {
         }
     }
 
-    /** Ends one session. A {@code *} in its client id is no wildcard here. */
+    /** Deletes one session. A {@code *} in the client id is matched literally. */
     private static void endOne(RoutingContext context, Sessions sessions, Health health) {
         String clientId = Objects.requireNonNull(context.pathParam("clientId"), "the path has it");
         end(context, new SessionSelection(clientId, false, 0), sessions, health);
@@ -134,7 +134,7 @@ final class SessionRoutes {
         return null;
     }
 
-    /** The number in a parameter, or an invalid one if the parameter is no number. */
+    /** Parses a non-negative number. Returns {@link Long#MIN_VALUE} for an invalid value. */
     private static long number(@Nullable String given, long otherwise) {
         if (given == null) {
             return otherwise;
@@ -147,7 +147,7 @@ final class SessionRoutes {
         }
     }
 
-    /** Answers an HTTP request when the buckets have answered. */
+    /** Writes the HTTP response once the buckets have responded. */
     private static final class Answer implements SessionsCallback {
         private final RoutingContext context;
         private final Context loop;

@@ -22,7 +22,7 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Shows the configuration of nodes, and changes settings and users at all nodes while they run. */
+/** The routes that show a node's configuration, and change settings and users on all nodes at runtime. */
 public final class SettingsRoutes implements Routes {
     private static final Logger LOG = LoggerFactory.getLogger(SettingsRoutes.class);
     private static final int NOT_FOUND = 404;
@@ -43,7 +43,7 @@ public final class SettingsRoutes implements Routes {
     /** Marks this node's own broadcasts. Names are not guaranteed to be unique. */
     private final String origin = UUID.randomUUID().toString();
 
-    /** @param vertx the event loop of the management port */
+    /** @param vertx provides the management event loop */
     public SettingsRoutes(
             Vertx vertx, String nodeName, ClusterRpc clusterRpc, Roster roster, RunningSettings settings) {
         this.vertx = vertx;
@@ -118,7 +118,7 @@ public final class SettingsRoutes implements Routes {
         });
     }
 
-    /** Does something that may block. The operator is told a mistake in words. */
+    /** Runs a blocking action on a worker thread. A configuration error becomes a 400 response. */
     private <T> void after(RoutingContext context, Callable<T> action, Consumer<T> then) {
         vertx.executeBlocking(action).onComplete(done -> {
             if (done.succeeded()) {
@@ -174,7 +174,7 @@ public final class SettingsRoutes implements Routes {
         }
         Map<String, String> changes = texts(body);
         AuditLog.setWhat(context, "changes " + String.join(", ", changes.keySet()));
-        // Here first: a mistake is to change nothing anywhere.
+        // Apply locally first, so that an invalid value is rejected before any node changes.
         after(
                 context,
                 () -> {
@@ -234,7 +234,7 @@ public final class SettingsRoutes implements Routes {
         if (password.isEmpty()) {
             throw new ApiException("the body takes a JSON object with the password, such as {\"password\": \"...\"}");
         }
-        // Other nodes get the hash, since not every cluster encrypts what its nodes tell each other.
+        // Send only the hash to other nodes, since cluster traffic may be unencrypted.
         after(
                 context,
                 () -> settings.hash(user, password),

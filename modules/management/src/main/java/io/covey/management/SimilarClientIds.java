@@ -16,11 +16,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Finds the client that was probably meant where nobody knows a client id. Only the management loop uses this. */
+/** Suggests a similarly spelled client id for an unknown one. Confined to the management event loop. */
 final class SimilarClientIds {
     private static final String KIND = "nearClients";
 
-    /** Letters in which two client ids may differ. */
+    /** The maximum edit distance between similar client ids. */
     private static final int CHANGED_MAX = 2;
 
     private static final int FOUND_MAX = 100;
@@ -38,12 +38,17 @@ final class SimilarClientIds {
         clusterRpc.on(KIND, this::answer);
     }
 
-    /** @param done gets the nearest client id, or the empty string */
+    /**
+     * Finds the most similar client id.
+     *
+     * @param done receives that client id, or the empty string
+     */
     void find(String clientId, Consumer<String> done) {
         clusterRpc.ask(KIND, new JsonObject().put("client", clientId), answers -> {
             List<String> candidates = new ArrayList<>();
             answers.all().forEach(answer -> answer.getJsonArray("near").forEach(near -> candidates.add((String) near)));
-            // Of a client id with one wrong letter, one half is right. So sessions are found that no node remembers.
+            // A single typo leaves one half of the id intact. Searching by each half also finds sessions that are in no
+            // node's history.
             String half = clientId.substring(0, clientId.length() / 2);
             String rest = clientId.substring(half.length());
             addSessions(
@@ -78,12 +83,12 @@ final class SimilarClientIds {
 
                     @Override
                     public void unavailable(String reason) {
-                        back.runOnContext(turn -> next.run()); // it is a hint only
+                        back.runOnContext(turn -> next.run()); // the suggestion is optional
                     }
                 });
     }
 
-    /** Compares all clients that this node remembers, away from the event loop. */
+    /** Searches this node's client history for similar ids, on a worker thread. */
     private void answer(JsonObject asked, Consumer<JsonObject> answer) {
         String clientId = asked.getString("client");
         vertx.executeBlocking(() -> {

@@ -8,28 +8,32 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Keeps the steps of one trace at one node until the node of its reader fetches them. From any thread.
+ * Buffers one trace's steps on one node until the node that streams the trace polls them. Thread-safe.
  *
- * <p>Whoever follows a client wants the whole way of its messages, and a step at a receiver does not tell who has published. So the nodes tell each other
- * which messages are followed, and until then each node remembers the steps of all.
+ * <p>A client trace shows the whole path of the client's messages, but a step on the subscriber's side does not
+ * identify the publisher. The nodes therefore exchange the keys of traced messages, and each node keeps all recent
+ * steps in ring buffers until those keys arrive.
  */
 final class StepRecorder {
-    /** Steps a second that a node tells of one trace. */
+    /** The maximum number of steps per second that one node records for one trace. */
     static final int PER_SECOND_MAX = 1_000;
 
-    /** Bytes that wait to be fetched, by estimate. */
+    /** The maximum estimated size of the steps that have not been polled yet. */
     static final int WAITING_BYTES_MAX = 1 << 20;
 
-    /** Messages that are followed at a time; more than a node may tell of in the time that their steps take. */
+    /** The maximum number of traced message keys. It exceeds what a node can record during a message's delivery. */
     private static final int FOLLOWED_MAX = 50_000;
 
-    /** New ones told to the other nodes at a time. */
+    /** The maximum number of new message keys reported per poll. */
     private static final int NEWS_MAX = 4_000;
 
     private static final int RINGS = 16;
     private static final long SECOND_MICROS = 1_000_000;
 
-    /** Whether a followed message was published by a followed client. Then all its steps count, else not those at other receivers. */
+    /**
+     * The traced messages by key. True if a traced client published the message, so that all its steps are recorded;
+     * false to skip the steps of other subscribers.
+     */
     private final Map<Long, Boolean> followed = new ConcurrentHashMap<>();
 
     private final TraceRingBuffer[] others = new TraceRingBuffer[RINGS];
@@ -55,7 +59,7 @@ final class StepRecorder {
         return filter;
     }
 
-    /** Takes a step, if the trace is about it. */
+    /** Records a step if it matches the trace. */
     void add(TraceStep step) {
         if (!filter.takesTopic(step)) {
             return;
@@ -70,7 +74,7 @@ final class StepRecorder {
         } else if (isFollowed(step)) {
             keep(step);
         } else if (step.message() != 0) {
-            // Each thread mostly has a ring of its own, so that threads do not wait for each other.
+            // Choose the ring buffer by thread id to reduce lock contention.
             others[(int) Thread.currentThread().getId() % RINGS].add(step);
         }
     }
@@ -95,8 +99,7 @@ final class StepRecorder {
 
     private boolean note(long message, boolean all) {
         if (followed.size() >= FOLLOWED_MAX) {
-            followed.clear(); // the oldest are done long ago, and the others go on with their next step at a followed
-            // client
+            followed.clear(); // old messages are long finished; current ones are added again at their next step on a traced client
         }
         return !Boolean.valueOf(all).equals(followed.put(message, all));
     }
@@ -116,9 +119,10 @@ final class StepRecorder {
     }
 
     /**
-     * Hands over what has come since the last call.
+     * Removes and returns the steps and message keys recorded since the previous call.
      *
-     * @param news what other nodes have begun to follow since: {@code published} and {@code received}, lists of messages
+     * @param news the keys of the messages that other nodes have started tracing, in the lists {@code published} and
+     *     {@code received}
      */
     JsonObject take(JsonObject news) {
         news.getJsonArray("received", new JsonArray())

@@ -14,12 +14,15 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Subscribes and unsubscribes clients on their behalf: at the node that has the connection, or in the bucket of a client that is away. Only the management loop uses this. */
+/**
+ * Subscribes and unsubscribes clients on their behalf: on the connection's node, or directly in the bucket if the
+ * client is offline. Confined to the management event loop.
+ */
 final class SubscriptionActions {
     private static final String CHANGE = "changeSubscription";
     private static final String REASON = "reason";
 
-    /** A client may connect or leave just then, which makes the change begin again. */
+    /** The maximum number of attempts. A change is retried if the client connects or disconnects concurrently. */
     private static final int TRIES_MAX = 10;
 
     private static final long TRY_AGAIN_MILLIS = 100;
@@ -35,7 +38,11 @@ final class SubscriptionActions {
         clusterRpc.on(CHANGE, this::answer);
     }
 
-    /** @param done gets null, or why it was not possible */
+    /**
+     * Changes a client's subscription.
+     *
+     * @param done receives null on success, or an error message
+     */
     void change(String clientId, ClientAction action, Consumer<@Nullable String> done) {
         change(clientId, action, 1, done);
     }
@@ -84,7 +91,11 @@ final class SubscriptionActions {
         });
     }
 
-    /** @param reason null if the client was no longer where it had been, or nobody has answered */
+    /**
+     * Completes or retries a change.
+     *
+     * @param reason null if the client has moved in the meantime or no node responded
+     */
     private void changed(
             String clientId,
             ClientAction action,

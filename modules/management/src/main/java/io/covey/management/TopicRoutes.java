@@ -30,13 +30,13 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Tells who receives a topic, lists and deletes retained messages, and publishes. */
+/** The routes that list a topic's subscribers, list and delete retained messages, publish and subscribe. */
 public final class TopicRoutes implements Routes {
     private static final int LISTED = 100;
     private static final int LISTED_MAX = 1_000;
     private static final int PAYLOAD_BYTES_MAX = 65_536;
 
-    /** How many retained messages one request deletes. The answer tells how many there were, so that the operator can go on. */
+    /** The maximum number of retained messages deleted per request. The response indicates whether more remain. */
     private static final int DELETED_MAX = 10_000;
 
     private static final long OLDER_SECONDS_MAX = 100L * 366 * 86_400;
@@ -48,7 +48,7 @@ public final class TopicRoutes implements Routes {
     private final RunningBroker broker;
     private final ClusterRpc clusterRpc;
 
-    /** @param vertx the event loop of the management port */
+    /** @param vertx provides the management event loop */
     public TopicRoutes(Vertx vertx, RunningBroker broker, ClusterRpc clusterRpc) {
         this.broker = broker;
         this.clusterRpc = clusterRpc;
@@ -65,7 +65,7 @@ public final class TopicRoutes implements Routes {
                 .handler(context -> MessageStream.begin(context, broker.demanded(), broker.firstLoop()));
     }
 
-    // Who receives a topic.
+    // The subscribers of a topic.
 
     private void receivers(RoutingContext context) {
         Parameters parameters = Parameters.of(context);
@@ -88,7 +88,10 @@ public final class TopicRoutes implements Routes {
         });
     }
 
-    /** Asks all nodes for the receivers whose sessions are in no bucket, and adds them to those that are. */
+    /**
+     * Queries all nodes for transient subscribers, which buckets do not store, and merges them with the persistent
+     * ones.
+     */
     private void askShards(
             RoutingContext context,
             String topic,
@@ -162,12 +165,12 @@ public final class TopicRoutes implements Routes {
         });
     }
 
-    /** What else a retained message must be like. */
+    /** Builds the predicate for the {@code contains} and {@code olderSeconds} parameters. */
     private Predicate<Message> wanted(Parameters parameters) {
         String contains =
                 Objects.requireNonNullElse(parameters.text("contains"), "").toLowerCase(Locale.ROOT);
         long olderSeconds = parameters.number("olderSeconds", 0, 0, OLDER_SECONDS_MAX);
-        broker.demanded(); // a node that has not served yet has no loop whose clock could be asked
+        broker.demanded(); // fail early: a node that has not served yet has no event loop to read the time from
         long untilMillis = olderSeconds == 0
                 ? Long.MAX_VALUE
                 : broker.firstLoop().clusterMillis() - TimeUnit.SECONDS.toMillis(olderSeconds);

@@ -5,11 +5,11 @@ import io.vertx.core.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a trace follows: whatever all given parts name, or everything without any.
+ * Selects what a trace records. All non-null conditions must match; without conditions, everything matches.
  *
  * @param client a client id
- * @param topic a Topic Filter without {@code $share}
- * @param address the beginning of an address
+ * @param topic a Topic Filter without the {@code $share} prefix
+ * @param address a prefix of the remote address
  */
 record TraceFilter(@Nullable String client, @Nullable String topic, @Nullable String address) {
     static TraceFilter of(JsonObject json) {
@@ -20,12 +20,15 @@ record TraceFilter(@Nullable String client, @Nullable String topic, @Nullable St
         return new JsonObject().put("client", client).put("topic", topic).put("address", address);
     }
 
-    /** Whether it follows some clients, and with them the messages that they publish and receive. */
+    /** Returns whether the trace selects clients, and thereby the messages that they publish and receive. */
     boolean isOfClients() {
         return client != null || address != null;
     }
 
-    /** Whether the step is of a topic that is followed. One without a topic is where clients are followed, too. */
+    /**
+     * Returns whether the step matches the topic condition. A step without a topic matches only if the trace also
+     * selects clients.
+     */
     boolean takesTopic(TraceStep step) {
         if (topic == null) {
             return true;
@@ -38,7 +41,7 @@ record TraceFilter(@Nullable String client, @Nullable String topic, @Nullable St
         return TopicFilters.matches(topic, named) || subscription && TopicFilters.matches(named, topic);
     }
 
-    /** Whether the step is of a client that is followed. */
+    /** Returns whether the step matches the client id and address conditions. */
     boolean takesClient(TraceStep step) {
         return (client == null || client.equals(step.clientId()))
                 && (address == null || step.address().startsWith(address));

@@ -6,7 +6,7 @@ import io.covey.connection.ConnectionEvent;
 import io.covey.protocol.ReasonCode;
 import java.util.Locale;
 
-/** Reasons in English, as a trace gives them. */
+/** The English descriptions of reason codes and drop reasons in traces. */
 final class TraceReasons {
     private TraceReasons() {}
 
@@ -14,7 +14,7 @@ final class TraceReasons {
         return value.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
-    /** Why the broker or a client refuses something. */
+    /** Describes why the broker or a client rejected a packet. */
     static String of(ReasonCode reason) {
         return switch (reason) {
             case NOT_AUTHORIZED -> "access rules or missing credentials forbid it";
@@ -25,7 +25,7 @@ final class TraceReasons {
         };
     }
 
-    /** Why a connection has ended. */
+    /** Describes why a connection was closed. */
     static String ofEnd(ReasonCode reason) {
         return switch (reason) {
             case SUCCESS -> "the client has disconnected";
@@ -40,7 +40,7 @@ final class TraceReasons {
         };
     }
 
-    /** Why a message did not get as far as a receiver. */
+    /** Describes why a message was dropped before it reached a session. */
     static String of(DropReason reason) {
         return switch (reason) {
             case CHANNEL_FULL -> "another event loop or node does not keep up, and it is of QoS 0";
@@ -50,7 +50,7 @@ final class TraceReasons {
         };
     }
 
-    /** Why a queue in a bucket has dropped a message. */
+    /** Describes why a message was dropped from a session's queue. */
     static String of(QueueObserver.Loss loss) {
         return switch (loss) {
             case QUEUE_FULL -> "dropped: the queue is full (mqtt.queue)";
@@ -59,7 +59,7 @@ final class TraceReasons {
         };
     }
 
-    /** Why a connection has dropped a message for its client. */
+    /** Describes why a connection dropped a message instead of sending it. */
     static String of(ConnectionEvent event) {
         return switch (event) {
             case DROPPED_SLOW_READER -> "dropped: the client does not read, and QoS 0 waits only within bounds";

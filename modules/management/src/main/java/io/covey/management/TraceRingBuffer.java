@@ -4,7 +4,10 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The newest steps that some threads have told: a later step may show that their message is followed. A full ring forgets the oldest. */
+/**
+ * Holds recent steps whose messages may later turn out to be traced. When the buffer is full, the oldest step is
+ * overwritten.
+ */
 final class TraceRingBuffer {
     static final int KEPT = 2_048;
 

@@ -8,11 +8,14 @@ import io.vertx.ext.web.RoutingContext;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Follows clients, topics and addresses live, on all nodes. Only the management loop uses this. */
+/**
+ * The route that streams a live, cluster-wide trace of a client, topic or address. Confined to the management event
+ * loop.
+ */
 public final class TraceRoutes implements Routes {
     static final String PATH = "/api/v1/trace";
 
-    /** Readers at this node. */
+    /** The maximum number of trace streams that this node serves concurrently. */
     static final int READERS_MAX = 8;
 
     private static final int SECONDS = 60;
@@ -25,7 +28,7 @@ public final class TraceRoutes implements Routes {
     private final String nodeName;
     private int readers;
 
-    /** From now on this node takes part in traces of all nodes. */
+    /** Creates the route and registers the RPC handler through which this node contributes to all traces. */
     public TraceRoutes(Vertx vertx, ClusterRpc clusterRpc, TraceSource source, String nodeName) {
         this.vertx = vertx;
         this.clusterRpc = clusterRpc;

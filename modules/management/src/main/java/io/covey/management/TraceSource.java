@@ -4,14 +4,14 @@ import io.covey.broker.Tracer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** This node, as traces see it. From any thread. */
+/** Gives tracing access to this node. Thread-safe. */
 public interface TraceSource {
-    /** Has this node tell {@code tracer} each step of messages and connections, also in later incarnations; null: nobody. */
+    /** Installs the tracer, which stays installed across incarnations. Null disables tracing. */
     void traceBy(@Nullable Tracer tracer);
 
-    /** The incarnations of the cluster's nodes, this one included. Empty while this node does not serve. */
+    /** Returns the incarnations of all members, including this node. Empty while this node is not serving. */
     List<Long> nodes();
 
-    /** The cluster's time in milliseconds. */
+    /** Returns the cluster time in milliseconds. */
     long clusterMillis();
 }

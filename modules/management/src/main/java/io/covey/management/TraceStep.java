@@ -4,17 +4,17 @@ import io.vertx.core.json.JsonObject;
 import java.util.Locale;
 
 /**
- * One step of a message or a connection at one node.
+ * One trace event of a message or connection on one node.
  *
- * @param atMicros cluster time
- * @param clientId whom it concerns; empty where it is no client
- * @param address the client's address and port; empty where the place of the step does not know it
- * @param topic the Topic Name, at a subscription the Topic Filter; else empty
- * @param qos the level, or {@link #NO_QOS}
- * @param message the same number for all steps of a message on all nodes; 0 where the step is of no message
- * @param publishing whether this is about the way from the publisher, and not about one of the receivers
- * @param reason a fixed word for programs; perhaps empty
- * @param words what happened, in English. {@code {}} stands for {@code detail}
+ * @param atMicros the cluster time
+ * @param clientId the affected client, or the empty string
+ * @param address the client's address and port, or the empty string if unknown
+ * @param topic the Topic Name, the Topic Filter of a subscription, or the empty string
+ * @param qos the QoS level, or {@link #NO_QOS}
+ * @param message the key that correlates a message's steps across nodes; 0 for a connection event
+ * @param publishing whether the step is on the publisher's side rather than a subscriber's
+ * @param reason a stable, machine-readable reason; may be empty
+ * @param words the English description, in which {@code {}} is replaced by {@code detail}
  */
 record TraceStep(
         long atMicros,
@@ -30,10 +30,10 @@ record TraceStep(
         String detail) {
     static final int NO_QOS = -1;
 
-    /** An estimate of the bytes of a step as JSON, without its texts. */
+    /** The estimated JSON size of a step, excluding its variable strings. */
     private static final int JSON_BYTES = 300;
 
-    /** What happens in a step. The names in lower case are part of the interface. */
+    /** The type of a step. The lower-case names are part of the REST API. */
     enum Kind {
         CONNECTED,
         DISCONNECTED,
@@ -52,12 +52,12 @@ record TraceStep(
         }
     }
 
-    /** How much room the step takes among those that wait. */
+    /** Estimates the size of the step in bytes, for the buffer limit. */
     int size() {
         return JSON_BYTES + clientId.length() + topic.length() + 2 * detail.length();
     }
 
-    /** For the node that has the reader. */
+    /** Serializes the step for the node that streams the trace. */
     JsonObject toJson() {
         JsonObject json =
                 new JsonObject().put("at", atMicros).put("step", kind.word()).put("clientId", clientId);

@@ -21,23 +21,23 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One trace on its way to its reader: fetches the steps from all nodes, puts them in the order of time and writes them. A reader that does not read loses steps,
- * and holds up nobody. Only the management loop uses this.
+ * Streams one trace to an HTTP client: polls the steps from all nodes, sorts them by time and writes them. A slow
+ * client loses steps and never blocks the broker. Confined to the management event loop.
  */
 final class TraceStream {
-    /** How often each node is asked. */
+    /** The interval at which each node is polled. */
     static final long ASK_MILLIS = 250;
 
-    /** How long a step waits for earlier ones of other nodes. */
+    /** How long a step is held back, so that earlier steps from other nodes can be sorted before it. */
     private static final long ORDER_MILLIS = 700;
 
-    /** The port closes connections without traffic after a minute, and proxies may be less patient. */
+    /** The heartbeat interval. The server closes idle connections after a minute, and proxies may do so sooner. */
     private static final long HEARTBEAT_MILLIS = 10_000;
 
-    /** Steps that wait for the reader. */
+    /** The maximum number of steps buffered for the client. */
     private static final int WAITING_MAX = 5_000;
 
-    /** Messages whose numbers are remembered. */
+    /** The maximum number of entries in the map from message keys to display numbers. */
     private static final int NUMBERED_MAX = 50_000;
 
     private final Vertx vertx;
@@ -49,7 +49,7 @@ final class TraceStream {
     private final Runnable ended;
     private final JsonObject question;
     private final long endsNanos;
-    /** Between the cluster's time and this machine's clock, in which the reader gets times. */
+    /** The offset from cluster time to this machine's clock, in which the client receives timestamps. */
     private final long offsetMicros;
 
     private final List<JsonObject> waiting = new ArrayList<>();
@@ -62,7 +62,7 @@ final class TraceStream {
     private long timer;
     private boolean over;
 
-    /** What a node has to be told with the next question. */
+    /** The polling state of one node, including the message keys to send it with the next poll. */
     private static final class News {
         private JsonArray published = new JsonArray();
         private JsonArray received = new JsonArray();
@@ -70,8 +70,8 @@ final class TraceStream {
     }
 
     /**
-     * @param events server-sent events; else lines
-     * @param ended runs once, when the trace is over
+     * @param events true for server-sent events, false for newline-delimited JSON
+     * @param ended runs once, when the trace ends
      */
     TraceStream(
             Vertx vertx,
@@ -176,7 +176,7 @@ final class TraceStream {
         }
     }
 
-    /** Writes the steps that are old enough, as long as the reader reads. */
+    /** Writes the steps whose reordering delay has passed, until the write queue is full. */
     private void flush() {
         long before = TimeUnit.MILLISECONDS.toMicros(source.clusterMillis() - ORDER_MILLIS);
         waiting.sort(Comparator.comparing(step -> step.getLong("at")));
@@ -201,7 +201,7 @@ final class TraceStream {
         send(step("lost", node, text).put("lost", count));
     }
 
-    /** Tells the reader something about the trace itself. */
+    /** Sends a status event about the trace itself. */
     private void tell(String step, String text) {
         if (!events.isFull()) {
             send(step(step, nodeName, text));
@@ -234,7 +234,9 @@ final class TraceStream {
         send(written);
     }
 
-    /** Readers get small numbers, since the nodes' own ones are made from the payload. */
+    /**
+     * Maps a message key to a sequential number, since the key is a hash that would leak information about the payload.
+     */
     private String number(long message) {
         Integer known = numbers.get(message);
         if (known == null) {
@@ -252,7 +254,7 @@ final class TraceStream {
         events.send(json);
     }
 
-    /** Ends the trace on all nodes. Those that do not hear of it notice that they are not asked any more. */
+    /** Stops the trace on all nodes. A node that misses the request stops when it is no longer polled. */
     void end() {
         if (!over) {
             over = true;

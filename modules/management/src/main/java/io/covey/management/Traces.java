@@ -10,17 +10,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The traces that this node takes part in. The node with the reader asks for the steps several times a second; a trace that nobody asks for any more ends by
- * itself, so that nothing is left when a reader or a node goes. Only the management loop uses this, except for {@link #accept} and {@link #takesTopic}.
+ * The traces that this node is recording. The streaming node polls each trace several times a second. A trace that is
+ * no longer polled expires, so nothing leaks when a client or node disappears. Confined to the management event loop,
+ * except for {@link #accept} and {@link #takesTopic}.
  */
 final class Traces implements NodeTracer.Sink {
-    /** The kind of question by which steps are fetched. */
+    /** The RPC request kind for polling steps. */
     static final String KIND = "trace";
 
-    /** Traces of all nodes' readers together. */
+    /** The maximum number of traces that this node records, for all streaming nodes together. */
     static final int MAX = 16;
 
-    /** A trace ends when it is not asked for so long. */
+    /** A trace expires if it is not polled for this long. */
     static final long SILENCE_MILLIS_MAX = 5_000;
 
     private static final long LOOK_MILLIS = 1_000;

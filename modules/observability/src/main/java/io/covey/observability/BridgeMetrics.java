@@ -3,7 +3,7 @@ package io.covey.observability;
 import java.util.Locale;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts what one bridge does on this node. From any thread. */
+/** The metrics of one bridge on this node. Thread-safe. */
 public final class BridgeMetrics {
     private static final String OUT = "out";
     private static final String IN = "in";
@@ -36,7 +36,7 @@ public final class BridgeMetrics {
         deadLetters = messages;
     }
 
-    /** Notes whether the bridge is connected to its remote broker. */
+    /** Records whether the bridge is connected to its remote broker. */
     public void connected(boolean now) {
         connected = now;
     }
@@ -45,12 +45,12 @@ public final class BridgeMetrics {
         return connected;
     }
 
-    /** Counts a message that was copied. */
+    /** Counts a forwarded message. */
     public void copied(boolean out) {
         (out ? copiedOut : copiedIn).increment();
     }
 
-    /** Counts a message that was not copied. */
+    /** Counts a message that the bridge did not forward. */
     public void dropped(boolean out, Enum<?> reason) {
         meters.counter(
                         Metric.BRIDGE_DROPPED,

@@ -40,8 +40,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts the events of a node for Prometheus, and writes log lines about some of them. Each shard counts its messages on its own event loop
- * ({@link #ofShard}) [counting is cheap]. Any thread may report other events.
+ * Records a node's events as Prometheus metrics and logs some of them. Each shard counts its messages on its own event
+ * loop ({@link #ofShard}) [counting is cheap]. Other events may be reported from any thread.
  */
 public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.broker");
@@ -64,7 +64,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     private final AtomicBoolean leaseHeld = new AtomicBoolean();
     private final AtomicBoolean leaseWasHeld = new AtomicBoolean();
 
-    /** Begins with the metrics of the Java virtual machine and the process. */
+    /** Creates the registry with the JVM and process metrics. */
     public BrokerMetrics() {
         for (DropReason reason : DropReason.values()) {
             drops[reason.ordinal()] = meters.counter(Metric.MESSAGES_DROPPED, lower(reason.name()));
@@ -81,8 +81,8 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
                 BuildInfo.running().commit(),
                 Integer.toString(Runtime.version().feature()));
         registry.getPrometheusRegistry().register(meters);
-        registry.config().meterFilter(MeterFilter.denyNameStartsWith("process.cpu.time")); // counts in nanoseconds
-        registry.config().meterFilter(renamed("system.cpu.count", "system.cpus")); // for histograms have a count
+        registry.config().meterFilter(MeterFilter.denyNameStartsWith("process.cpu.time")); // its unit is nanoseconds
+        registry.config().meterFilter(renamed("system.cpu.count", "system.cpus")); // the suffix _count is reserved for histograms
         new JvmMemoryMetrics().bindTo(registry);
         garbageCollection.bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);
@@ -101,7 +101,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         };
     }
 
-    /** Ends what watches the Java virtual machine, which may live on without the node. */
+    /** Flushes the drop log and removes the GC listeners, since an embedding JVM outlives the node. */
     @Override
     public void close() {
         dropLog.flush();
@@ -109,7 +109,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         registry.close();
     }
 
-    /** The metrics to which other parts of a node add theirs. */
+    /** Returns the collector with which other components register their metrics. */
     public Meters meters() {
         return meters;
     }
@@ -120,12 +120,13 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     }
 
     /**
-     * Adds metrics of the buckets.
+     * Registers the bucket metrics.
      *
-     * @param owned the figures of all buckets that this node owns; without backups, so that sums over all nodes count everything once
-     * @param oldestQueuedSeconds the age of the oldest message in their queues, or 0
-     * @param heldBytes the bytes of all buckets on this node, backups included
-     * @param heldBytesMax the bytes beyond which the node refuses publishes
+     * @param owned the statistics of the buckets that this node owns; backups are excluded, so a sum over all nodes
+     *     counts everything once
+     * @param oldestQueuedSeconds the age of the oldest queued message in these buckets, or 0
+     * @param heldBytes the size of all buckets on this node, including backups
+     * @param heldBytesMax the size above which the node rejects publishes
      */
     public void addBuckets(
             Supplier<BucketStatistics> owned,
@@ -149,27 +150,30 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     }
 
     /**
-     * Adds metrics of the listeners.
+     * Registers the listener metrics.
      *
-     * @param halfOpen connections that have not sent CONNECT
-     * @param outputBytes bytes that wait for clients to read them
+     * @param halfOpen the number of connections that have not sent CONNECT yet
+     * @param outputBytes the number of bytes buffered for slow consumers
      */
     public void addListeners(IntSupplier halfOpen, LongSupplier outputBytes) {
         meters.show(Metric.CONNECTIONS_HALF_OPEN, halfOpen::getAsInt);
         meters.show(Metric.OUTPUT_BYTES, outputBytes::getAsLong);
     }
 
-    /** Adds the time until a certificate expires. It is that of a listener, or of what its name says instead. */
+    /**
+     * Registers the time until a certificate expires. {@code listener} names the listener or other endpoint that uses
+     * it.
+     */
     public void addCertificate(String listener, Supplier<Instant> expires) {
         meters.show(Metric.CERTIFICATE_EXPIRY, () -> secondsUntil(expires.get()), listener);
     }
 
-    /** Takes back what {@link #addCertificate} has added under this name. */
+    /** Removes the gauge that {@link #addCertificate} registered under the given name. */
     public void removeCertificate(String listener) {
         meters.hide(Metric.CERTIFICATE_EXPIRY, listener);
     }
 
-    /** Sets the names of the bridges that the cluster has. {@code $SYS} tells the state of the first 64. */
+    /** Sets the names of the cluster's bridges. {@code $SYS} reports the state of the first 64. */
     public void nameBridges(Collection<String> names) {
         bridgeNames = names.stream().sorted().limit(Long.SIZE).toList();
     }
@@ -178,7 +182,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         return bridgeNames;
     }
 
-    /** The bridges that this node has connected: one bit for each name. */
+    /** Returns a bit mask of the bridges that are connected on this node, in the order of their names. */
     long connectedBridges() {
         long connected = 0;
         List<String> names = bridgeNames;
@@ -189,12 +193,12 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         return connected;
     }
 
-    /** The counts of one bridge, which last as long as the process. */
+    /** Returns the metrics of a bridge. They are kept until the process exits. */
     public BridgeMetrics bridge(String name) {
         return bridges.computeIfAbsent(name, added -> new BridgeMetrics(meters, added));
     }
 
-    /** Adds the time until a listener's revocation lists expire. */
+    /** Registers the time until a listener's certificate revocation lists (CRLs) expire. */
     public void addRevocationLists(String listener, Supplier<Instant> expire) {
         meters.show(Metric.REVOCATION_LIST_EXPIRY, () -> secondsUntil(expire.get()), listener);
     }
@@ -203,7 +207,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         return moment.getEpochSecond() - Instant.now().getEpochSecond();
     }
 
-    /** Adds the traffic of one event loop. */
+    /** Registers the packet and byte counters of one event loop. */
     public void addTraffic(
             LongSupplier packetsReceived,
             LongSupplier packetsSent,
@@ -216,10 +220,10 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     }
 
     /**
-     * Adds metrics of the cluster.
+     * Registers the cluster metrics.
      *
-     * @param membersNeeded how many members the cluster needs to serve clients
-     * @param routes how many Topic Filters the route table has
+     * @param membersNeeded the quorum: the number of members needed to serve clients
+     * @param routes the number of Topic Filters in the route table
      */
     public void addCluster(IntSupplier members, IntSupplier membersNeeded, IntSupplier routes) {
         meters.show(Metric.CLUSTER_MEMBERS, members::getAsInt);
@@ -228,11 +232,11 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     }
 
     /**
-     * Adds metrics of the partitions.
+     * Registers the partition metrics.
      *
-     * @param all how many partitions the cluster has
-     * @param owned how many of them this node owns
-     * @param underReplicated how many of the owned ones have fewer backups than configured
+     * @param all the number of partitions in the cluster
+     * @param owned the number of partitions that this node owns
+     * @param underReplicated the number of owned partitions with fewer backups than configured
      */
     public void addPartitions(int all, IntSupplier owned, IntSupplier underReplicated) {
         meters.show(Metric.PARTITIONS, () -> all);
@@ -240,7 +244,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         meters.show(Metric.PARTITIONS_UNDER_REPLICATED, underReplicated::getAsInt);
     }
 
-    /** Adds a metric for the node's readiness and one for each condition. */
+    /** Registers a gauge for the node's readiness and one for each readiness condition. */
     public void addHealth(Health health) {
         meters.show(Metric.READY, () -> health.conditions().stream().allMatch(Health.Condition::met) ? 1 : 0);
         for (Health.Condition each : health.conditions()) {
@@ -248,12 +252,12 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         }
     }
 
-    /** Adds the time for which the node has not answered its own test clients. */
+    /** Registers the time for which the node's self-test has received no response. */
     public void addSilence(DoubleSupplier silentSeconds) {
         meters.show(Metric.UNANSWERED_SECONDS, silentSeconds);
     }
 
-    /** Adds how far the machine's clock is ahead of the cluster's time. */
+    /** Registers the offset of the system clock from cluster time. */
     public void addClockOffset(DoubleSupplier offsetSeconds) {
         meters.show(Metric.CLOCK_OFFSET_SECONDS, offsetSeconds);
     }
@@ -267,35 +271,35 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         sessionsExpired.add(count);
     }
 
-    /** Counts that the node has lost its lease and begins a new incarnation. */
+    /** Counts a loss of the lease, after which the node rejoins the cluster as a new incarnation. */
     public void countRestart() {
         restarts.increment();
     }
 
     /**
-     * Counts a client that was closed because it did not read.
+     * Counts a slow consumer that was disconnected.
      *
-     * @param reason one of a few words, since it becomes a label
+     * @param reason the label value; must have low cardinality
      */
     public void countSlowReader(String listener, String reason) {
         meters.counter(Metric.SLOW_READERS_CLOSED, listener, reason).increment();
     }
 
-    /** Adds how many messages between nodes were dropped. Such a loss only delays deliveries. */
+    /** Registers the number of dropped inter-node messages. Dropping one only delays delivery. */
     public void addLink(LongSupplier dropped) {
         meters.show(Metric.LINK_DROPPED, dropped::getAsLong);
     }
 
     /**
-     * Adds how many connections of other nodes were refused.
+     * Registers the number of refused connections from other nodes.
      *
-     * @param reason one of a few words, since it becomes a label
+     * @param reason the label value; must have low cardinality
      */
     public void addRefusedNodes(String reason, LongSupplier count) {
         meters.show(Metric.NODES_REFUSED, count::getAsLong, reason);
     }
 
-    /** The page that Prometheus reads. */
+    /** Returns all metrics in the Prometheus text format. */
     public String scrape() {
         return registry.scrape();
     }
@@ -343,42 +347,42 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         history.turnedAway(shown, event, reason, shownDetail);
     }
 
-    /** What this node remembers of the clients that have connected to it, or tried to. */
+    /** Returns the history of the clients that have connected, or tried to connect, to this node. */
     public ClientHistory history() {
         return history;
     }
 
     /**
-     * Logs that the access rules did not allow a client something. Logs each client and action once a minute.
+     * Logs an ACL denial, at most once a minute per client and action.
      *
      * @param action publish or subscribe
-     * @param topic the topic or filter
-     * @param rule the rule that decided, or the empty string if none allows it
+     * @param topic the topic or Topic Filter
+     * @param rule the rule that denied the action, or the empty string if no rule matched
      */
     public void reportNotPermitted(ClientIdentity client, String action, String topic, String rule) {
         clientLog.notPermitted(client, userNamesHidden, action, topic, rule);
     }
 
-    /** Lets the log ask which connection has a client id. */
+    /** Sets the session lookup that the takeover log uses to find a client's current address. */
     public void lookUpSessionsIn(Sessions sessions) {
         clientLog.ask(sessions);
     }
 
-    /** How often a connection of this client id was ended by another one within the last minute. From any thread. */
+    /** Returns the number of takeovers of a client id in the current one-minute period. Thread-safe. */
     public int takeoversLately(String clientId) {
         return clientLog.takeoversLately(clientId);
     }
 
     /**
-     * Counts that the node has slowed a client down.
+     * Counts a throttled client.
      *
-     * @param reason one of a few words, since it becomes a label
+     * @param reason the label value; must have low cardinality
      */
     public void countSlowed(String listener, String reason) {
         meters.counter(Metric.CLIENTS_SLOWED, listener, reason).increment();
     }
 
-    /** Writes log lines that sum up repeated events. To be called every few seconds. */
+    /** Logs the summaries of repeated events. Call this every few seconds. */
     public void logRepetitions() {
         clientLog.tick();
         dropLog.tick(System.nanoTime());
@@ -391,9 +395,9 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     }
 
     /**
-     * Counts and logs a connection that was closed at once because a limit was reached.
+     * Counts and logs a connection that was closed on accept because a limit was reached.
      *
-     * @param limit one of a few words, since it becomes a label
+     * @param limit the label value; must have low cardinality
      */
     public void reportNotAccepted(String listener, String limit) {
         countRefusedConnection(listener, limit);
@@ -402,11 +406,10 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     }
 
     /**
-     * Counts and logs a refused request to a WebSocket listener.
+     * Counts and logs a connection that was refused before MQTT started, for example in the TLS handshake.
      *
-     * @param reason one of a few words, since it becomes a label
-     * @param why the reason in a sentence, with what the client has sent
-     * @param remedy what the operator can do
+     * @param reason the label value; must have low cardinality
+     * @param refusal the cause and the remedy
      */
     public void reportNotReached(String listener, String remoteAddress, String reason, String why, String remedy) {
         countRefusedConnection(listener, reason);
@@ -416,9 +419,9 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     }
 
     /**
-     * Counts a connection that was closed at once, or whose CONNECT was refused.
+     * Counts a connection that was closed on accept or whose CONNECT was refused.
      *
-     * @param reason one of a few words, since it becomes a label
+     * @param reason the label value; must have low cardinality
      */
     public void countRefusedConnection(String listener, String reason) {
         meters.counter(Metric.CONNECTIONS_REFUSED, listener, reason).increment();
@@ -438,13 +441,13 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         drops[reason.ordinal()].add(count);
     }
 
-    /** Counts messages that were evicted from offline sessions, and notes their filters for the log. */
+    /** Counts messages evicted from offline sessions and records their Topic Filters for the log. */
     public void reportAbsentLosses(OfflineDropCounts lost) {
         drops[DropReason.ABSENT_SESSION.ordinal()].add(lost.messages());
         dropLog.noteEvicted(lost);
     }
 
-    /** Logs acknowledged messages that were dropped, aggregated per session and minute. From any thread. */
+    /** Logs acknowledged messages that were dropped, aggregated per session and minute. Thread-safe. */
     public void logDrop(Drop drop) {
         dropLog.add(drop, System.nanoTime());
     }
@@ -463,7 +466,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     public void lease(boolean held) {
         leaseHeld.set(held);
         if (held && !leaseWasHeld.getAndSet(true)) {
-            LOG.debug("lease held"); // as each node does once, before it is ready
+            LOG.debug("lease held"); // the first lease is a normal part of startup
         } else {
             LOG.info("{}", held ? "lease regained" : "lease lost");
         }

@@ -6,17 +6,18 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What was built: the version, and the commit of its sources, as far as the build knew it.
+ * The version and source commit of this build.
  *
- * @param version "development" when the classes do not come from a jar file
- * @param commit its first twelve digits, with "-changed" behind them if files differed from it; "unknown" for sources without a history
+ * @param version "development" if the classes were not loaded from a jar
+ * @param commit the first twelve digits of the commit hash, followed by "-changed" for a dirty working tree; "unknown"
+ *     for sources without git history
  */
 public record BuildInfo(String version, String commit) {
     private static final int DIGITS = 12;
     private static final BuildInfo RUNNING =
             new BuildInfo(packedVersion(), commit(read("archive.properties"), read("commit")));
 
-    /** The build of this process. */
+    /** Returns the build of this process. */
     public static BuildInfo running() {
         return RUNNING;
     }
@@ -27,10 +28,11 @@ public record BuildInfo(String version, String commit) {
     }
 
     /**
-     * The commit by the two files that may name it.
+     * Determines the commit from the two resources that can contain it.
      *
-     * @param archive filled in by {@code git archive}, and so by sites that offer the sources for download; a template otherwise
-     * @param clone what git told the build; empty without git or a history
+     * @param archive the properties file that {@code git archive} fills in for source downloads; otherwise an
+     *     unexpanded template
+     * @param clone the commit that git reported during the build; empty without git or git history
      */
     static String commit(String archive, String clone) {
         String archived = archive.lines()
@@ -52,7 +54,7 @@ public record BuildInfo(String version, String commit) {
         }
     }
 
-    /** Version and commit as an operator reads them. */
+    /** Formats the version and commit for display. */
     @Override
     public String toString() {
         return version + " (commit " + commit + ")";

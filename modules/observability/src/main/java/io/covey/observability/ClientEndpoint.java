@@ -5,14 +5,14 @@ import io.covey.protocol.ProtocolVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
- * From where and as whom a client has connected, or has tried to.
+ * The user name, address and listener of a connection or connection attempt.
  *
- * @param user its User Name, or the empty string
- * @param address its address and port, or the empty string where these are not known
- * @param version of MQTT; null if the client did not get as far as CONNECT
+ * @param user the User Name, or the empty string
+ * @param address the remote address and port, or the empty string if unknown
+ * @param version the MQTT version; null if the client sent no CONNECT
  */
 public record ClientEndpoint(String user, String address, String listener, @Nullable ProtocolVersion version) {
-    /** Characters of a User Name that are remembered. */
+    /** Longer user names are truncated to this many characters. */
     static final int USER_MAX = 256;
 
     static ClientEndpoint of(ClientName client) {

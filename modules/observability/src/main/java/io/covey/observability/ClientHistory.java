@@ -19,24 +19,30 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers for each client id that connected to this node, or tried to, from where it came and its newest events. Clients that are connected are always
- * remembered. The others share a bounded memory, from which the longest unused ones go first. Any thread may use it: event loops write, and the management
- * interface reads in short steps.
+ * Stores the endpoint and recent events of each client id that connected, or tried to connect, to this node. Connected
+ * clients are always kept. The others share a size-bounded cache with LRU eviction. Thread-safe: event loops write, and
+ * the REST API reads under short locks.
  */
 public final class ClientHistory {
-    /** Bytes for clients without a connection, at a heap that is large enough. */
+    /** The maximum size of the cache of disconnected clients. */
     static final long BYTES_MAX = 64L << 20;
 
-    /** These bytes are at most this part of the heap. */
+    /** The cache takes at most the maximum heap size divided by this number. */
     static final int PART_OF_HEAP = 64;
 
     private static final int STRIPES = 64;
     private static final int GOLDEN_RATIO = 0x9E37_79B9;
 
-    /** A device that has lost its network takes its own connection over, but rarely so often. */
+    /**
+     * This many takeovers indicate a duplicate client id. A device that reconnects rarely takes over its own session so
+     * often.
+     */
     private static final int RIVALRY_TIMES = 3;
 
-    /** Stands before the listener and host of clients that have told no client id. MQTT allows no such character in a client id. */
+    /**
+     * The key prefix for clients without a client id, which are stored by listener and host. MQTT forbids this
+     * character in client ids.
+     */
     private static final char NAMELESS = '\0';
 
     private static final String[] REASONS = Arrays.stream(ReasonCode.values())
@@ -46,47 +52,51 @@ public final class ClientHistory {
     private final Stripe[] stripes = new Stripe[STRIPES];
     private final LongSupplier millis;
 
-    /** What happened to a client. */
+    /** The type of a client event. */
     public enum Kind {
         CONNECTED,
         DISCONNECTED,
         REFUSED,
         VIOLATION,
         TAKEN_OVER,
-        /** Of all refused subscriptions with one reason, only the newest is remembered, and how many there were. */
+        /** Rejected subscriptions with the same reason are merged into one event with a count and the latest text. */
         SUBSCRIPTION_REFUSED
     }
 
     /**
-     * One event of a client, or several equal ones.
+     * A client event, or several identical events merged into one.
      *
-     * @param reason a fixed word, mostly the name of a reason code
-     * @param why the reason in words
-     * @param remedy what the operator can do, or the empty string
-     * @param ageMillis how long ago it happened, the last time
-     * @param times how often it has happened
+     * @param reason a stable identifier, usually the name of a reason code
+     * @param explanation the cause and the remedy
+     * @param ageMillis the time since the latest occurrence
+     * @param times the number of occurrences
      */
     public record Event(
             Kind kind, String reason, String why, String remedy, ClientEndpoint contact, long ageMillis, int times) {}
 
     /**
-     * A client and its newest connection.
+     * A client and its latest connection.
      *
-     * @param connected whether this node has the connection
-     * @param ageMillis how long ago the connection began
+     * @param connected whether the connection is open on this node
+     * @param ageMillis the time since the connection was opened
      */
     public record Seen(String clientId, ClientEndpoint contact, boolean connected, long ageMillis) {}
 
     /** A client id with one of its events. */
     public record ClientEvent(String clientId, Event event) {}
 
-    /** Clients whose ids have the same remainder. Each stripe has a lock of its own, so that event loops seldom wait for each other. */
+    /**
+     * One hash partition of the clients. Each stripe has its own lock, which reduces contention between event loops.
+     */
     private static final class Stripe {
         private final Map<String, ClientHistoryEntry> connected = new HashMap<>();
         private final RecentClients away;
         private final RecentClients neverConnected;
 
-        /** Refused strangers get a quarter of the memory, so that they cannot push out clients that belong here. */
+        /**
+         * Gives clients that never connected a separate quarter of the memory, so that refused attempts cannot evict
+         * real clients.
+         */
         Stripe(long bytesMax) {
             away = new RecentClients(bytesMax - bytesMax / 4);
             neverConnected = new RecentClients(bytesMax / 4);
@@ -99,7 +109,10 @@ public final class ClientHistory {
             return present == null ? neverConnected.find(key) : present;
         }
 
-        /** Takes a client out, so that {@link #put} can place it according to what has happened. */
+        /**
+         * Removes and returns a client's entry, or creates one. After the update, {@link #put} files the entry by its
+         * new state.
+         */
         ClientHistoryEntry take(String key) {
             ClientHistoryEntry present = connected.remove(key);
             present = present == null ? away.remove(key) : present;
@@ -128,7 +141,7 @@ public final class ClientHistory {
         this(Math.min(BYTES_MAX, Runtime.getRuntime().maxMemory() / PART_OF_HEAP), () -> System.nanoTime() / 1_000_000);
     }
 
-    /** @param millis a clock that never jumps */
+    /** @param millis a monotonic clock */
     ClientHistory(long bytesMax, LongSupplier millis) {
         this.millis = millis;
         for (int i = 0; i < STRIPES; i++) {
@@ -137,8 +150,7 @@ public final class ClientHistory {
     }
 
     private Stripe stripe(String key) {
-        // The highest bits of the product: the keys of one stripe must still differ in the bits by which its own table
-        // sorts them.
+        // Use the high bits of the hash, so that the keys in a stripe still differ in the low bits that HashMap uses.
         return stripes[key.hashCode() * GOLDEN_RATIO >>> Integer.numberOfLeadingZeros(STRIPES - 1)];
     }
 
@@ -147,7 +159,7 @@ public final class ClientHistory {
         change(client.clientId(), remembered -> remembered.connected(contact, millis.getAsLong()));
     }
 
-    /** Notes that a client or its subscription was refused, or that its connection has ended. */
+    /** Records a refused connection, a rejected subscription, a protocol violation or a disconnect. */
     void turnedAway(ClientName client, ConnectionEvent event, ReasonCode reason, String detail) {
         Kind kind = kind(event, reason);
         ClientEndpoint contact = ClientEndpoint.of(client);
@@ -161,7 +173,7 @@ public final class ClientHistory {
         });
     }
 
-    /** Notes a connection that was closed before MQTT began. */
+    /** Records a connection that was closed before MQTT started. */
     void notReached(String listener, String remoteAddress, String reason, Refusal refusal) {
         ClientEndpoint contact = new ClientEndpoint("", remoteAddress, listener, null);
         change(
@@ -195,7 +207,7 @@ public final class ClientHistory {
         return !key.isEmpty() && key.charAt(0) == NAMELESS ? "" : key;
     }
 
-    /** The newest events of one client id, newest first. */
+    /** Returns the recent events of a client id, newest first. */
     public List<Event> events(String clientId) {
         Stripe stripe = stripe(clientId);
         long now = millis.getAsLong();
@@ -205,7 +217,7 @@ public final class ClientHistory {
         }
     }
 
-    /** The newest connections of those of these clients that this node knows. */
+    /** Returns the latest connection of each given client that this node knows. */
     public List<Seen> find(Collection<String> clientIds) {
         List<Seen> all = new ArrayList<>();
         long now = millis.getAsLong();
@@ -222,10 +234,10 @@ public final class ClientHistory {
     }
 
     /**
-     * Searches all clients that have connected. Takes milliseconds, so that no event loop should call it.
+     * Searches all clients that have connected. Takes milliseconds, so do not call this on an event loop.
      *
-     * @param after only client ids that come after this one
-     * @return the first {@code max}, sorted by client id
+     * @param after the pagination cursor: only greater client ids match
+     * @return the first {@code max} matches, sorted by client id
      */
     public List<Seen> search(Predicate<Seen> wanted, String after, int max) {
         FirstOf<Seen> first = new FirstOf<>(max, Comparator.comparing(Seen::clientId));
@@ -245,12 +257,18 @@ public final class ClientHistory {
         return first.sorted();
     }
 
-    /** Whether somebody has to do something: a client is thrown out again and again where another device uses its client id. */
+    /**
+     * Returns whether an event needs an operator's attention: a refusal, a violation, or repeated takeovers (a
+     * duplicate client id).
+     */
     static boolean isTrouble(Kind kind, int times) {
         return kind == Kind.REFUSED || kind == Kind.VIOLATION || kind == Kind.TAKEN_OVER && times >= RIVALRY_TIMES;
     }
 
-    /** The newest refusals, violations of the protocol and repeated takeovers, newest first. Takes milliseconds, so that no event loop should call it. */
+    /**
+     * Returns recent refusals, protocol violations and repeated takeovers, newest first. Takes milliseconds, so do not
+     * call this on an event loop.
+     */
     public List<ClientEvent> refusals(Predicate<ClientEvent> wanted, int max) {
         FirstOf<ClientEvent> newest = new FirstOf<>(
                 max, Comparator.comparingLong((ClientEvent each) -> each.event().ageMillis()));
@@ -272,7 +290,7 @@ public final class ClientHistory {
         return newest.sorted();
     }
 
-    /** Keeps the first few of many in an order, without sorting all. */
+    /** Collects the smallest {@code max} elements in a bounded heap, without sorting all elements. */
     private static final class FirstOf<T> {
         private final int max;
         private final Comparator<T> order;

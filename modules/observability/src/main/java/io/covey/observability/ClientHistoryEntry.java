@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What {@link ClientHistory} knows of one client. Its stripe's lock guards it. */
+/** The history of one client in {@link ClientHistory}. Guarded by the lock of its stripe. */
 final class ClientHistoryEntry {
-    /** Events that are remembered of one client. Equal ones count as one. */
+    /** The maximum number of events per client. Identical events are merged and count as one. */
     static final int EVENTS_MAX = 8;
 
-    /** Characters of a reason in words that are remembered, since a client's own text may stand in it. */
+    /** Longer reason texts are truncated, since they can contain client-supplied text. */
     static final int WORDS_MAX = 256;
 
-    /** An estimate of the objects of one client, and of one event with its address. */
+    /** The estimated heap size of a client's entry. The next constant estimates an event, including its address. */
     private static final int CLIENT_BYTES = 200;
 
     private static final int EVENT_BYTES = 130;
@@ -57,7 +57,10 @@ final class ClientHistoryEntry {
         add(Kind.CONNECTED, "success", CONNECTED, from, nowMillis);
     }
 
-    /** The connection from there has ended. Where the client has a later one already, it stays connected. */
+    /**
+     * Records the end of the connection from the given endpoint. The client stays connected if it already has a newer
+     * connection.
+     */
     void disconnected(ClientEndpoint from) {
         if (contact != null && contact.address().equals(from.address())) {
             connected = false;
@@ -80,14 +83,17 @@ final class ClientHistoryEntry {
                 events.remove(0);
             }
         }
-        event.contact = from.equals(contact) ? Objects.requireNonNull(contact) : from; // one object for both
+        event.contact = from.equals(contact) ? Objects.requireNonNull(contact) : from; // share the instance to save memory
         event.words = kept;
         event.millis = nowMillis;
         event.times++;
         events.add(event);
     }
 
-    /** Each violation of the protocol ends the connection, which is no further event. */
+    /**
+     * Returns whether the event is just the disconnect that follows a protocol violation, which is not recorded
+     * separately.
+     */
     private boolean isEndOfViolation(Kind kind, String reason, ClientEndpoint from) {
         Happening last = events.isEmpty() ? null : events.get(events.size() - 1);
         return (kind == Kind.REFUSED || kind == Kind.DISCONNECTED)
@@ -101,7 +107,7 @@ final class ClientHistoryEntry {
         return connected;
     }
 
-    /** From where its newest connection came; null if it never had one here. */
+    /** Returns the endpoint of the client's latest connection, or null if it never connected to this node. */
     @Nullable
     ClientEndpoint contact() {
         return contact;
@@ -116,13 +122,13 @@ final class ClientHistoryEntry {
         return false;
     }
 
-    /** Only for clients that have connected. */
+    /** Returns the client's latest connection. The client must have connected at least once. */
     Seen seen(String clientId, long nowMillis) {
         return new Seen(
                 clientId, Objects.requireNonNull(contact, "it connected"), connected, nowMillis - connectedMillis);
     }
 
-    /** Newest first. */
+    /** Returns the events, newest first. */
     List<Event> events(long nowMillis) {
         List<Event> all = new ArrayList<>(events.size());
         for (int i = events.size() - 1; i >= 0; i--) {
@@ -139,7 +145,7 @@ final class ClientHistoryEntry {
         return all;
     }
 
-    /** About how much memory this takes. Texts count with two bytes a character, though most need one. */
+    /** Estimates the heap size of this entry, at two bytes per character although most strings need only one. */
     long bytes(String key) {
         long bytes = CLIENT_BYTES + 2L * key.length();
         for (Happening event : events) {

@@ -6,9 +6,9 @@ import io.covey.connection.ConnectionEvent;
 import io.covey.protocol.ReasonCode;
 import java.util.function.Consumer;
 
-/** Logs which clients the broker has refused or closed, and why. */
+/** Logs refused connections, forced disconnects and ACL denials, with their causes. */
 final class ClientLog {
-    /** How many characters of a client id or User Name are logged. */
+    /** Client ids and user names are truncated to this many characters in the log. */
     private static final int SHOWN_MAX = 64;
 
     private final RefusalLog log;
@@ -20,7 +20,7 @@ final class ClientLog {
         this.takeovers = new TakeoverLog(log);
     }
 
-    /** Lets the log ask which connection has a session. */
+    /** Sets the session lookup that the takeover log uses to find a client's current address. */
     void ask(Sessions whoKnows) {
         takeovers.ask(whoKnows);
     }
@@ -35,11 +35,11 @@ final class ClientLog {
             return;
         }
         if (event == ConnectionEvent.SUBSCRIPTION_REFUSED && reason == ReasonCode.NOT_AUTHORIZED) {
-            return; // notPermitted has logged it, with the rule
+            return; // already logged as an ACL denial, with the rule
         }
         Refusal refusal = Refusal.of(event, reason, detail);
         if (refusal != null) {
-            // Each client may have a Topic Filter of its own, so what refused ones have in common is without it.
+            // Omit the Topic Filter from the grouping key, since it can differ for each client.
             String common = event == ConnectionEvent.SUBSCRIPTION_REFUSED
                     ? "a subscription is refused; " + refusal.remedy()
                     : inWords(refusal);
@@ -47,12 +47,12 @@ final class ClientLog {
         }
     }
 
-    /** Logs what the access rules did not allow a client. */
+    /** Logs an ACL denial. */
     void notPermitted(ClientIdentity client, boolean userNameHidden, String action, String topic, String rule) {
         long now = System.nanoTime();
         String who = action + " of " + client.clientId();
         if (log.again(who, now)) {
-            return; // without the text, since a client may be refused with each of its messages
+            return; // skip building the text, since every message of the client may be denied
         }
         String user = client.userName() == null
                 ? ", without a user name that was checked"
@@ -67,25 +67,25 @@ final class ClientLog {
                 now);
     }
 
-    /** Logs a connection that was closed at once because a limit was reached. */
+    /** Logs a connection that was closed on accept because a limit was reached. */
     void notAccepted(String listener, String limit) {
         String text = "connections to listener " + listener + " are refused as they come: the limit of " + limit
                 + " is reached (docs/limits.md)";
         log.tell("listener " + listener, text, text, System.nanoTime());
     }
 
-    /** The same for those who ask what happened. */
+    /** Describes a connection that was closed on accept because a limit was reached. */
     static Refusal limitReached(String limit) {
         return new Refusal(
                 "its connection was closed as it came: the limit of " + limit + " is reached",
                 "docs/limits.md names the settings");
     }
 
-    /** Logs a client that could not get as far as MQTT. */
+    /** Logs a connection that was refused before MQTT started. */
     void notReached(String listener, String remoteAddress, Refusal refusal) {
         log.tell(
                 (remoteAddress.isEmpty() ? "listener " + listener : "@" + host(remoteAddress))
-                        + refusal.remedy(), // without the requested path, since that may differ each time
+                        + refusal.remedy(), // the grouping key omits the cause, which can contain a different path each time
                 "refused at listener " + listener + "; " + refusal.remedy(),
                 "refused a client" + (remoteAddress.isEmpty() ? "" : ", from " + remoteAddress) + " at listener "
                         + listener + ": " + printable(refusal.why()) + "; " + refusal.remedy(),
@@ -96,7 +96,10 @@ final class ClientLog {
         log.tick(System.nanoTime());
     }
 
-    /** Names a client in the log. One without a client id is named by its user and its host, though others may share the host behind a proxy. */
+    /**
+     * Returns the key by which a client's log lines are rate-limited: the client id, or else user and host. Clients
+     * behind a proxy can share a host.
+     */
     private static String who(ClientName client) {
         return client.clientId().isEmpty() ? client.userName() + "@" + host(client.remoteAddress()) : client.clientId();
     }
@@ -126,7 +129,7 @@ final class ClientLog {
         return port < 0 ? address : address.substring(0, port);
     }
 
-    /** Puts a client's text into quotes, without characters that could end the line or control a terminal. */
+    /** Quotes and truncates client-supplied text, and replaces control characters to prevent log injection. */
     static String shown(String given) {
         int end = given.offsetByCodePoints(0, Math.min(SHOWN_MAX, given.codePointCount(0, given.length())));
         return "'" + printable(given.substring(0, end)) + (end < given.length() ? "...'" : "'");

@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The counts that nodes send each other to publish sums below {@code $SYS}. They send the values in this order, so new constants go to the end.
+ * The statistics that nodes exchange to publish cluster totals under {@code $SYS}. The ordinal is the position on the
+ * wire, so add new constants at the end.
  */
 enum ClusterStatistic {
     CLIENTS_CONNECTED(List.of("clients/connected", "clients/active"), "", meters -> meters.sum(Metric.CONNECTIONS)),
@@ -53,7 +54,7 @@ enum ClusterStatistic {
     private final String topics;
     private final String load;
 
-    @SuppressWarnings("ImmutableEnumChecker") // a function without state
+    @SuppressWarnings("ImmutableEnumChecker") // the function is stateless
     private final ToDoubleFunction<Meters> value;
 
     ClusterStatistic(List<String> topics, String load, ToDoubleFunction<Meters> value) {
@@ -62,17 +63,20 @@ enum ClusterStatistic {
         this.value = value;
     }
 
-    /** The topics for this count below {@code $SYS/broker/} and {@code $SYS/cluster/}. They have Mosquitto's names. */
+    /**
+     * Returns the topics of this statistic under {@code $SYS/broker/} and {@code $SYS/cluster/}. The names match
+     * Mosquitto's.
+     */
     List<String> topics() {
         return topics.isEmpty() ? List.of() : List.of(topics.split("\\|", -1));
     }
 
-    /** The topic below {@code load/} for the events per minute, or the empty string. */
+    /** Returns the topic under {@code load/} for the rate per minute, or the empty string if there is none. */
     String load() {
         return load;
     }
 
-    /** The present value of this node. */
+    /** Returns the current value on this node. */
     long of(Meters meters) {
         return (long) value.applyAsDouble(meters);
     }

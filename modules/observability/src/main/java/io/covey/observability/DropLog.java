@@ -36,7 +36,7 @@ final class DropLog {
 
     private record Kind(String reason, String limit) {}
 
-    /** The drops that no line has reported yet. */
+    /** Accumulates the drops that have not been logged yet. */
     private static final class Pending {
         private Drop example;
         private DropExplanation explanation;

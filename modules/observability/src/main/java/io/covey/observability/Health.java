@@ -3,22 +3,22 @@ package io.covey.observability;
 import io.covey.control.EventLoop;
 import java.util.List;
 
-/** Answers the health requests of the management interface, on its event loop. Must not block. */
+/** Supplies the node's state to the health endpoints. Called on the management event loop; must not block. */
 public interface Health {
     /**
      * A condition that must be met before the node serves clients.
      *
-     * @param name a short name, on which scripts depend
-     * @param detail the present state, for the operator
+     * @param name a short, stable name that scripts depend on
+     * @param detail a human-readable description of the current state
      */
     record Condition(String name, boolean met, String detail) {}
 
-    /** All conditions, met or not. */
+    /** Returns all readiness conditions, whether they are met or not. */
     List<Condition> conditions();
 
-    /** Whether the node has served clients since its process started. */
+    /** Returns whether the node has been ready at least once since the process started. */
     boolean hasStarted();
 
-    /** The event loops that serve clients, or an empty list before they run. */
+    /** Returns the event loops that serve clients, or an empty list before they start. */
     List<EventLoop> loops();
 }

@@ -2,7 +2,7 @@ package io.covey.observability;
 
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** Counts values by size, in buckets with fixed upper bounds, and adds them up. Times are recorded in microseconds; Prometheus gets seconds. */
+/** A histogram with fixed bucket bounds and a sum. Durations are recorded in microseconds and exported in seconds. */
 abstract class Histogram {
     /** Upper bounds of latencies in microseconds, from 50 us to 10 s. */
     static final long[] LATENCY_MICROS = {
@@ -33,19 +33,19 @@ abstract class Histogram {
         this.cells = new AtomicLongArray(bounds.length + 2);
     }
 
-    /** The upper bounds of all buckets except the last, which has none. Nobody may change this array. */
+    /** Returns the upper bounds of all buckets except the last, which is unbounded. Do not modify the array. */
     long[] bounds() {
         return bounds;
     }
 
-    /** Adds the counts of all buckets, followed by the sum of the values, to this array. Any thread may call this. */
+    /** Adds the bucket counts, followed by the sum of the values, to the given array. Thread-safe. */
     void addTo(long[] buckets) {
         for (int i = 0; i < cells.length(); i++) {
             buckets[i] += cells.getOpaque(i);
         }
     }
 
-    /** Counts a value. */
+    /** Records a value. */
     final void record(long value) {
         int bucket = 0;
         while (bucket < bounds.length && value > bounds[bucket]) {
@@ -55,10 +55,10 @@ abstract class Histogram {
         add(cells, bounds.length + 1, value);
     }
 
-    /** Adds to a cell, in a way that is safe for the threads that record values. */
+    /** Adds to a cell, with the synchronization that the recording threads need. */
     abstract void add(AtomicLongArray to, int cell, long by);
 
-    /** A histogram in which only one thread at a time records values. That saves a locked instruction. */
+    /** A single-writer histogram, which needs no atomic read-modify-write instructions. */
     static final class OfLoop extends Histogram {
         OfLoop(long[] bounds) {
             super(bounds);

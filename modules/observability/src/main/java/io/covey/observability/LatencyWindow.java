@@ -1,6 +1,6 @@
 package io.covey.observability;
 
-/** Quantiles of a latency metric over the time between two looks. Owned by one thread. */
+/** Computes quantiles of a latency histogram over the interval between two calls. Not thread-safe. */
 public final class LatencyWindow {
     private static final double MICROS_PER_MILLI = 1_000;
 
@@ -8,15 +8,15 @@ public final class LatencyWindow {
     private final Metric metric;
     private long[] before = {};
 
-    /** @param metric a histogram of times */
+    /** @param metric a histogram of durations */
     public LatencyWindow(Meters meters, Metric metric) {
         this.meters = meters;
         this.metric = metric;
     }
 
     /**
-     * The upper bound in milliseconds of the time that this share of the events since the last call took, such as 0.99; NaN if there were none, and infinity
-     * if it is beyond the largest bound.
+     * Returns the upper bound in milliseconds of a quantile, such as 0.99, of the values recorded since the previous
+     * call. Returns NaN if there were no values, and infinity if the quantile exceeds the largest bucket bound.
      */
     public double next(double share) {
         long[] now = meters.counts(metric);

@@ -1,6 +1,6 @@
 package io.covey.observability;
 
-/** Events per minute over the last 1, 5 and 15 minutes. Like Mosquitto's, the average gives older events less weight. Not thread-safe. */
+/** Exponential moving averages of events per minute over 1, 5 and 15 minutes, as in Mosquitto. Not thread-safe. */
 final class LoadAverage {
     private static final int[] MINUTES = {1, 5, 15};
     private static final double MILLIS_PER_MINUTE = 60_000;
@@ -8,12 +8,12 @@ final class LoadAverage {
     private final double[] perMinute = new double[MINUTES.length];
     private long last;
 
-    /** @param count the count at the beginning */
+    /** @param count the initial value of the counter */
     LoadAverage(long count) {
         last = count;
     }
 
-    /** The number of minutes for the average with this index. */
+    /** Returns the window, in minutes, of the average with the given index. */
     static int minutes(int index) {
         return MINUTES[index];
     }
@@ -22,7 +22,10 @@ final class LoadAverage {
         return MINUTES.length;
     }
 
-    /** Takes the present count. A lower one than before means that a node has left, and counts as no events. */
+    /**
+     * Updates the averages from the current counter value. A decrease means that a node has left, and counts as zero
+     * events.
+     */
     void next(long count, long elapsedMillis) {
         if (elapsedMillis <= 0) {
             return;

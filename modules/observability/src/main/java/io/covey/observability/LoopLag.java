@@ -2,7 +2,9 @@ package io.covey.observability;
 
 import io.covey.control.EventLoop;
 
-/** Measures how late the timers of an event loop run. Every client of the loop waits at least as long. */
+/**
+ * Measures event loop lag: how late the loop's timers fire. Every client on the loop is delayed by at least that much.
+ */
 public final class LoopLag {
     private static final long PERIOD_MICROS = 1_000_000;
 
@@ -13,7 +15,7 @@ public final class LoopLag {
         this.loop = loop;
     }
 
-    /** Begins to measure an event loop. Any thread may call this. */
+    /** Starts measuring an event loop. Thread-safe. */
     public static void watch(EventLoop loop, int index, BrokerMetrics metrics) {
         LoopLag lag = new LoopLag(loop);
         metrics.meters().show(Metric.EVENT_LOOP_LAG_SECONDS, lag.lags, Integer.toString(index));

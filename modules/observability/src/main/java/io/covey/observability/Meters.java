@@ -23,8 +23,8 @@ import java.util.function.DoubleSupplier;
 import java.util.function.Predicate;
 
 /**
- * Collects the values of all metrics when Prometheus asks for them. Any thread may add values at any time. If several values have the same metric and the
- * same labels, Prometheus gets their sum.
+ * The metric registry, which reads all values on each Prometheus scrape. Thread-safe. Values that are registered with
+ * the same metric and labels are exported as their sum.
  */
 public final class Meters implements MultiCollector {
     private static final double MICROS = 1_000_000;
@@ -41,7 +41,7 @@ public final class Meters implements MultiCollector {
 
     private record Key(Metric metric, List<String> labels) {}
 
-    /** Adds a value. The function is called whenever Prometheus asks, and must not block. */
+    /** Registers a counter or gauge. The supplier is called on every scrape and must not block. */
     void show(Metric metric, DoubleSupplier value, String... labels) {
         if (metric.kind() != Metric.Kind.COUNTER && metric.kind() != Metric.Kind.GAUGE) {
             throw new IllegalArgumentException(metric + " is no single value");
@@ -50,7 +50,7 @@ public final class Meters implements MultiCollector {
                 .add(new Series(checked(metric, labels), value));
     }
 
-    /** Takes back all values with these labels. */
+    /** Unregisters all values of the metric with the given labels. */
     void hide(Metric metric, String... labels) {
         List<String> gone = checked(metric, labels);
         List<Series> present = values.get(metric);
@@ -59,7 +59,7 @@ public final class Meters implements MultiCollector {
         }
     }
 
-    /** Adds a histogram. If the metric's unit is seconds, the histogram must record microseconds. */
+    /** Registers a histogram. If the metric's unit is seconds, the histogram must record microseconds. */
     void show(Metric metric, Histogram histogram, String... labels) {
         if (metric.kind() != Metric.Kind.HISTOGRAM) {
             throw new IllegalArgumentException(metric + " is no histogram");
@@ -69,7 +69,10 @@ public final class Meters implements MultiCollector {
                 .add(new Distribution(checked(metric, labels), histogram));
     }
 
-    /** The counter with these labels, which is created at its first use. For rare events, since each call looks the counter up. */
+    /**
+     * Returns the counter with the given labels, creating it on first use. Each call is a map lookup, so keep it off
+     * the hot path.
+     */
     public LongAdder counter(Metric metric, String... labels) {
         Key key = new Key(metric, List.of(labels));
         LongAdder known = counters.get(key);
@@ -82,12 +85,12 @@ public final class Meters implements MultiCollector {
                 });
     }
 
-    /** The sum of all present values of a metric. */
+    /** Returns the sum of a metric over all labels. */
     public double sum(Metric metric) {
         return sum(metric, labels -> true);
     }
 
-    /** The sum of all present values of a metric with suitable labels. */
+    /** Returns the sum of the metric's values whose labels match the predicate. */
     public double sum(Metric metric, Predicate<List<String>> labels) {
         double sum = 0;
         for (Series each : values.getOrDefault(metric, List.of())) {
@@ -96,7 +99,7 @@ public final class Meters implements MultiCollector {
         return sum;
     }
 
-    /** How many values each bucket of a histogram has; an empty array before there is one. */
+    /** Returns the count of each histogram bucket, or an empty array if the histogram is not registered yet. */
     long[] counts(Metric metric) {
         List<Distribution> all = distributions.getOrDefault(metric, List.of());
         if (all.isEmpty()) {
@@ -107,7 +110,7 @@ public final class Meters implements MultiCollector {
         return Arrays.copyOf(cells, cells.length - 1); // without the sum of the values
     }
 
-    /** The upper bounds of a histogram's buckets, except the last, which has none. */
+    /** Returns the upper bounds of a histogram's buckets, except the last, which is unbounded. */
     long[] bounds(Metric metric) {
         return distributions.getOrDefault(metric, List.of()).get(0).histogram.bounds();
     }
@@ -141,7 +144,7 @@ public final class Meters implements MultiCollector {
         return metric.kind() == Metric.Kind.COUNTER ? counter(metric, series) : gauge(metric, series);
     }
 
-    /** A metric whose labels have all the information. Prometheus shows it as a gauge with the value 1. */
+    /** Builds an info metric: a gauge with the constant value 1 whose labels carry the information. */
     private static InfoSnapshot info(Metric metric, List<Series> series) {
         String name = metric.id().substring(0, metric.id().length() - INFO.length());
         InfoSnapshot.Builder builder = InfoSnapshot.builder().name(name).help(metric.meaning());

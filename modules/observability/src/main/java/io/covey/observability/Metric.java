@@ -3,8 +3,8 @@ package io.covey.observability;
 import java.util.List;
 
 /**
- * All metrics of a node. docs/metrics.md is generated from this list, and the rules and dashboards in deploy/ may use no others. Labels have few possible
- * values: never a client id or a topic.
+ * All metrics of a node. docs/metrics.md is generated from this enum, and the alerts and dashboards in deploy/ may use
+ * only these metrics. Labels have low cardinality: never a client id or a topic.
  */
 public enum Metric {
     CONNECTIONS(
@@ -468,7 +468,7 @@ public enum Metric {
         return kind;
     }
 
-    /** The name in Prometheus; that of a histogram is without {@code _bucket}. */
+    /** Returns the Prometheus name. The name of a histogram has no {@code _bucket} suffix. */
     public String id() {
         return id;
     }
@@ -477,7 +477,7 @@ public enum Metric {
         return meaning;
     }
 
-    /** What the operator can conclude or do, or the empty string. */
+    /** Returns troubleshooting advice for the operator, or the empty string. */
     String advice() {
         return advice;
     }
@@ -486,7 +486,7 @@ public enum Metric {
         return labels.isEmpty() ? List.of() : List.of(labels.split(",", -1));
     }
 
-    /** The unit, which is the last part of the name. */
+    /** Returns the unit, which is the suffix of the name. */
     String unit() {
         String base = id.endsWith("_total") ? id.substring(0, id.length() - "_total".length()) : id;
         if (base.endsWith("_seconds")) {

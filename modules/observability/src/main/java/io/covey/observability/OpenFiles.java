@@ -14,7 +14,7 @@ public final class OpenFiles {
 
     private OpenFiles() {}
 
-    /** How many descriptors are open. */
+    /** Returns the number of open file descriptors. */
     public static long count(UnixOperatingSystemMXBean unix) {
         long size = "Linux".equals(unix.getName()) ? DESCRIPTORS.length() : 0;
         try {
@@ -24,7 +24,7 @@ public final class OpenFiles {
         }
     }
 
-    /** Adds the gauges of descriptors, under the names that Micrometer gives them. */
+    /** Registers the file descriptor gauges under Micrometer's names. */
     static void bindTo(MeterRegistry registry) {
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
             Gauge.builder("process.files.open", () -> count(unix))

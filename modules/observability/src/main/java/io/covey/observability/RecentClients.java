@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Clients within a number of bytes. Those that were put here first are forgotten first. */
+/** A cache of client entries, bounded in bytes. The oldest insertions are evicted first. */
 final class RecentClients {
     private final Map<String, ClientHistoryEntry> clients = new LinkedHashMap<>();
     private final long bytesMax;
@@ -28,7 +28,10 @@ final class RecentClients {
         return removed;
     }
 
-    /** Adds a client that is not here. It must not change until it is removed, since it is counted with its present size. */
+    /**
+     * Adds an entry that is not in the cache. The entry must not change until it is removed, because its size is
+     * accounted now.
+     */
     void put(String key, ClientHistoryEntry client) {
         clients.put(key, client);
         bytes += client.bytes(key);

@@ -4,7 +4,7 @@ import io.covey.broker.ClientName;
 import io.covey.protocol.ProtocolVersion;
 import org.jspecify.annotations.Nullable;
 
-/** A client as the log and the client history may see it. */
+/** A view of a client with secrets removed from the user name, for the log and the client history. */
 record RedactedClient(
         String clientId, String userName, String remoteAddress, @Nullable ProtocolVersion version, String listener)
         implements ClientName {

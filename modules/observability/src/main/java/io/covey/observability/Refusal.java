@@ -6,14 +6,9 @@ import io.covey.protocol.ReasonCode;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The reason why a client was refused or closed, as a text for the log.
- *
- * @param why the reason
- * @param remedy what the operator of the broker or of the client can do, or the empty string
- */
+/** Explains why a connection was refused or closed, for the log and the REST API. */
 record Refusal(String why, String remedy) {
-    /** The refusal that this event means, or null if the connection ended normally. */
+    /** Explains a failure. Returns null for an event that is not logged, such as a normal disconnect. */
     static @Nullable Refusal of(ConnectionEvent event, ReasonCode reason, String detail) {
         return switch (event) {
             case VIOLATION -> violation(reason, detail);
@@ -46,7 +41,7 @@ record Refusal(String why, String remedy) {
         };
     }
 
-    /** Like {@link #of}, but with words for every event. */
+    /** Explains any event. Unlike {@link #of}, this also covers normal disconnects and never returns null. */
     static Refusal inWords(ConnectionEvent event, ReasonCode reason, String detail) {
         Refusal refusal = of(event, reason, detail);
         if (refusal != null) {
@@ -139,7 +134,7 @@ record Refusal(String why, String remedy) {
                 new Refusal("this node could not serve it", "/health/ready tells what is missing");
             case KEEP_ALIVE_TIMEOUT ->
                 new Refusal("it connected and sent no CONNECT in time", "mqtt.connect-timeout is the limit");
-            // Violations of the protocol are logged elsewhere, and clients of a node that stops were not refused.
+            // Protocol violations are logged separately, and a node's shutdown is not logged per client.
             default -> null;
         };
     }

@@ -7,27 +7,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Logs the refusals of each client: the first at once, then once a minute how many followed. Where a crowd is refused for one reason, some of its clients
- * are named and the others counted under that reason, so that they hide nobody who is refused for another one. Its lines and its memory are bounded,
- * since clients could cause any number of refusals. Any thread may use it.
+ * A rate-limited log of refusals. A client's first refusal is logged immediately, and repeats are summarized once a
+ * minute. If many clients are refused for one reason, only some are named and the rest are counted, so that they do not
+ * hide clients with other reasons. Output and memory are bounded, since clients can cause any number of refusals.
+ * Thread-safe.
  */
 public final class RefusalLog {
     static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** How many clients are named in one period. */
+    /** The maximum number of clients that are logged individually per period. */
     static final int LINES_MAX = 100;
 
-    /** How many of them for the same reason. */
+    /** The maximum number of clients that are logged individually per reason and period. */
     static final int LINES_OF_REASON_MAX = 20;
 
     private final Consumer<String> line;
     private final String counters;
     private final Map<String, Repeated> known = new HashMap<>();
 
-    /** How many refusals of clients that are not named each reason has, in the order in which the reasons came. */
+    /** The number of suppressed refusals per reason, in order of first occurrence. */
     private final Map<String, Long> others = new LinkedHashMap<>();
 
-    /** Refusals for which there was no room in {@link #others}. */
+    /** The number of suppressed refusals whose reason did not fit into {@link #others}. */
     private long uncounted;
 
     private long periodFromNanos;
@@ -51,10 +52,10 @@ public final class RefusalLog {
     }
 
     /**
-     * Logs a refusal, or counts it if the client was refused before.
+     * Logs a client's first refusal, or counts a repeat.
      *
-     * @param who a name that is the same for all refusals of this client
-     * @param reason a text that is the same for all clients that are refused for this reason
+     * @param who the key that identifies the client
+     * @param reason the text by which suppressed refusals of different clients are grouped
      */
     public synchronized void tell(String who, String reason, String text, long nowNanos) {
         tick(nowNanos);
@@ -70,7 +71,9 @@ public final class RefusalLog {
         }
     }
 
-    /** Counts a further refusal of this client. Returns false if there was none before. */
+    /**
+     * Counts a repeated refusal of a client. Returns false, and counts nothing, if the client was not logged before.
+     */
     synchronized boolean again(String who, long nowNanos) {
         tick(nowNanos);
         Repeated present = known.get(who);
@@ -80,7 +83,7 @@ public final class RefusalLog {
         return present != null;
     }
 
-    /** Whether one more client may be named for this reason in the present period. */
+    /** Returns whether another client can be logged individually for this reason in the current period. */
     synchronized boolean hasRoom(String reason) {
         return known.size() < LINES_MAX
                 && known.values().stream()
@@ -89,7 +92,7 @@ public final class RefusalLog {
                         < LINES_OF_REASON_MAX;
     }
 
-    /** Counts a refusal of a client that is not named. */
+    /** Counts a refusal that is not logged individually. */
     synchronized void count(String reason) {
         if (others.size() < LINES_OF_REASON_MAX || others.containsKey(reason)) {
             others.merge(reason, 1L, Long::sum);
@@ -98,7 +101,7 @@ public final class RefusalLog {
         }
     }
 
-    /** Logs the counts if the period is over. To be called every few seconds. */
+    /** Logs the summaries if the period has ended. Call this every few seconds. */
     public synchronized void tick(long nowNanos) {
         if (nowNanos - periodFromNanos < PERIOD_NANOS) {
             return;

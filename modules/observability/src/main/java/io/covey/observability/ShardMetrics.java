@@ -12,11 +12,12 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the messages of one shard. Only the shard's event loop writes the counts, so that it needs neither locked instructions nor new objects
- * [counting is cheap]. Rare events go to {@link BrokerMetrics}. The counts continue when the node begins a new incarnation.
+ * The message counters of one shard. Only the shard's event loop writes them, so counting needs no atomic instructions
+ * and no allocation [counting is cheap]. Rare events are passed to {@link BrokerMetrics}. The counters are not reset
+ * when the node rejoins the cluster.
  */
 final class ShardMetrics implements BrokerEvents {
-    /** Upper bounds in microseconds. Delivery times are known in whole milliseconds only. */
+    /** Bucket bounds in microseconds. Delivery latency has millisecond resolution. */
     static final long[] DELIVERY_MICROS = {
         1_000,
         2_000,
@@ -38,7 +39,7 @@ final class ShardMetrics implements BrokerEvents {
 
     private static final long MICROS_PER_MILLI = 1_000;
 
-    /** Indexes of counts. The first ones have three cells each, one per QoS. */
+    /** Indexes into the counter array. The first four counters have three cells each, one per QoS. */
     private static final int RECEIVED = 0;
 
     private static final int RECEIVED_BYTES = 3;
@@ -52,7 +53,7 @@ final class ShardMetrics implements BrokerEvents {
     private static final int SHARED = 17;
     private static final int CELLS_COUNT = 18;
 
-    /** Unused cells at both ends of the array, so that counts of two event loops are never in the same cache line. */
+    /** Padding at both ends of the array, which prevents false sharing between event loops. */
     private static final int MARGIN = 8;
 
     private final BrokerMetrics node;

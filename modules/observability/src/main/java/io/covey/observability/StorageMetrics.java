@@ -7,9 +7,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
-/** Measures the node's storage. Threads of the storage and of partitions report to it. */
+/** The storage metrics of a node. Updated by storage threads and partition threads. */
 public final class StorageMetrics implements StorageEvents {
-    /** Upper bounds in microseconds. A write into the cache takes a few, and a sync of a slow disk takes seconds. */
+    /**
+     * Bucket bounds in microseconds. A write to the page cache takes microseconds; an fsync on a slow disk takes
+     * seconds.
+     */
     private static final long[] DISK_MICROS = {
         2,
         5,
@@ -42,7 +45,7 @@ public final class StorageMetrics implements StorageEvents {
     private volatile boolean full;
     private volatile boolean renewing;
 
-    /** Adds the metrics of the storage to those of the node. */
+    /** Registers the storage metrics with the node's metrics. */
     public StorageMetrics(BrokerMetrics metrics) {
         meters = metrics.meters();
         meters.show(Metric.STORAGE_WRITE_SECONDS, writes);
@@ -53,7 +56,7 @@ public final class StorageMetrics implements StorageEvents {
         writtenBytes = meters.counter(Metric.STORAGE_WRITTEN_BYTES);
     }
 
-    /** Adds the sizes of the directory. */
+    /** Registers the gauges for the disk usage of the data directory. */
     public void watch(Supplier<StorageStatistics> figures) {
         meters.show(Metric.STORAGE_LOG_BYTES, () -> figures.get().logBytes());
         meters.show(Metric.STORAGE_SNAPSHOT_BYTES, () -> figures.get().snapshotBytes());
@@ -62,19 +65,19 @@ public final class StorageMetrics implements StorageEvents {
         meters.show(Metric.STORAGE_RESERVE_BYTES, () -> figures.get().reserveBytes());
     }
 
-    /** Adds how many partitions the start has found intact, damaged and not at all. */
+    /** Registers the number of intact, damaged and missing partitions that recovery found on disk. */
     public void recovered(long sound, long damaged, long absent) {
         meters.show(Metric.RECOVERY_PARTITIONS, () -> sound, "sound");
         meters.show(Metric.RECOVERY_PARTITIONS, () -> damaged, "damaged");
         meters.show(Metric.RECOVERY_PARTITIONS, () -> absent, "absent");
     }
 
-    /** Adds whether the start still waits for buckets from other members. */
+    /** Registers whether recovery is still waiting for buckets from other members. */
     public void watchRecovery(BooleanSupplier waits) {
         meters.show(Metric.RECOVERY_WAITING, () -> waits.getAsBoolean() ? 1 : 0);
     }
 
-    /** Adds how many partitions have no bucket because all nodes that had it were down. */
+    /** Registers the number of partitions that have no bucket because all nodes with a replica were down. */
     public void watchLost(IntSupplier partitions) {
         meters.show(Metric.RECOVERY_LOST_PARTITIONS, partitions::getAsInt);
     }

@@ -11,20 +11,20 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Makes the messages that a node publishes about itself below {@code $SYS/broker/} and about the cluster below {@code $SYS/cluster/}. The topics have
- * Mosquitto's names. Only one thread at a time may ask for messages.
+ * Builds the status messages about this node ({@code $SYS/broker/}) and the cluster ({@code $SYS/cluster/}). The topic
+ * names match Mosquitto's. Only one thread at a time may call {@link #messages}.
  */
 public final class SystemStatus {
     private static final long MILLIS_PER_SECOND = 1_000;
 
-    /** The place of the connected bridges, one bit each, behind the figures. */
+    /** The array index of the bit mask of connected bridges, which follows the statistics. */
     private static final int BRIDGES = ClusterStatistic.values().length;
 
     private final BrokerMetrics metrics;
     private final Tree broker = new Tree("$SYS/broker/");
     private final Tree cluster = new Tree("$SYS/cluster/");
 
-    /** The topics below one prefix, with the averages that must be remembered between two calls. */
+    /** The state of the topics under one prefix: the load averages and the peak connection count. */
     private static final class Tree {
         private final String root;
         private final Map<ClusterStatistic, LoadAverage> loads = new EnumMap<>(ClusterStatistic.class);
@@ -36,12 +36,12 @@ public final class SystemStatus {
         }
     }
 
-    /** @param metrics the metrics from which the values come */
+    /** @param metrics the source of the values */
     public SystemStatus(BrokerMetrics metrics) {
         this.metrics = metrics;
     }
 
-    /** The counts of this node, for the sums of the cluster. Any thread may ask. */
+    /** Returns this node's statistics, from which the cluster totals are computed. Thread-safe. */
     public long[] figures() {
         long[] values = new long[ClusterStatistic.values().length + 1];
         for (ClusterStatistic figure : ClusterStatistic.values()) {
@@ -52,11 +52,11 @@ public final class SystemStatus {
     }
 
     /**
-     * Makes the messages for all topics.
+     * Builds the messages for all topics.
      *
-     * @param members the counts of each member of the cluster, this node first
-     * @param uptimeMillis for how long this node runs, by a clock that never goes back
-     * @param clusterMillis the cluster's time, as the time of publication
+     * @param members the statistics of each cluster member, this node first
+     * @param uptimeMillis this node's uptime, from a monotonic clock
+     * @param clusterMillis the current cluster time, used as the publish time
      */
     public List<Message> messages(List<long[]> members, long uptimeMillis, long clusterMillis) {
         List<Message> messages = new ArrayList<>();
@@ -73,7 +73,9 @@ public final class SystemStatus {
         return messages;
     }
 
-    /** Tells of each bridge whether a node of the cluster has it connected, as Mosquitto does. */
+    /**
+     * Adds a state message for each bridge, as Mosquitto does: 1 if the bridge is connected on any node, otherwise 0.
+     */
     private void tellBridges(List<long[]> members, long clusterMillis, List<Message> to) {
         long connected = 0;
         for (long[] values : members) {

@@ -7,11 +7,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Warns of two devices that use the same client id, so that each CONNECT ends the other's connection. The log line has both addresses. A device that
- * reconnects before the broker has missed its old connection also takes over a session, but from itself, and is not logged. Any thread may use this.
+ * Logs duplicate client ids: two devices that keep taking over each other's session. The log line has both addresses. A
+ * device that reconnects before its old connection has timed out also causes a takeover, but is not logged.
+ * Thread-safe.
  */
 final class TakeoverLog {
-    /** With so many takeovers of a client id in a period, two devices fight for it, even if both have the same address. */
+    /**
+     * This many takeovers in a period indicate a duplicate client id, even if both connections come from the same host.
+     */
     static final int FIGHT = 4;
 
     static final String REASON =
@@ -29,12 +32,12 @@ final class TakeoverLog {
         this.log = log;
     }
 
-    /** Lets the log ask which connection has a session. */
+    /** Sets the session lookup that finds a client's current address. */
     void ask(Sessions whoKnows) {
         sessions = whoKnows;
     }
 
-    /** Notes that a connection has ended because another one has opened its session. */
+    /** Records that a connection was closed because a new connection took over its session. */
     void takenOver(String clientId, String formerAddress, long nowNanos) {
         String who = "two of " + clientId;
         int count = count(clientId, nowNanos);
@@ -43,7 +46,7 @@ final class TakeoverLog {
             return;
         }
         if (!log.hasRoom(REASON)) {
-            // Without the question: where a whole fleet runs twice, there would be one for each CONNECT.
+            // Skip the session lookup: if a whole fleet is duplicated, every CONNECT would cause one.
             if (count >= FIGHT) {
                 log.count(REASON);
             }
@@ -62,7 +65,8 @@ final class TakeoverLog {
 
             @Override
             public void unknown() {
-                // The other device has left too. Before the devices fight, a takeover may be one device's return.
+                // The new connection is gone too. Below the threshold, the takeover may be a single device that
+                // reconnected.
                 if (count >= FIGHT) {
                     log.tell(
                             who, REASON, text(clientId, formerAddress, "an address that the other has left"), nowNanos);
@@ -71,12 +75,12 @@ final class TakeoverLog {
 
             @Override
             public void unavailable(String reason) {
-                // If the fight goes on, the next takeover asks again.
+                // If the takeovers continue, the next one retries the lookup.
             }
         });
     }
 
-    /** How often a client id was taken over in the present period. */
+    /** Returns the number of takeovers of a client id in the current period. */
     synchronized int lately(String clientId, long nowNanos) {
         return nowNanos - periodFromNanos >= RefusalLog.PERIOD_NANOS ? 0 : times.getOrDefault(clientId, 0);
     }

@@ -16,14 +16,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the management interfaces of all nodes the same question, so that every node can answer for the whole cluster. Questions and answers are JSON. A new
- * release may add fields, since nodes of several releases ask each other during an upgrade. A node does not answer questions of a kind that it does not know.
+ * Sends a request to one node or all nodes and collects the responses (scatter-gather), so that any node can respond
+ * for the whole cluster. Requests and responses are JSON. A new release may only add fields, because releases are mixed
+ * during a rolling upgrade. A node ignores requests of an unknown kind.
  */
 public final class ClusterRpc implements RpcHandler {
-    /** How long a node may take to answer. */
+    /** The timeout for a node's response. */
     public static final int MILLIS_MAX = 2_000;
 
-    /** A cluster with more nodes that come and go than this forgets the names of all, and learns them again. */
+    /** The size limit of the node name cache. A larger cache is cleared and refilled from later responses. */
     private static final int NAMES_MAX = 10_000;
 
     private static final int NAMES_MILLIS = 1_000;
@@ -38,22 +39,26 @@ public final class ClusterRpc implements RpcHandler {
     private final Map<String, BiConsumer<JsonObject, Consumer<JsonObject>>> respondents = new ConcurrentHashMap<>();
     private final Map<Long, String> names = new ConcurrentHashMap<>();
 
-    /** The way to other nodes. */
+    /** The transport that carries requests to the nodes. */
     public interface Cluster {
-        /** As {@link io.covey.broker.Node#ask}. While this node does not serve, it hands over a result without answers. */
+        /**
+         * Sends a request like {@link io.covey.broker.Node#ask}. The result is empty while this node is not serving.
+         */
         void ask(@Nullable Long node, byte[] question, int millisMax, Consumer<ScatterGatherResult> done);
     }
 
     /**
-     * What came of a question.
+     * The result of a request.
      *
-     * @param all one answer of each node that has replied; each has the node's name as {@code node}
-     * @param silent the names of the nodes that have not replied
+     * @param all one response per node that responded; its {@code node} field is the node's name
+     * @param silent the names of the nodes that did not respond in time
      */
     public record Answers(List<JsonObject> all, List<String> silent) {}
 
     /**
-     * @param vertx answers arrive on its event loop, which is that of the management port
+     * Creates the RPC endpoint of this node.
+     *
+     * @param vertx provides the event loop on which handlers and callbacks run
      * @param nodeName the name of this node
      */
     public ClusterRpc(Vertx vertx, String nodeName, Cluster cluster) {
@@ -63,12 +68,12 @@ public final class ClusterRpc implements RpcHandler {
     }
 
     /**
-     * Asks nodes for their names when they come, so that answers can name one that has been silent ever since.
+     * Starts fetching the name of each node that joins, so that results can name a node that later stops responding.
      *
-     * @param present tells the incarnations of the cluster's nodes
+     * @param present returns the incarnations of the current members
      */
     public void learnNames(Supplier<List<Long>> present) {
-        on(NAMES, (asked, answer) -> answer.accept(new JsonObject())); // every answer has the name
+        on(NAMES, (asked, answer) -> answer.accept(new JsonObject())); // every response includes the node name
         vertx.setPeriodic(NAMES_MILLIS, timer -> {
             if (!names.keySet().containsAll(present.get())) {
                 ask(NAMES, new JsonObject(), answers -> {});
@@ -77,20 +82,20 @@ public final class ClusterRpc implements RpcHandler {
     }
 
     /**
-     * Answers questions of this kind from now on.
+     * Registers the handler for one kind of request.
      *
-     * @param respondent gets the question and answers it from any thread. It runs on the event loop of the management port
+     * @param respondent runs on the management event loop and may respond from any thread
      */
     public void on(String kind, BiConsumer<JsonObject, Consumer<JsonObject>> respondent) {
         respondents.put(kind, respondent);
     }
 
-    /** Asks every node. The answers come on the event loop of the management port. */
+    /** Sends a request to every node. {@code done} runs on the management event loop. */
     public void ask(String kind, JsonObject question, Consumer<Answers> done) {
         ask(null, kind, question, done);
     }
 
-    /** Asks the node with this incarnation, or every node. */
+    /** Sends a request to the node with the given incarnation, or to every node if {@code node} is null. */
     public void ask(@Nullable Long node, String kind, JsonObject question, Consumer<Answers> done) {
         Context own = vertx.getOrCreateContext();
         byte[] text = question.copy().put(KIND, kind).toBuffer().getBytes();
@@ -110,12 +115,12 @@ public final class ClusterRpc implements RpcHandler {
         return new Answers(all, result.silent().stream().map(this::name).toList());
     }
 
-    /** Whether the node with this incarnation has ever answered. */
+    /** Returns whether the node with the given incarnation has ever responded. */
     public boolean hasAnswered(long node) {
         return names.containsKey(node);
     }
 
-    /** The name of the node with this incarnation, or the incarnation if the node has never answered. */
+    /** Returns the name of the node with the given incarnation, or the incarnation number if the name is unknown. */
     public String name(long node) {
         return names.getOrDefault(node, Long.toString(node));
     }
@@ -125,7 +130,7 @@ public final class ClusterRpc implements RpcHandler {
         vertx.runOnContext(turn -> {
             JsonObject asked = new JsonObject(Buffer.buffer(question));
             BiConsumer<JsonObject, Consumer<JsonObject>> respondent = respondents.get(asked.getString(KIND));
-            if (respondent != null) { // a node of a later release asks what this one does not know
+            if (respondent != null) { // null if a newer release sends an unknown kind of request
                 respondent.accept(
                         asked,
                         told -> answer.accept(

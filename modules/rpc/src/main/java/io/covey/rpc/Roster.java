@@ -13,10 +13,10 @@ import java.util.function.Supplier;
 
 /**
  * Names the nodes that belong to the cluster but are down. They are not members, so a broadcast neither reaches them
- * nor times out on them. Only the management loop uses this.
+ * nor times out on them. Confined to the management event loop.
  */
 public final class Roster {
-    /** Stands for a node that no running node has seen and that {@code cluster.members} does not identify. */
+    /** The placeholder for a node that no running node has seen and that {@code cluster.members} does not identify. */
     public static final String UNKNOWN = "(name unknown)";
 
     private static final int POLL_MILLIS = 500;
@@ -41,7 +41,7 @@ public final class Roster {
         this.expected = expected;
     }
 
-    /** Records the names of the members from now on. {@code members} returns their incarnations. */
+    /** Starts polling the names of the members. {@code members} returns their incarnations. */
     public void follow(Vertx vertx, ClusterRpc clusterRpc, Supplier<List<Long>> members) {
         vertx.setPeriodic(
                 POLL_MILLIS,

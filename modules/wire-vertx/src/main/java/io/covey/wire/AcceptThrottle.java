@@ -12,36 +12,42 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Hands the accepted connections of a listener to the event loops, a few in each turn. After a power cut thousands of clients come at once. A loop that took them
- * all over in one turn would keep the clients waiting that it serves already.
+ * Passes a listener's accepted connections to the event loops, a few per loop iteration. In a reconnect storm thousands
+ * of clients arrive together, and setting them all up in one iteration would delay the clients that are already
+ * connected.
  *
- * <p>A connection also waits while too many others have not sent their CONNECT. In a crowd these send it soon, and nobody is refused. Where somebody opens connections and
- * says nothing, those that have waited for long are closed.
+ * <p>A connection also waits while too many others are half-open (have not sent CONNECT). In a reconnect storm they
+ * send it soon, so no client is refused. If a peer holds idle connections open, connections that wait too long are
+ * closed.
  *
- * <p>The thread that accepts owns this; {@link #left} and {@link #isLate} may be called from any thread.
+ * <p>Confined to the acceptor thread, except for {@link #left} and {@link #isLate}, which are thread-safe.
  */
 final class AcceptThrottle {
-    /** So many connections may be on their way to each loop. */
+    /** The maximum number of pending handovers per event loop. */
     static final int PER_LOOP = 16;
 
-    /** A connection waits for so long at most until others have sent their CONNECT. By default a client has the same time for its own. */
+    /** The longest time that a connection waits for a half-open slot. Equal to the default CONNECT timeout. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** How soon the connections that wait for others' CONNECT look again. */
+    /** The interval at which waiting connections poll for a half-open slot. */
     private static final int LOOK_MILLIS = 10;
 
     private final ConnectionGate gate;
     private final int underWayMax;
     private final AtomicInteger underWay = new AtomicInteger();
 
-    /** For each connection that {@link #underWay} counts, whether it is late. An attribute of the channel would take memory for the connection's whole life. */
+    /**
+     * Whether each connection in {@link #underWay} has timed out. A channel attribute would use memory for the
+     * connection's whole life.
+     */
     private final Map<Channel, Boolean> lateness = new ConcurrentHashMap<>();
 
     private final ArrayDeque<Arrival> waiting = new ArrayDeque<>();
 
     /**
-     * Whether connections wait. The accepting thread sets this field and then reads {@link #underWay}; {@link #left} counts down and then reads this field. So
-     * at least one of them sees that a waiting connection may go on.
+     * Whether connections are waiting. The acceptor thread writes this field and then reads {@link #underWay};
+     * {@link #left} decrements that counter and then reads this field. At least one of them therefore sees that a
+     * waiting connection can proceed.
      */
     private volatile boolean someWait;
 
@@ -50,13 +56,15 @@ final class AcceptThrottle {
 
     private record Arrival(ChannelHandlerContext accepting, Channel connection, long sinceNanos) {}
 
-    /** @param loops how many event loops take connections over */
+    /** @param loops the number of event loops that serve connections */
     AcceptThrottle(int loops, ConnectionGate gate) {
         this.gate = gate;
         underWayMax = PER_LOOP * loops;
     }
 
-    /** A connection was accepted. The other handlers of the listening socket see it when the loops have room. */
+    /**
+     * Queues an accepted connection. It is passed down the server socket's pipeline when the event loops have capacity.
+     */
     void arrived(ChannelHandlerContext accepting, Channel connection) {
         waiting.add(new Arrival(accepting, connection, gate.nanos()));
         goOn();
@@ -94,12 +102,12 @@ final class AcceptThrottle {
         }
     }
 
-    /** Whether a connection has waited too long for others to send their CONNECT, and is to be closed. */
+    /** Returns whether a connection timed out waiting for a half-open slot and must be closed. */
     boolean isLate(Channel connection) {
         return lateness.getOrDefault(connection, false);
     }
 
-    /** A connection's loop has ended the turn in which it took the connection over, or the connection is closed. Only the first call counts. */
+    /** Releases a connection's handover slot, after its event loop has set it up or after it was closed. Idempotent. */
     void left(Channel connection) {
         if (lateness.remove(connection) == null) {
             return;
@@ -113,7 +121,7 @@ final class AcceptThrottle {
         }
     }
 
-    /** Gives up the connections that wait, and returns them. */
+    /** Removes and returns all waiting connections. */
     List<Channel> close() {
         List<Channel> given = waiting.stream().map(Arrival::connection).toList();
         waiting.clear();

@@ -16,31 +16,35 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Closes accepted connections at once where the process has too few file descriptors, or their address has reached a limit. This handler is the first one of a
- * listening socket, so it runs on the thread that accepts. Further on would be too late: clients may come faster than event loops take them over, use up all descriptors,
- * and keep the loops from the clients that they serve.
+ * Closes an accepted connection immediately if the process is short of file descriptors or the client's address has
+ * reached a limit. This is the first handler of the server socket, so it runs on the acceptor thread. A later check
+ * would not suffice: connections can arrive faster than the event loops set them up, exhaust the descriptors and starve
+ * connected clients.
  */
 @Sharable
 final class AcceptedSockets extends ChannelInboundHandlerAdapter {
-    /** So many connections a listening socket accepts in one turn of its thread. Netty by itself accepts one, and then looks at all sockets again. */
+    /**
+     * The maximum number of accepts per acceptor iteration. Netty's default is one, after which it polls all sockets
+     * again.
+     */
     private static final int PER_TURN = 256;
 
     private final String listener;
 
-    /** Whether connections come from clients. A proxy tells the address of its client later. */
+    /** Whether clients connect directly. Behind a proxy, the client's address is known only after the PROXY header. */
     private final boolean direct;
 
     private final ConnectionGate gate;
     private final AcceptThrottle acceptThrottle;
     private final ChannelFutureListener onClose = this::closed;
 
-    /** The listening sockets that this handler watches. */
+    /** The server sockets on which this handler is installed. */
     private final Set<Channel> listening = ConcurrentHashMap.newKeySet();
 
-    /** Whether connections come with the times of {@link TcpKeepAlive}. All listening sockets are of one kind. */
+    /** Whether accepted sockets inherit the {@link TcpKeepAlive} options. All server sockets use the same transport. */
     private volatile boolean handsOn;
 
-    /** @param loops how many event loops take connections over */
+    /** @param loops the number of event loops that serve connections */
     AcceptedSockets(ListenerSettings settings, ConnectionGate gate, int loops) {
         acceptThrottle = new AcceptThrottle(loops, gate);
         this.listener = settings.name();
@@ -59,8 +63,8 @@ final class AcceptedSockets extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Closes the listening sockets. Vert.x first takes away the loops for new connections, and closes these sockets later. It would log an error for each
-     * connection that it accepts between the two.
+     * Closes the server sockets. Vert.x would detach the event loops first and close the sockets later, and log an
+     * error for each connection accepted in between.
      */
     Future<Void> close() {
         List<Future<Void>> closed = new ArrayList<>();
@@ -80,12 +84,12 @@ final class AcceptedSockets extends ChannelInboundHandlerAdapter {
         acceptThrottle.left(connection.channel());
     }
 
-    /** Whether a connection that a loop takes over has waited too long for others to send their CONNECT. */
+    /** Returns whether a connection timed out waiting for a half-open slot. */
     boolean isLate(Channel connection) {
         return acceptThrottle.isLate(connection);
     }
 
-    /** A loop takes the connection over in this turn. */
+    /** Records that an event loop sets up the connection in its current iteration. */
     void taken(VertxEventLoop loop, Channel connection) {
         loop.atEndOfTurn(() -> acceptThrottle.left(connection));
     }
@@ -112,7 +116,7 @@ final class AcceptedSockets extends ChannelInboundHandlerAdapter {
         connection.unsafe().closeForcibly();
     }
 
-    /** Whether the connection's address may have one more; asked once for each connection. */
+    /** Applies the per-address limits and returns whether the connection is admitted. Call this once per connection. */
     private boolean admits(Channel connection) {
         return connection.remoteAddress() instanceof InetSocketAddress client
                 && gate.enter(listener, client, connection);

@@ -12,14 +12,14 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Has BoringSSL tell a client that its certificate comes from an unknown authority. Netty does not see that in what Java's trust managers throw, and the client would
- * read of an internal error.
+ * Makes BoringSSL send the {@code unknown_ca} alert for a client certificate from an untrusted CA. Netty does not
+ * recognize the exceptions of Java's trust managers and would send {@code internal_error} instead.
  */
 final class AlertingTrustManager extends X509ExtendedTrustManager {
     /** OpenSSL's X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY. */
     private static final int NO_SUCH_ISSUER = 20;
 
-    /** What Java says where a known authority has the name of the one that has signed. */
+    /** The reasons that Java reports when a trusted CA has the same name as the actual issuer. */
     private static final Set<CertPathValidatorException.Reason> UNKNOWN =
             Set.of(CertPathValidatorException.BasicReason.INVALID_SIGNATURE, PKIXReason.NO_TRUST_ANCHOR);
 

@@ -11,34 +11,35 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What clients of a listener are named by their certificates, whatever they call themselves in CONNECT.
+ * Configures how a listener derives the user name or client id from the client certificate, overriding the values in
+ * CONNECT.
  *
  * @param isRequired whether a client without a certificate is refused
- * @param field the part of the certificate that has the name, in words
- * @param name reads that part; null where a certificate has none
+ * @param field the display name of the certificate field that holds the identity
+ * @param name extracts that field; returns null if the certificate lacks it
  */
 public record CertificateIdentity(boolean isUserName, boolean isClientId, boolean isRequired, String field, Name name) {
 
-    /** Reads a part of a certificate. */
+    /** Extracts a field from a certificate. */
     @FunctionalInterface
     public interface Name {
         @Nullable
         String of(X509Certificate certificate);
     }
 
-    /** The CONNECT with the name from the certificate. The certificate replaces the password, too. */
+    /** Returns the CONNECT with the identity from the certificate. The certificate also replaces the password. */
     Connect named(Connect connect, String found) {
         Connect user = isUserName ? connect.ofUser(found) : connect;
         return isClientId ? user.withClientId(found) : user;
     }
 
-    /** The answer to a CONNECT whose certificate has no name. */
+    /** Returns the CONNACK for a client whose certificate lacks the identity field. */
     ConnAck refusal() {
         ReasonCode reason = isUserName ? ReasonCode.BAD_USER_NAME_OR_PASSWORD : ReasonCode.CLIENT_IDENTIFIER_NOT_VALID;
         return new ConnAck(false, reason, Properties.EMPTY);
     }
 
-    /** The CONNACK for a client of MQTT 5.0 that left the choice of its client id to the server. */
+    /** Adds the Assigned Client Identifier to the CONNACK for an MQTT 5.0 client that sent an empty client id. */
     static ConnAck tellingId(ConnAck answer, String clientId) { // [MQTT-3.2.2-16]
         List<Properties.Entry> properties = new ArrayList<>(answer.properties().entries());
         properties.add(new Properties.Entry(Property.ASSIGNED_CLIENT_IDENTIFIER, clientId));

@@ -23,11 +23,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the connections of one listener over from vertx-mqtt, and counts them. vertx-mqtt sets up only those of WebSocket, and its handlers for WebSocket stay in
- * their pipelines. {@link MqttChannel} gets the bytes of MQTT. The PROXY protocol header and TLS come first.
+ * Builds the Netty pipeline for each connection of one listener, in place of vertx-mqtt's handlers, and counts the
+ * connections. vertx-mqtt initializes only WebSocket connections, whose WebSocket handlers are kept. The order is PROXY
+ * protocol, TLS, WebSocket, and then {@link MqttChannel}.
  */
 final class ChannelTakeover {
-    /** The largest body of an HTTP request. A request to upgrade needs none. */
+    /** The maximum body size of the HTTP upgrade request, which needs no body. */
     private static final int UPGRADE_BODY_BYTES_MAX = 4096;
 
     /** The name of {@link MqttChannel} in the pipeline. */
@@ -43,10 +44,10 @@ final class ChannelTakeover {
     private final AtomicLong refused = new AtomicLong();
     private final Map<EventLoop, VertxEventLoop> loops;
 
-    /** The open connections that Vert.x does not know: all but those of WebSocket. */
+    /** The open connections that Vert.x does not track: all except WebSocket connections. */
     private final ConnectionGroup ownConnections;
 
-    /** @param loops the event loops that take connections over */
+    /** @param loops the event loops that serve connections */
     ChannelTakeover(
             ListenerSettings settings, ConnectionAcceptor acceptor, ConnectionGate gate, List<VertxEventLoop> loops) {
         this.settings = settings;
@@ -78,16 +79,18 @@ final class ChannelTakeover {
         return sockets.close();
     }
 
-    /** Waits until the connections that Vert.x does not know have ended, and closes those that are left after this time. */
+    /**
+     * Waits for the connections that Vert.x does not track to close, and closes the remaining ones after the timeout.
+     */
     Future<Void> closeConnections(Duration patience) {
         return ownConnections.shutdown(patience);
     }
 
-    /** Changes what Vert.x has set up for a listening socket that is not bound yet. */
+    /** Adjusts Vert.x's server bootstrap before the socket is bound. */
     void prepare(ServerBootstrap listening) {
         listening.handler(sockets);
-        // Each option would be a system call for each connection.
-        // Netty sets TCP_NODELAY by itself, and TcpKeepAlive sets SO_KEEPALIVE.
+        // Each option costs a system call per connection. Netty already sets TCP_NODELAY, and TcpKeepAlive sets
+        // SO_KEEPALIVE.
         listening.childOption(ChannelOption.TCP_NODELAY, null);
         listening.childOption(ChannelOption.SO_KEEPALIVE, null);
         if (settings.type() == ListenerSettings.Type.TCP) {
@@ -101,7 +104,7 @@ final class ChannelTakeover {
         }
     }
 
-    /** Takes a connection to which vertx-mqtt has added its handlers. */
+    /** Replaces the handlers that vertx-mqtt has added to a connection. */
     void takeFromVertx(NetSocketInternal socket) {
         Channel channel = socket.channelHandlerContext().channel();
         ChannelPipeline pipeline = channel.pipeline();
@@ -113,7 +116,7 @@ final class ChannelTakeover {
         take(channel);
     }
 
-    /** Runs on the connection's loop, before a byte was read. */
+    /** Sets up a connection. Runs on its event loop before any byte is read. */
     private void take(Channel channel) {
         VertxEventLoop loop = Objects.requireNonNull(loops.get(channel.eventLoop()), "the loop is of no shard");
         ChannelPipeline pipeline = channel.pipeline();
@@ -138,7 +141,7 @@ final class ChannelTakeover {
 
     private void proxied(MqttChannel mqtt, ProxyHeader.Origin origin) {
         mqtt.cameFrom(origin);
-        InetSocketAddress client = origin.address(); // null for a proxy that speaks for itself
+        InetSocketAddress client = origin.address(); // null for the proxy's own connections, such as health checks
         if (client == null || gate.enter(settings.name(), client, mqtt.channel())) {
             secure(mqtt.channel().pipeline(), mqtt);
         } else {
@@ -146,7 +149,7 @@ final class ChannelTakeover {
         }
     }
 
-    /** Begins TLS where the listener has it, and MQTT or WebSocket after that. */
+    /** Starts the TLS handshake if the listener uses TLS, and then MQTT or WebSocket. */
     private void secure(ChannelPipeline pipeline, MqttChannel mqtt) {
         if (tls == null) {
             serve(pipeline, mqtt);
@@ -184,7 +187,7 @@ final class ChannelTakeover {
         return false;
     }
 
-    /** Adds the handlers for WebSocket. Netty's upgrade and frame codec stay as vertx-mqtt has set them up. */
+    /** Adds the WebSocket handlers. Netty's upgrade handler and frame codec remain as vertx-mqtt configured them. */
     private void upgradeFirst(ChannelPipeline pipeline, MqttChannel mqtt) {
         pipeline.remove("bytebuf2wsEncoder");
         pipeline.remove("ws2bytebufDecoder");

@@ -8,17 +8,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What clients of each address have done lately, for the limits of addresses. An IPv6 address counts by its first 64 bits, since a single machine has all that begin
- * with them. Called on all loops; every call is short.
+ * Enforces the per-address limits on connections, connection rate and authentication failures. IPv6 addresses are
+ * grouped by /64 prefix, since one host can use a whole prefix. Thread-safe; the lock is held only briefly.
  */
 final class ClientAddresses {
-    /** Beyond so many addresses, those without a connection are forgotten at once. */
+    /** Above this many addresses, all addresses without an open connection are evicted. */
     private static final int KNOWN_MAX = 100_000;
 
     private static final int SWEPT_FROM = 1_000;
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
-    /** IPv4 addresses as IPv6 writes them; no IPv6 address of a client begins so. */
+    /** The prefix of IPv4-mapped addresses. No IPv6 client has a /64 prefix that collides with it. */
     private static final long IPV4 = 0xFFFFL << Integer.SIZE;
 
     private final ClientLimits limits;
@@ -27,7 +27,7 @@ final class ClientAddresses {
 
     private static final class Address {
         private int connections;
-        /** Each new connection moves this time on by its share of a second. */
+        /** The rate limiter's virtual time: each new connection advances it by one second divided by the rate limit. */
         private long paidUntilNanos;
 
         private int failures;
@@ -48,7 +48,10 @@ final class ClientAddresses {
         return bytes.remaining() == Integer.BYTES ? IPV4 | Integer.toUnsignedLong(bytes.getInt()) : bytes.getLong();
     }
 
-    /** Takes a connection, which {@link #left} gives back. Returns why not where the address has reached a limit. */
+    /**
+     * Admits a connection, which {@link #left} later releases. Returns null, or the reason if the address has reached a
+     * limit.
+     */
     synchronized ConnectionGate.@Nullable Refusal enter(long key, long nowNanos) {
         Address address = known.get(key);
         if (address == null) {
@@ -80,7 +83,7 @@ final class ClientAddresses {
         return true;
     }
 
-    /** A connection that {@link #enter} has taken is closed. */
+    /** Releases a closed connection that {@link #enter} had admitted. */
     synchronized void left(long key) {
         Address address = known.get(key);
         if (address != null) {
@@ -88,7 +91,10 @@ final class ClientAddresses {
         }
     }
 
-    /** A client of this address gave a wrong user name or password. */
+    /**
+     * Records an authentication failure from the address. Above the limit, the address is blocked with exponential
+     * backoff.
+     */
     synchronized void failed(long key, long nowNanos) {
         Address address = known.get(key);
         if (address == null || limits.addressFailuresMax() == ClientLimits.NO_LIMIT) {
@@ -108,12 +114,12 @@ final class ClientAddresses {
         return nowNanos - address.waitsUntilNanos > limits.addressWaitSecondsMax() * SECOND;
     }
 
-    /** How many addresses are known. */
+    /** Returns the number of tracked addresses. */
     synchronized int size() {
         return known.size();
     }
 
-    /** Forgets addresses of which nothing counts any more, each time their number has doubled. */
+    /** Evicts the addresses that no longer affect any limit. Runs each time the map has doubled in size. */
     private void sweep(long nowNanos) {
         if (known.size() < sweepAt) {
             return;

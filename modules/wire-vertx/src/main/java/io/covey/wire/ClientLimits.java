@@ -3,15 +3,17 @@ package io.covey.wire;
 import io.covey.protocol.ProtocolVersion;
 
 /**
- * The operator's limits for each client, and for each address from which clients come. Many clients may share an address. A limit of {@link #NO_LIMIT} is off.
+ * The configured limits per client and per source address. Many clients can share an address. {@link #NO_LIMIT}
+ * disables a limit.
  *
- * @param addressConnectionsMax open connections of one address
- * @param addressPerSecondMax new connections of one address in a second
- * @param addressFailuresMax failed log-ins of one address after which it has to wait, longer after each further one
- * @param addressWaitSecondsMax the longest wait; after as long without a failure the earlier ones are forgotten
- * @param messagesPerSecond what one client may publish in a second
- * @param bytesPerSecond the topics and payloads of these
- * @param tooFast what happens to a client that publishes more
+ * @param addressConnectionsMax open connections per address
+ * @param addressPerSecondMax new connections per address and second
+ * @param addressFailuresMax authentication failures after which an address is blocked, for longer after each further
+ *     failure
+ * @param addressWaitSecondsMax the longest block; failures are also forgotten after this long without a new one
+ * @param messagesPerSecond the publish rate limit per client
+ * @param bytesPerSecond the limit on topic and payload bytes per client and second
+ * @param tooFast the action for a client that exceeds a publish rate limit
  */
 public record ClientLimits(
         int addressConnectionsMax,
@@ -23,30 +25,37 @@ public record ClientLimits(
         TooFast tooFast) {
     public static final int NO_LIMIT = Integer.MAX_VALUE;
 
-    /** A client may send so many times the messages that it may publish, where the broker refuses the rest. */
+    /**
+     * With {@link TooFast#REFUSE}, the transport reads up to this multiple of the rate limit, and the broker rejects
+     * the excess.
+     */
     private static final int REFUSED_FACTOR = 10;
 
-    /** What happens to a client that publishes more in a second than it may. */
+    /** The action for a client that exceeds its publish rate limit. */
     public enum TooFast {
-        /** The node reads the client's packets more slowly. */
+        /** The node pauses reading from the client (back-pressure). */
         PAUSE,
         /** The client is disconnected. */
         DISCONNECT,
-        /** The broker refuses what MQTT 5.0 clients publish beyond the rate. Earlier clients cannot be told, so the node reads their packets more slowly. */
+        /**
+         * The broker rejects the excess publishes of MQTT 5.0 clients. MQTT 3 has no negative acknowledgement, so its
+         * clients are paused instead.
+         */
         REFUSE
     }
 
     public static final ClientLimits NONE =
             new ClientLimits(NO_LIMIT, NO_LIMIT, NO_LIMIT, 300, NO_LIMIT, NO_LIMIT, TooFast.PAUSE);
 
-    /** Whether there is any limit for an address. */
+    /** Returns whether any per-address limit is set. */
     boolean countAddresses() {
         return Math.min(addressConnectionsMax, Math.min(addressPerSecondMax, addressFailuresMax)) != NO_LIMIT;
     }
 
     /**
-     * How fast the wire reads what a client of this version publishes. Where the broker refuses single messages, the wire lets some more through, so that the client
-     * learns of them. A flood of messages to refuse would still keep the loop from other clients, so the wire reads it more slowly, too.
+     * Returns the limits that the transport enforces for a protocol version. If the broker rejects excess publishes,
+     * the transport allows a higher rate so that the client sees the rejections. That rate is still limited, because a
+     * flood of rejected publishes would starve other clients.
      */
     ClientLimits onWire(ProtocolVersion version) {
         return tooFast == TooFast.REFUSE && version.isV5()
@@ -65,7 +74,7 @@ public record ClientLimits(
         return (int) Math.min(NO_LIMIT, (long) REFUSED_FACTOR * perSecond);
     }
 
-    /** Whether there is any limit for what a client publishes. */
+    /** Returns whether any publish rate limit is set. */
     boolean countPublishes() {
         return Math.min(messagesPerSecond, bytesPerSecond) != NO_LIMIT;
     }

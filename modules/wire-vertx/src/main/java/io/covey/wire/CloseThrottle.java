@@ -4,8 +4,9 @@ import io.netty.channel.Channel;
 import java.util.ArrayDeque;
 
 /**
- * Closes the connections of an event loop that have ended, a few in each turn. When a load balancer ends, thousands of clients leave at once. Closing a socket and
- * ending a client take tens of microseconds, so a loop that did that for all of them in one turn would keep its other clients waiting. Owned by the loop.
+ * Closes an event loop's finished connections, a few per iteration. When a load balancer exits, thousands of clients
+ * disconnect together. Each close takes tens of microseconds, so closing them all in one iteration would delay the
+ * other clients. Confined to the event loop.
  */
 final class CloseThrottle {
     static final int PER_TURN = 32;
@@ -18,7 +19,7 @@ final class CloseThrottle {
         this.loop = loop;
     }
 
-    /** Closes the channel in this turn or a later one. */
+    /** Queues the channel to be closed in this or a later iteration. */
     void leave(Channel channel) {
         waiting.add(channel);
         if (!goesOn) {
@@ -33,7 +34,7 @@ final class CloseThrottle {
         }
         goesOn = !waiting.isEmpty();
         if (goesOn) {
-            loop.submit(() -> loop.atEndOfTurn(this::closeSome)); // after the loop has read the sockets again
+            loop.submit(() -> loop.atEndOfTurn(this::closeSome)); // lets the loop poll its sockets first
         }
     }
 }

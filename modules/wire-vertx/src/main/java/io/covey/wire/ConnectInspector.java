@@ -7,13 +7,16 @@ import io.covey.protocol.ReasonCode;
 import java.security.cert.X509Certificate;
 import org.jspecify.annotations.Nullable;
 
-/** What a connection's CONNECT and CONNACK mean to the wire: who the client is by its certificate, and whether it could log in. Owned by the connection's loop. */
+/**
+ * Intercepts a connection's CONNECT and CONNACK, to apply the identity from the client certificate and to count
+ * authentication failures. Confined to the connection's event loop.
+ */
 final class ConnectInspector {
     private final MqttChannel mqtt;
     private final ListenerSettings settings;
     private final ConnectionGate gate;
 
-    /** The client id from the certificate of a client that left the choice to the server, until CONNACK has told it. */
+    /** The client id from the certificate, kept for the CONNACK if the client sent an empty client id. */
     private String assignedId = "";
 
     ConnectInspector(MqttChannel mqtt, ListenerSettings settings, ConnectionGate gate) {
@@ -23,8 +26,8 @@ final class ConnectInspector {
     }
 
     /**
-     * Returns the client's first packet, with the name from its certificate where the listener wants that. Refuses a client whose certificate has no name, and
-     * returns null.
+     * Returns the client's first packet, with the certificate identity applied if the listener is configured for it. If
+     * the certificate lacks the identity, refuses the client and returns null.
      */
     @Nullable
     ControlPacket first(ControlPacket packet) {
@@ -67,7 +70,9 @@ final class ConnectInspector {
         mqtt.close();
     }
 
-    /** Returns the broker's answer, with the client id that the client does not know yet. */
+    /**
+     * Counts an authentication failure, and returns the CONNACK with the Assigned Client Identifier added if needed.
+     */
     ConnAck answered(ConnAck answer) {
         if (answer.reason() == ReasonCode.BAD_USER_NAME_OR_PASSWORD) {
             gate.logInFailed(mqtt.remote());

@@ -7,10 +7,11 @@ import io.covey.broker.ClientInput;
 @FunctionalInterface
 public interface ConnectionAcceptor {
     /**
-     * A client has connected; with WebSocket, the upgrade is done. Called on the shard's loop, as are all methods of the result.
+     * Accepts a client that has connected and, for WebSocket, completed the upgrade. This method and all methods of the
+     * result are called on the shard's event loop.
      *
-     * @param shard the index of the shard that serves this connection to its end
-     * @param wire sends to the client; it may be used at once
+     * @param shard the index of the shard that serves the connection until it closes
+     * @param wire sends packets to the client; usable immediately
      */
     ClientInput connect(int shard, ClientConnection wire);
 }

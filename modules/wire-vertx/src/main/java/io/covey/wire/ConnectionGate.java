@@ -14,8 +14,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which connections a node takes, for all its listeners together, and how many bytes may wait for clients that do not read, or for the rest of packets. The listeners close refused
- * connections before they read a byte, since a server cannot say anything before CONNECT. Called on all loops.
+ * Admission control for all listeners of a node. Also accounts for the memory buffered for slow consumers and for
+ * partially received packets. A refused connection is closed without a response, since an MQTT server cannot send
+ * anything before CONNECT. Thread-safe.
  */
 public final class ConnectionGate {
     private static final long NANOS_PER_SECOND = 1_000_000_000;
@@ -36,39 +37,45 @@ public final class ConnectionGate {
     private final Map<VertxEventLoop, SlowConsumerMonitor> slowConsumerMonitor = new ConcurrentHashMap<>();
     private final Map<VertxEventLoop, PartialPacketTracker> unfinishedPackets = new ConcurrentHashMap<>();
 
-    /** Each connection moves this time on by its share of a second. It may be up to a second ahead of now. */
+    /**
+     * The rate limiter's virtual time. Each connection advances it by one second divided by the rate limit, up to one
+     * second ahead of now.
+     */
     private final AtomicLong paidUntilNanos;
 
-    /** Why a connection was closed as it was accepted. A closed set: the label of a metric. */
+    /** The reason why a connection was closed on accept. Used as a metric label. */
     public enum Refusal {
-        /** The node has as many connections as it may have. */
+        /** The node has reached its connection limit. */
         CONNECTIONS,
-        /** The process has too few file descriptors for more. */
+        /** The process is short of file descriptors. */
         DESCRIPTORS,
-        /** The listener has as many connections as it may have. */
+        /** The listener has reached its connection limit. */
         LISTENER_CONNECTIONS,
-        /** More connections come in a second than may. */
+        /** The node's connection rate limit is exceeded. */
         RATE,
-        /** Too many others had not sent their CONNECT, and this one has waited for that too long. */
+        /** The connection timed out while too many others were half-open (had not sent CONNECT). */
         HALF_OPEN,
-        /** Its address has as many connections as one may have. */
+        /** The client's address has reached its connection limit. */
         ADDRESS_CONNECTIONS,
-        /** More connections come from its address in a second than may. */
+        /** The client's address has exceeded its connection rate limit. */
         ADDRESS_RATE,
-        /** Clients of its address have given wrong passwords, so that it has to wait. */
+        /** The client's address is temporarily blocked after authentication failures. */
         ADDRESS_WAITS
     }
 
     /**
-     * The operator's limits.
+     * The configured node-wide limits.
      *
-     * @param connectionsMax connections of the node
-     * @param perSecondMax new connections in a second; all may come at its beginning
-     * @param halfOpenMax connections whose CONNECT has not come; with TLS they count from before the handshake. Further ones wait
-     * @param outputBytesMax bytes that wait for clients that do not read. Beyond it the node closes clients, those first for which bytes have waited longest
-     * @param inputBytesMax bytes of large packets that are not whole yet. Beyond it the node disconnects clients, those first whose packet began first
-     * @param sendTimeoutSeconds the node closes a client that reads none of the waiting bytes for this long
-     * @param publishBytesMax bytes of large publishes in flight. Beyond it the node stops reading further large packets
+     * @param connectionsMax open connections
+     * @param perSecondMax new connections per second, which may arrive in one burst
+     * @param halfOpenMax connections that have not sent CONNECT, including those in the TLS handshake; further
+     *     connections wait
+     * @param outputBytesMax bytes buffered for slow consumers; above it, the clients that have been slow longest are
+     *     disconnected
+     * @param inputBytesMax bytes of partially received large packets; above it, the clients with the oldest packets are
+     *     disconnected
+     * @param sendTimeoutSeconds a client that reads none of its buffered bytes for this long is disconnected
+     * @param publishBytesMax bytes of large publishes in flight; above it, the node stops reading large packets
      */
     public record Limits(
             int connectionsMax,
@@ -120,34 +127,37 @@ public final class ConnectionGate {
         }
     }
 
-    /** Why a client that does not read was closed. A closed set: the label of a metric. */
+    /** The reason why a slow consumer was disconnected. Used as a metric label. */
     public enum Slowness {
         /** The client read nothing for too long. */
         TIMEOUT,
-        /** Too many bytes wait for all such clients together, and this one's have waited longest. */
+        /** The node's limit on buffered output was exceeded, and this client had been slow the longest. */
         MEMORY
     }
 
-    /** Hears of every connection that the node refuses, or closes because the client does not read. Called on any loop. */
+    /**
+     * Is notified of refused connections, throttled clients and disconnected slow consumers. Called on any event loop.
+     */
     public interface Observer {
         /** Reports that a client's large packet has to wait for memory. */
         default void throttled(String listener) {}
 
-        /** A connection was closed as it was accepted. */
+        /** Reports a connection that was closed on accept. */
         void refused(String listener, Refusal reason);
 
-        /** A client publishes faster than it may, and is read more slowly or disconnected. */
+        /** Reports a client that exceeded its publish rate limit and is paused or disconnected. */
         void tooFast(String listener);
 
-        /** A client that does not read was closed. */
+        /** Reports a slow consumer that was disconnected. */
         void closed(String listener, Slowness reason);
 
         /**
-         * A client could not get as far as MQTT: its PROXY protocol header, its TLS handshake or its HTTP request for WebSocket was at fault.
+         * Reports a connection that was refused before MQTT started, for example because of its PROXY protocol header,
+         * TLS handshake or WebSocket upgrade.
          *
-         * @param reason of a closed set: the label of a metric
-         * @param why what the client has done, in words
-         * @param remedy what the client or the operator can do
+         * @param reason the metric label; has low cardinality
+         * @param why the human-readable cause
+         * @param remedy how the client or the operator can fix it
          */
         void notReached(String listener, String remoteAddress, String reason, String why, String remedy);
     }
@@ -165,13 +175,15 @@ public final class ConnectionGate {
         this.paidUntilNanos = new AtomicLong(nanos.getAsLong());
     }
 
-    /** Changes the limits. Those of addresses stay, since the connections of each address were counted by them. From any thread. */
+    /**
+     * Changes the limits at runtime, except the per-address limits, on which the existing counts depend. Thread-safe.
+     */
     public void limit(Limits changed, ClientLimits ofClients) {
         limits = changed;
         clientLimits = ofClients;
     }
 
-    /** A gate without limits. */
+    /** Returns a gate without limits. */
     static ConnectionGate open() {
         return new ConnectionGate(Limits.NONE, ClientLimits.NONE, new Observer() {
             @Override
@@ -188,7 +200,10 @@ public final class ConnectionGate {
         });
     }
 
-    /** Takes a connection, which is half open from now on. Returns why not where the gate refuses it, and tells the observer. */
+    /**
+     * Admits a connection as half-open and returns null. If a limit is reached, notifies the observer and returns the
+     * reason.
+     */
     @Nullable
     Refusal enter(String listener) {
         Refusal refusal = refusal();
@@ -201,7 +216,7 @@ public final class ConnectionGate {
     private @Nullable Refusal refusal() {
         if (sockets.get() > affordable) {
             return Refusal
-                    .DESCRIPTORS; // the first connections come before AcceptedSockets watches the listening socket
+                    .DESCRIPTORS; // the first connections can arrive before AcceptedSockets is installed
         }
         if (connections.incrementAndGet() > limits.connectionsMax) {
             connections.decrementAndGet();
@@ -216,9 +231,9 @@ public final class ConnectionGate {
     }
 
     /**
-     * Whether the node takes one more connection that has not sent its CONNECT.
+     * Returns whether the node has capacity for another half-open connection.
      *
-     * @param underWay how many are on their way to {@link #enter(String)}
+     * @param underWay the number of accepted connections that have not reached {@link #enter(String)} yet
      */
     boolean takesSilent(int underWay) {
         return halfOpen.get() + underWay < limits.halfOpenMax;
@@ -242,15 +257,16 @@ public final class ConnectionGate {
         }
     }
 
-    /** Tells the observer that a connection was refused. */
+    /** Notifies the observer of a refused connection. */
     void refused(String listener, Refusal reason) {
         observer.refused(listener, reason);
     }
 
     /**
-     * Takes a connection by the client's address, until it is closed. Returns false where the address has reached a limit, and tells the observer.
+     * Counts a connection against the limits of the client's address until it closes. If a limit is reached, notifies
+     * the observer and returns false.
      *
-     * @param connection the connection, perhaps with a proxy
+     * @param connection the channel, whose peer may be a proxy
      */
     boolean enter(String listener, InetSocketAddress client, Channel connection) {
         ClientAddresses counted = addresses;
@@ -280,7 +296,7 @@ public final class ConnectionGate {
         return false;
     }
 
-    /** A client gave a wrong user name or password. */
+    /** Records an authentication failure for the client's address. */
     void logInFailed(@Nullable SocketAddress client) {
         ClientAddresses counted = addresses;
         if (counted != null && client instanceof InetSocketAddress address) {
@@ -288,7 +304,7 @@ public final class ConnectionGate {
         }
     }
 
-    /** Counts what a client publishes; null where there is no limit. */
+    /** Creates a client's publish rate limiter, or returns null if no limit is set. */
     @Nullable
     PublishRateLimiter publishRate(Connect connect) {
         return clientLimits.countPublishes()
@@ -297,21 +313,21 @@ public final class ConnectionGate {
                 : null;
     }
 
-    /** A client publishes too fast. Returns whether it is to be disconnected. */
+    /** Reports a client that exceeded its publish rate limit, and returns whether to disconnect it. */
     boolean tooFast(String listener) {
         observer.tooFast(listener);
         return clientLimits.tooFast() == ClientLimits.TooFast.DISCONNECT;
     }
 
-    /** The CONNECT of a connection has come. */
+    /** Records that a connection has sent CONNECT and is no longer half-open. */
     void connectCame() {
         halfOpen.decrementAndGet();
     }
 
     /**
-     * A connection that the gate had taken is closed.
+     * Releases an admitted connection that has closed.
      *
-     * @param wasHalfOpen whether its CONNECT had not come
+     * @param wasHalfOpen whether it closed before sending CONNECT
      */
     void left(boolean wasHalfOpen) {
         connections.decrementAndGet();
@@ -320,7 +336,7 @@ public final class ConnectionGate {
         }
     }
 
-    /** The slow readers of a loop. */
+    /** Returns the slow consumer monitor of an event loop. */
     SlowConsumerMonitor slowConsumerMonitor(VertxEventLoop loop) {
         return slowConsumerMonitor.computeIfAbsent(loop, each -> new SlowConsumerMonitor(each, this));
     }
@@ -333,7 +349,7 @@ public final class ConnectionGate {
         return limits.sendTimeoutSeconds * NANOS_PER_SECOND;
     }
 
-    /** Adds bytes that wait for clients; a negative number takes them off. */
+    /** Adjusts the count of bytes buffered for slow consumers by a positive or negative amount. */
     void addOutput(long bytes) {
         if (bytes != 0) {
             outputBytes.addAndGet(bytes);
@@ -379,12 +395,12 @@ public final class ConnectionGate {
         return outputBytes.get() > limits.outputBytesMax;
     }
 
-    /** The unfinished packets of a loop. */
+    /** Returns the tracker of an event loop's partially received packets. */
     PartialPacketTracker unfinishedPackets(VertxEventLoop loop) {
         return unfinishedPackets.computeIfAbsent(loop, each -> new PartialPacketTracker(this));
     }
 
-    /** Adds bytes of packets that are not whole; a negative number takes them off. */
+    /** Adjusts the count of bytes in partially received packets by a positive or negative amount. */
     void addInput(long bytes) {
         inputBytes.addAndGet(bytes);
     }
@@ -393,33 +409,33 @@ public final class ConnectionGate {
         return inputBytes.get() > limits.inputBytesMax;
     }
 
-    /** How many bytes of large packets have come that are not whole. */
+    /** Returns the number of bytes in partially received large packets. */
     long inputBytes() {
         return inputBytes.get();
     }
 
-    /** Tells the observer that a client was closed because it does not read. */
+    /** Notifies the observer that a slow consumer was disconnected. */
     void closed(String listener, Slowness reason) {
         observer.closed(listener, reason);
     }
 
-    /** Tells the observer that a client could not get as far as MQTT; the parameters are those of {@link Observer#notReached}. */
+    /** Notifies the observer of a connection that was refused before MQTT started; see {@link Observer#notReached}. */
     void notReached(String listener, String remoteAddress, String reason, String why, String remedy) {
         observer.notReached(listener, remoteAddress, reason, why, remedy);
     }
 
-    /** Tells the observer that the HTTP request of a WebSocket connection was refused. */
+    /** Notifies the observer of a rejected WebSocket upgrade. */
     void notUpgraded(String listener, String remoteAddress, UpgradeRefusal refusal) {
         String remedy = refusal.remedy() + (refusal.key().isEmpty() ? "" : " (" + refusal.key() + ")");
         observer.notReached(listener, remoteAddress, refusal.reason(), refusal.why(), remedy);
     }
 
-    /** How many bytes wait for clients that do not read. */
+    /** Returns the number of bytes buffered for slow consumers. */
     public long outputBytes() {
         return outputBytes.get();
     }
 
-    /** How many connections are open, including those without CONNECT. */
+    /** Returns the number of open connections, including half-open ones. */
     public int connections() {
         return connections.get();
     }
@@ -433,22 +449,25 @@ public final class ConnectionGate {
         sockets.decrementAndGet();
     }
 
-    /** How many sockets of clients are open, including those that the node is about to refuse. */
+    /** Returns the number of open client sockets, including those about to be refused. */
     public int sockets() {
         return sockets.get();
     }
 
-    /** Sets how many sockets of clients the process has file descriptors for. The node refuses further ones. From any thread. */
+    /**
+     * Sets the number of client sockets that the file descriptor limit allows. Further connections are refused.
+     * Thread-safe.
+     */
     public void affordable(int socketsMax) {
         affordable = socketsMax;
     }
 
-    /** How many sockets of clients the process has file descriptors for. */
+    /** Returns the number of client sockets that the file descriptor limit allows. */
     public int affordable() {
         return affordable;
     }
 
-    /** How many connections have not sent CONNECT. */
+    /** Returns the number of connections that have not sent CONNECT yet. */
     public int halfOpen() {
         return halfOpen.get();
     }

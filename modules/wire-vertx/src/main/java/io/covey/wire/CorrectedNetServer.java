@@ -16,7 +16,10 @@ import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A server socket that calls {@link ChannelTakeover} for each connection, right after vertx-mqtt has set up its handlers. The delegate does everything else. */
+/**
+ * Wraps a Vert.x server to pass each connection to {@link ChannelTakeover} right after vertx-mqtt has added its
+ * handlers. All other calls are delegated.
+ */
 final class CorrectedNetServer implements NetServerInternal {
     private final NetServerInternal delegate;
     private final Handler<NetSocketInternal> takeover;

@@ -10,7 +10,10 @@ import io.vertx.core.net.TcpConfig;
 import io.vertx.core.spi.transport.Transport;
 import java.util.function.Consumer;
 
-/** Lets a listener change how Vert.x has set up a listening socket, before the socket is bound. Vert.x shows that set-up only to its transport. */
+/**
+ * Wraps the Vert.x transport so that a listener can adjust the server bootstrap before binding. Vert.x exposes the
+ * bootstrap only to its transport.
+ */
 final class CorrectedTransport implements Transport {
     private final Transport delegate;
     private final Consumer<ServerBootstrap> correction;

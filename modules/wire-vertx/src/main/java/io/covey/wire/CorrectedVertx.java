@@ -10,7 +10,8 @@ import io.vertx.core.spi.transport.Transport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Vert.x instance that vertx-mqtt's MqttServer gets. It creates server sockets that pass each connection on to {@link ChannelTakeover} (ADR 0002).
+ * Wraps the Vert.x instance given to vertx-mqtt's MqttServer, so that its servers pass each connection to
+ * {@link ChannelTakeover} (ADR 0002).
  */
 final class CorrectedVertx extends VertxWrapper {
     private final EventLoopGroup accepting;
@@ -18,7 +19,7 @@ final class CorrectedVertx extends VertxWrapper {
     private final Transport transport;
     private @Nullable NetServerInternal server;
 
-    /** @param accepting has the thread that accepts connections */
+    /** @param accepting provides the acceptor thread */
     CorrectedVertx(VertxInternal vertx, EventLoopGroup accepting, ChannelTakeover takeover) {
         super(vertx);
         this.accepting = accepting;
@@ -38,13 +39,16 @@ final class CorrectedVertx extends VertxWrapper {
         return new CorrectedNetServer(created, takeover::takeFromVertx);
     }
 
-    /** Vert.x's server sockets ask for the thread that accepts. */
+    /** Returns the group from which Vert.x servers take their acceptor thread. */
     @Override
     public EventLoopGroup acceptorEventLoopGroup() {
         return accepting;
     }
 
-    /** The server socket of the MqttServer. It can stop accepting and leave its connections open, which the MqttServer cannot. */
+    /**
+     * Returns the NetServer under the MqttServer. Unlike the MqttServer, it can stop accepting without closing its
+     * connections.
+     */
     NetServerInternal server() {
         NetServerInternal created = server;
         if (created == null) {

@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the connection of a file descriptor, for Netty's epoll transport. When a connection ends, Netty's own table searches from its number to the next free one.
- * The descriptors of a process that has one event loop follow each other. So when 100,000 clients leave such a node together, the search alone takes ten seconds,
- * longer than the node's lease.
+ * An array-based replacement for the map from file descriptor to channel in Netty's epoll transport. Netty's map uses
+ * linear probing, and each removal scans to the next free slot. With one event loop the descriptors are consecutive, so
+ * when 100,000 clients disconnect together the scans take ten seconds, which is longer than the node's lease.
  */
 final class DescriptorTable<V> extends AbstractMap<Integer, V> implements IntObjectMap<V> {
     private static final Logger LOG = LoggerFactory.getLogger(DescriptorTable.class);
@@ -28,7 +28,9 @@ final class DescriptorTable<V> extends AbstractMap<Integer, V> implements IntObj
     private @Nullable Object[] values = new @Nullable Object[FIRST_CAPACITY];
     private int size;
 
-    /** Gives a loop such a table instead of Netty's. Does nothing where the loop uses Java's sockets. On the loop's thread. */
+    /**
+     * Replaces Netty's map in the given event loop. Does nothing for the NIO transport. Call this on the loop's thread.
+     */
     static void giveTo(SingleThreadEventLoop loop) {
         try {
             Object handler = handlerOf(loop);
@@ -45,7 +47,7 @@ final class DescriptorTable<V> extends AbstractMap<Integer, V> implements IntObj
         }
     }
 
-    /** The table that a loop uses; null where it uses Java's sockets. */
+    /** Returns the descriptor map of an event loop, or null for the NIO transport. */
     static @Nullable Object of(SingleThreadEventLoop loop) throws ReflectiveOperationException {
         Object handler = handlerOf(loop);
         return handler instanceof EpollIoHandler ? tableField().get(handler) : null;
@@ -64,7 +66,7 @@ final class DescriptorTable<V> extends AbstractMap<Integer, V> implements IntObj
     }
 
     @Override
-    @SuppressWarnings("unchecked") // put() takes nothing else
+    @SuppressWarnings("unchecked") // put() stores only values of type V
     public @Nullable V get(int descriptor) {
         return descriptor >= 0 && descriptor < values.length ? (V) values[descriptor] : null;
     }
@@ -120,7 +122,7 @@ final class DescriptorTable<V> extends AbstractMap<Integer, V> implements IntObj
         return size;
     }
 
-    /** A copy, in the order of the descriptors. */
+    /** Returns a copy of the entries, ordered by descriptor. */
     @Override
     public Set<Entry<Integer, V>> entrySet() {
         Map<Integer, V> copy = new LinkedHashMap<>();

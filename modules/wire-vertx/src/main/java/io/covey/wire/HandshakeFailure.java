@@ -6,13 +6,16 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a client and a listener could not begin to speak TLS.
+ * Explains a failed TLS handshake with a client.
  *
- * @param why what the client did, in words
- * @param remedy what the client or the operator can do
+ * @param why the human-readable cause
+ * @param remedy how the client or the operator can fix it
  */
 record HandshakeFailure(String why, String remedy) {
-    /** Recognises the failure by its class and by the alert that the client has sent. Returns null if the connection only broke. */
+    /**
+     * Classifies a failure by its exception type and the client's TLS alert. Returns null if the connection was merely
+     * lost.
+     */
     static @Nullable HandshakeFailure of(Throwable failure) {
         Throwable cause = failure;
         while (!(cause instanceof SSLException)) {
@@ -27,8 +30,8 @@ record HandshakeFailure(String why, String remedy) {
                     "turn TLS on at the client, or connect to a listener of type tcp or websocket");
         }
         String told = messages(cause).toLowerCase(Locale.ROOT);
-        // In TLS 1.3 a client may send the alert unencrypted. Java and BoringSSL then take these two bytes for an
-        // encrypted record, which would be longer.
+        // A TLS 1.3 client may send its alert unencrypted. Java and BoringSSL then report the two bytes as an encrypted
+        // record that is too short.
         boolean isPlainAlert = told.contains("aead cipher fragment (2)") || told.contains("bad_packet_length");
         if (isPlainAlert
                 || told.contains("unknown_ca")
@@ -93,7 +96,10 @@ record HandshakeFailure(String why, String remedy) {
                 "openssl s_client shows the same from the client's side");
     }
 
-    /** What the exception and its causes say. BoringSSL names an error, and its cause tells the reason. */
+    /**
+     * Joins the messages of an exception and its causes. BoringSSL reports a generic error and puts the reason into the
+     * cause.
+     */
     private static String messages(Throwable failure) {
         StringBuilder text = new StringBuilder();
         for (Throwable each = failure; each != null; each = each.getCause()) {

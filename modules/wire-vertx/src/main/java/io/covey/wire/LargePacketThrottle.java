@@ -13,7 +13,10 @@ final class LargePacketThrottle {
     /** Packets of this size take turns when the input buffers are half full, since concurrent uploads would otherwise exceed them together. */
     static final int TAKES_TURNS_BYTES = 2 << 20;
 
-    /** How long a packet waits for an older one in all, which may come from a stalled client. After that the limit of the input buffers decides. */
+    /**
+     * The longest total time that a packet waits for an older packet, whose client may have stalled. After that, only
+     * the input buffer limit applies.
+     */
     static final long TURN_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     private final ConnectionGate gate;

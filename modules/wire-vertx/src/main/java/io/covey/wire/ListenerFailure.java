@@ -2,7 +2,7 @@ package io.covey.wire;
 
 import java.nio.channels.UnsupportedAddressTypeException;
 
-/** A listener could not be opened. The message tells the operator in one line which listener, at which address and why. */
+/** Thrown when a listener cannot bind. The one-line message names the listener, the address and the cause. */
 public final class ListenerFailure extends RuntimeException {
     private final String listener;
     private final String address;
@@ -18,17 +18,17 @@ public final class ListenerFailure extends RuntimeException {
         address = host + ":" + settings.port();
     }
 
-    /** The listener's name. */
+    /** Returns the listener's name. */
     public String listener() {
         return listener;
     }
 
-    /** The listener's address, as host:port. */
+    /** Returns the listener's address as host:port. */
     public String address() {
         return address;
     }
 
-    /** Tells, in words, why nobody can listen on an address. */
+    /** Describes why binding to an address failed. */
     public static String reason(Throwable cause) {
         if (cause instanceof UnsupportedAddressTypeException) {
             return "this machine has no IPv6";

@@ -5,17 +5,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operator's settings of one listener.
+ * The configuration of one listener.
  *
- * @param name in logs and metrics; unique among the listeners of a node
- * @param hosts the addresses to listen on, such as {@code 0.0.0.0}; IPv6 addresses are in brackets
- * @param port the same on every address; 0 takes any free port, see {@link MqttListeners#port}
- * @param webSocketPaths the paths at which the listener accepts WebSocket upgrades, also with a slash at their end; without meaning for TCP
- * @param tls null for a listener without TLS
- * @param allowedOrigins the web pages whose browsers may connect over WebSocket, as {@code https://app.example}; empty for all. Clients without a page are not
- *     concerned
- * @param proxies who begins each connection with a PROXY protocol header; empty if clients connect without one
- * @param proxiedIdentity what clients of a listener without TLS are named by certificates that the proxies have verified; null if they name themselves
+ * @param name identifies the listener in logs and metrics; unique within a node
+ * @param hosts the bind addresses, such as {@code 0.0.0.0}; IPv6 addresses are in brackets
+ * @param port the port on all addresses; 0 selects a free port, see {@link MqttListeners#port}
+ * @param webSocketPaths the paths that accept WebSocket upgrades, with or without a trailing slash; ignored for TCP
+ * @param tls null for a plaintext listener
+ * @param allowedOrigins the allowed WebSocket origins, such as {@code https://app.example}; empty allows all. Requests
+ *     without an Origin header are always allowed
+ * @param proxies the trusted proxies, which must send a PROXY protocol header; empty if clients connect directly
+ * @param proxiedIdentity how a plaintext listener derives the identity from a client certificate that the proxy
+ *     verified; null to use the values in CONNECT
  */
 public record ListenerSettings(
         String name,
@@ -40,17 +41,21 @@ public record ListenerSettings(
     }
 
     /**
-     * Limits for each client, and for their number.
+     * The per-connection limits and the connection limit of a listener.
      *
-     * @param packetBytesMax the broker refuses a larger packet with 0x95
-     * @param connectBytesMax the broker refuses a larger CONNECT, and stops reading after so many bytes until it has sent CONNACK
-     * @param userPropertiesMax the broker refuses a packet with more User Properties with 0x97
-     * @param connectionsMax the listener closes further connections as it accepts them
-     * @param writeHighBytes while more bytes wait for a client, the broker sends it no messages, until less than half as many wait
+     * @param packetBytesMax larger packets are rejected with reason code 0x95
+     * @param connectBytesMax the maximum size of CONNECT, and of the input buffered before CONNACK
+     * @param userPropertiesMax packets with more User Properties are rejected with reason code 0x97
+     * @param connectionsMax further connections are closed on accept
+     * @param writeHighBytes the write buffer's high-water mark: above it, the broker sends no messages until the buffer
+     *     has drained to half
      */
     public record Limits(
             int packetBytesMax, int connectBytesMax, int userPropertiesMax, int connectionsMax, int writeHighBytes) {
-        /** Packets of 1 MiB, a CONNECT of 128 KiB, 256 User Properties, any number of connections, 64 KiB waiting for each. */
+        /**
+         * The defaults: 1 MiB per packet, 128 KiB per CONNECT, 256 User Properties, unlimited connections, a 64 KiB
+         * high-water mark.
+         */
         public static final Limits DEFAULT = new Limits(1 << 20, 1 << 17, 256, Integer.MAX_VALUE, 1 << 16);
 
         public Limits {
@@ -64,17 +69,17 @@ public record ListenerSettings(
             }
         }
 
-        /** These with other limits for packets. */
+        /** Returns a copy with the given packet limits. */
         public Limits withPackets(int bytesMax, int connectBytes, int userProperties) {
             return new Limits(bytesMax, connectBytes, userProperties, connectionsMax, writeHighBytes);
         }
 
-        /** These with another limit of connections. */
+        /** Returns a copy with the given connection limit. */
         public Limits withConnectionsMax(int max) {
             return new Limits(packetBytesMax, connectBytesMax, userPropertiesMax, max, writeHighBytes);
         }
 
-        /** These with another limit of bytes that wait for a client. */
+        /** Returns a copy with the given write buffer high-water mark. */
         public Limits withWriteHighBytes(int bytes) {
             return new Limits(packetBytesMax, connectBytesMax, userPropertiesMax, connectionsMax, bytes);
         }
@@ -98,13 +103,13 @@ public record ListenerSettings(
         }
     }
 
-    /** A TCP listener with the default limits. */
+    /** Returns the settings of a TCP listener with the default limits. */
     public static ListenerSettings tcp(String name, String host, int port) {
         return new ListenerSettings(
                 name, Type.TCP, List.of(host), port, USUAL_PATHS, Limits.DEFAULT, null, List.of(), null, List.of());
     }
 
-    /** A WebSocket listener at the usual paths with the default limits. */
+    /** Returns the settings of a WebSocket listener with the default paths and limits. */
     public static ListenerSettings webSocket(String name, String host, int port) {
         return new ListenerSettings(
                 name,
@@ -119,43 +124,43 @@ public record ListenerSettings(
                 List.of());
     }
 
-    /** The same with other limits. */
+    /** Returns a copy with the given limits. */
     public ListenerSettings with(Limits other) {
         return new ListenerSettings(
                 name, type, hosts, port, webSocketPaths, other, tls, proxies, proxiedIdentity, allowedOrigins);
     }
 
-    /** The same on these addresses. */
+    /** Returns a copy with the given bind addresses. */
     public ListenerSettings on(List<String> addresses) {
         return new ListenerSettings(
                 name, type, addresses, port, webSocketPaths, limits, tls, proxies, proxiedIdentity, allowedOrigins);
     }
 
-    /** The same with these paths. */
+    /** Returns a copy with the given WebSocket paths. */
     public ListenerSettings at(List<String> paths) {
         return new ListenerSettings(
                 name, type, hosts, port, paths, limits, tls, proxies, proxiedIdentity, allowedOrigins);
     }
 
-    /** The same over TLS. */
+    /** Returns a copy with the given TLS settings. */
     public ListenerSettings secured(TlsSettings by) {
         return new ListenerSettings(
                 name, type, hosts, port, webSocketPaths, limits, by, proxies, proxiedIdentity, allowedOrigins);
     }
 
-    /** The same behind these proxies. */
+    /** Returns a copy that expects the PROXY protocol from the given addresses. */
     public ListenerSettings behind(List<AddressRange> others) {
         return new ListenerSettings(
                 name, type, hosts, port, webSocketPaths, limits, tls, others, proxiedIdentity, allowedOrigins);
     }
 
-    /** The same with names from certificates that the proxies have verified. */
+    /** Returns a copy that takes client identities from certificates verified by the proxies. */
     public ListenerSettings namedByProxies(@Nullable CertificateIdentity identity) {
         return new ListenerSettings(
                 name, type, hosts, port, webSocketPaths, limits, tls, proxies, identity, allowedOrigins);
     }
 
-    /** The same for these web pages only. */
+    /** Returns a copy that allows only the given WebSocket origins. */
     public ListenerSettings forPagesOf(List<String> origins) {
         return new ListenerSettings(
                 name, type, hosts, port, webSocketPaths, limits, tls, proxies, proxiedIdentity, origins);

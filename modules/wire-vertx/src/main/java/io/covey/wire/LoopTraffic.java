@@ -26,22 +26,22 @@ public final class LoopTraffic {
         counter.setOpaque(counter.getPlain() + by);
     }
 
-    /** Control packets of all types that were received. */
+    /** Returns the number of control packets received. */
     public long packetsReceived() {
         return packetsReceived.getOpaque();
     }
 
-    /** Control packets of all types that were sent; the last ones may still wait to be flushed. */
+    /** Returns the number of control packets sent, including those not flushed yet. */
     public long packetsSent() {
         return packetsSent.getOpaque();
     }
 
-    /** Received bytes of MQTT, without the overhead of TLS or WebSocket. */
+    /** Returns the number of MQTT bytes received, excluding TLS and WebSocket overhead. */
     public long bytesReceived() {
         return bytesReceived.getOpaque();
     }
 
-    /** Sent bytes of MQTT, without the overhead of TLS or WebSocket. */
+    /** Returns the number of MQTT bytes sent, excluding TLS and WebSocket overhead. */
     public long bytesSent() {
         return bytesSent.getOpaque();
     }

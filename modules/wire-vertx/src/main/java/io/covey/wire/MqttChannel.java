@@ -51,12 +51,12 @@ import org.slf4j.LoggerFactory;
 final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientConnection, TurnEnd {
     private static final Logger LOG = LoggerFactory.getLogger(MqttChannel.class);
 
-    /** How long the flush and the client's own close may take after close(). */
+    /** The time allowed after close() for the final flush and for the client to close its side. */
     static final long CLOSE_PATIENCE_MILLIS = 2_000;
 
     /**
-     * Where this many times the high mark wait for a client, the channel does not read the client's packets until it takes some bytes. Only answers to the client's
-     * own packets can become so many.
+     * Reading pauses while the write buffer exceeds this multiple of the high-water mark. Only responses to the
+     * client's own packets can fill it that far.
      */
     private static final int CHOKED_MARKS = 4;
 
@@ -79,17 +79,17 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
     private final ReceiveBuffer receiveBuffer;
     private final SendBuffer sendBuffer;
     private final SlowConsumerMonitor slowConsumerMonitor;
-    /** Null once the client has got CONNACK. */
+    /** Null after CONNACK has been sent. */
     private @Nullable ConnectInspector connectInspector;
 
     private @Nullable ClientInput input;
 
-    /** The client's address, or that of the proxy which speaks for the client. */
+    /** The client's address, or the proxy's address if the PROXY header named no client. */
     private SocketAddress remote;
 
     private @Nullable String certifiedName;
 
-    /** Whether the channel waits in {@link CloseThrottle}. */
+    /** Whether the channel is queued in {@link CloseThrottle}. */
     private boolean leaving;
 
     private @Nullable ScheduledFuture<?> closeTimeout;
@@ -97,7 +97,10 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
 
     private boolean halfOpen = true;
 
-    /** Whether the client has sent DISCONNECT, its last bytes. With WebSocket a close frame follows. */
+    /**
+     * Whether the client has sent DISCONNECT as its last bytes. Always false for WebSocket, where a close frame
+     * follows.
+     */
     private boolean departed;
 
     private boolean decoding;
@@ -119,10 +122,10 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
     /** Whether {@link SlowConsumerMonitor} watches this connection. */
     private boolean waits;
 
-    /** About how many bytes of a WebSocket frame have come that is not whole yet. */
+    /** The approximate number of bytes received of an incomplete WebSocket frame. */
     private int frameBytes;
 
-    /** What {@link PartialPacketTracker} counts for this connection. */
+    /** The number of bytes that {@link PartialPacketTracker} has accounted for this connection. */
     private int unfinishedBytes;
 
     MqttChannel(
@@ -132,12 +135,12 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
             ConnectionAcceptor acceptor,
             ConnectionGate gate) {
         this.channel = channel;
-        channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true); // so that Exit closes it
+        channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true); // so that CloseThrottle closes the channel, not Netty
         this.loop = loop;
         this.settings = settings;
         this.acceptor = acceptor;
         this.gate = gate;
-        remote = channel.remoteAddress(); // also for after the end, when the socket does not know it any more
+        remote = channel.remoteAddress(); // cached, since a closed socket no longer reports its address
         slowConsumerMonitor = gate.slowConsumerMonitor(loop);
         connectInspector = new ConnectInspector(this, settings, gate);
         ListenerSettings.Limits limits = settings.limits();
@@ -174,7 +177,10 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
         }
     }
 
-    /** Stops reading where a client sends more than a CONNECT before CONNACK. The rest waits in the network [MQTT 5.0, 3.1.4]. */
+    /**
+     * Pauses reading if the client has sent more than the maximum CONNECT size before CONNACK. Further bytes stay in
+     * the socket buffers [MQTT 5.0, 3.1.4].
+     */
     private void holdUntilAnswered() {
         if (!answered && receiveBuffer.heldBytes() >= settings.limits().connectBytesMax()) {
             heldUntilAnswered = true;
@@ -273,12 +279,12 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
         throttle().add(bytes);
     }
 
-    /** More bytes of a WebSocket frame have come. */
+    /** Records more received bytes of an incomplete WebSocket frame. */
     void frameGrows(int bytes) {
         frameBytes += bytes;
     }
 
-    /** To be called whenever bytes have come, and at the end. */
+    /** Updates the accounting of partially received packets. Call this after every read and on close. */
     void countUnfinished() {
         int before = unfinishedBytes;
         int held = throttled ? receiveBuffer.bytes() : receiveBuffer.heldBytes();
@@ -289,7 +295,10 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
         }
     }
 
-    /** All unfinished packets together take too much memory, and this client's began first. */
+    /**
+     * Disconnects the client because partially received packets exceed the node's limit and this client's packet is the
+     * oldest.
+     */
     void endUnfinished() {
         phase = Phase.VIOLATED;
         receiveBuffer.release();
@@ -355,7 +364,8 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
     }
 
     private void readOrNot() {
-        // After the end of input the channel reads on and drops the bytes, to notice when the client closes.
+        // Once the channel is no longer open, it keeps reading and discards the bytes, to detect when the client
+        // closes.
         boolean on = phase != Phase.OPEN || mayRead();
         if (channel.config().isAutoRead() != on) {
             channel.config().setAutoRead(on);
@@ -390,7 +400,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
         return phase == Phase.OPEN || phase == Phase.VIOLATED;
     }
 
-    /** The client's protocol version. A client whose CONNECT has none that can be read gets answers of MQTT 3.1.1. */
+    /** Returns the client's protocol version, or MQTT 3.1.1 if no version could be read from its CONNECT. */
     private ProtocolVersion version() {
         ProtocolVersion version = decoder.version();
         return version == null ? ProtocolVersion.V3_1_1 : version;
@@ -401,7 +411,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
             sendBuffer.flush();
             checkChoked();
             if (toldWritable && !channel.isWritable()) {
-                tellWritable(false); // not at the end of the turn, since the broker may be about to send much more
+                tellWritable(false); // report this immediately, since the broker may send much more in this iteration
             }
         } else {
             awaitTurnEnd();
@@ -415,7 +425,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
         }
     }
 
-    /** Flushes all that was sent in this turn of the loop. */
+    /** Flushes everything that was sent in this event loop iteration. */
     @Override
     public void endTurn() {
         turnEndAwaited = false;
@@ -450,7 +460,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
-        // Netty may call this in the middle of a write, so the broker hears of it at the end of the turn.
+        // Netty may call this in the middle of a write, so notify the broker at the end of the iteration.
         if (maySend()) {
             awaitTurnEnd();
         }
@@ -473,7 +483,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
 
     private void close(WebSocketCloseStatus webSocketStatus) {
         if (leaving) {
-            closeNow(channel); // somebody waits for the end of this connection
+            closeNow(channel); // skip the close queue, since the caller is waiting for this connection to close
         }
         if (!maySend()) {
             return;
@@ -498,8 +508,9 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
     }
 
     /**
-     * Ends the output only. Closing a socket with unread bytes resets the connection, and a reset can overtake the DISCONNECT with its reason. The client answers by
-     * closing; otherwise {@link #closeTimeout} closes. After a DISCONNECT from the client nothing is unread.
+     * Half-closes the connection. Closing a socket with unread input sends a TCP reset, which can make the client miss
+     * the DISCONNECT and its reason code. The client then closes its side, or {@link #closeTimeout} does. After the
+     * client's own DISCONNECT there is no unread input, so the channel is closed fully.
      */
     private void endOutput() {
         if (!departed
@@ -535,7 +546,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
         leave();
     }
 
-    /** Closes a channel at once. {@link #channelInactive} follows. */
+    /** Closes a channel immediately. Netty then calls {@link #channelInactive}. */
     static void closeNow(Channel channel) {
         channel.close().addListener(closed -> {
             if (!closed.isSuccess()) {
@@ -570,7 +581,10 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
         failed(cause);
     }
 
-    /** Ends a connection after an error. An error of the socket or codec comes from the client or the network; any other is a defect of the broker. */
+    /**
+     * Closes the connection after an error. Socket and codec errors are caused by the client or the network; any other
+     * error is a bug.
+     */
     @Override
     public void failed(Throwable cause) {
         if (cause instanceof IOException || cause instanceof DecoderException) {
@@ -588,10 +602,13 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
         leave();
     }
 
-    /** How many sent bytes the socket has not taken yet. A packet counts until the socket has taken all of it. */
+    /**
+     * Returns the number of bytes in the write buffer. A packet counts in full until it is completely written to the
+     * socket.
+     */
     long pendingBytes() {
         ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
-        return buffer == null ? 0 : buffer.totalPendingWriteBytes(); // null where the channel is closed
+        return buffer == null ? 0 : buffer.totalPendingWriteBytes(); // null after the channel is closed
     }
 
     /** Returns the handler that streams large payloads; null before the first one. */
@@ -600,7 +617,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
         return sendBuffer.payloadStream();
     }
 
-    /** {@link SlowConsumerMonitor} does not watch this connection any more. */
+    /** Records that {@link SlowConsumerMonitor} has stopped watching this connection. */
     void waitsNoMore() {
         waits = false;
     }
@@ -609,17 +626,17 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
         return channel;
     }
 
-    /** How many bytes of an incomplete packet this connection holds. */
+    /** Returns the number of buffered bytes of an incomplete packet. */
     int heldBytes() {
         return receiveBuffer.heldBytes();
     }
 
-    /** Whether no packet has come from the client yet. */
+    /** Returns whether the client has not sent a packet yet. */
     boolean isHalfOpen() {
         return halfOpen;
     }
 
-    /** Whether this connection holds buffers. */
+    /** Returns whether this connection holds any buffers. */
     boolean holdsMemory() {
         return receiveBuffer.holdsMemory() || sendBuffer.holdsMemory();
     }
@@ -637,7 +654,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
         return remote;
     }
 
-    /** A proxy has told who the client is. */
+    /** Applies the client address and certificate name from a PROXY protocol header. */
     void cameFrom(ProxyHeader.Origin origin) {
         if (origin.address() != null) {
             remote = origin.address();

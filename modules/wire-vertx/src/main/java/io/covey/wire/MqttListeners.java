@@ -17,14 +17,17 @@ import java.util.NoSuchElementException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The open listeners of a node. A listener has one listening socket for each address. Vert.x gives the accepted connections to the loops of all shards in turn, and
- * a connection stays on its loop. From any thread.
+ * The open listeners of a node. A listener has one server socket per address. Vert.x assigns accepted connections to
+ * the shards' event loops round-robin, and a connection stays on its loop. Thread-safe.
  */
 public final class MqttListeners {
-    /** For a listener on any free port. Verticles that name the same negative port share one socket, so each such listener takes the next number. */
+    /**
+     * Allocates negative port numbers for listeners on port 0. In Vert.x, verticles that use the same negative number
+     * share one ephemeral port.
+     */
     private static final AtomicInteger ANY_PORT = new AtomicInteger();
 
-    /** How many ports a listener tries that the system has chosen, until one is free on all its addresses. */
+    /** How many ephemeral ports a listener tries to find one that is free on all its addresses. */
     private static final int ANY_PORT_TRIES = 10;
 
     private static final int FRAME_BYTES_BEYOND_PACKET = 1 << 16;
@@ -38,8 +41,9 @@ public final class MqttListeners {
     private record Listener(ChannelTakeover takeover, int port, List<NetServerInternal> servers) {}
 
     /**
-     * Opens all listeners in their order. Where one cannot be opened, the future fails with a {@link ListenerFailure} and the others are closed again.
-     * Not on an event loop: to load what TLS needs takes seconds on a busy machine, and a node whose loop stands still that long loses its lease.
+     * Opens the listeners in order. If one cannot bind, the others are closed and the future fails with a
+     * {@link ListenerFailure}. Do not call this on an event loop: loading TLS can take seconds on a busy machine, and a
+     * stall that long costs the node its lease.
      */
     public static Future<MqttListeners> open(
             VertxEventLoops loops, List<ListenerSettings> settings, ConnectionAcceptor acceptor, ConnectionGate gate) {
@@ -52,7 +56,7 @@ public final class MqttListeners {
         return done.future();
     }
 
-    /** Opens all listeners, without a limit for all of them together. */
+    /** Opens the listeners without node-wide limits. */
     static Future<MqttListeners> open(
             VertxEventLoops loops, List<ListenerSettings> settings, ConnectionAcceptor acceptor) {
         return open(loops, settings, acceptor, ConnectionGate.open());
@@ -102,7 +106,7 @@ public final class MqttListeners {
                 });
     }
 
-    /** Listens on one address with all loops; {@code open} gets the sockets. */
+    /** Binds one address on all event loops and adds the servers to {@code open}. */
     private static Future<Void> listen(
             VertxEventLoops loops, ChannelTakeover takeover, String host, List<NetServerInternal> open) {
         ListenerSettings settings = takeover.settings();
@@ -123,7 +127,7 @@ public final class MqttListeners {
     private static Future<NetServerInternal> listen(
             VertxEventLoops loops, VertxEventLoop loop, ChannelTakeover takeover, String host, int port) {
         VertxInternal vertx = (VertxInternal) loops.vertx();
-        // A node's only loop accepts by itself. Another thread would have to wake it for each connection.
+        // A single event loop also accepts connections, which saves a cross-thread wake-up per connection.
         EventLoopGroup accepting = loops.eventLoops().size() == 1 ? loop.eventLoop() : vertx.acceptorEventLoopGroup();
         Promise<NetServerInternal> done = Promise.promise();
         loop.context().runOnContext(ignored -> {
@@ -147,21 +151,21 @@ public final class MqttListeners {
                 Math.min(Integer.MAX_VALUE, (long) settings.limits().packetBytesMax() + FRAME_BYTES_BEYOND_PACKET));
         options.setPerFrameWebSocketCompressionSupported(false);
         options.setPerMessageWebSocketCompressionSupported(false);
-        options.setTimeoutOnConnect(0); // Covey's own connection waits for CONNECT
+        options.setTimeoutOnConnect(0); // Covey enforces the CONNECT timeout itself
         return options;
     }
 
-    /** The port that this listener listens on. */
+    /** Returns the bound port of a listener. */
     public int port(String listener) {
         return listener(listener).port();
     }
 
-    /** How many connections this listener has now. */
+    /** Returns the number of open connections of a listener. */
     public int connections(String listener) {
         return listener(listener).takeover().connections();
     }
 
-    /** How many connections this listener has closed at once because it had as many as it may have. */
+    /** Returns the number of connections that a listener closed on accept because of a limit. */
     public long refused(String listener) {
         return listener(listener).takeover().refused();
     }
@@ -175,9 +179,9 @@ public final class MqttListeners {
     }
 
     /**
-     * Stops accepting at once, and waits until all connections have ended. Further calls have no effect.
+     * Stops accepting immediately, and waits for all connections to close. Idempotent.
      *
-     * @param patience after this time the listeners close the connections that are left
+     * @param patience the timeout after which the remaining connections are closed
      */
     public Future<Void> close(Duration patience) {
         List<Future<Void>> closed = new ArrayList<>();

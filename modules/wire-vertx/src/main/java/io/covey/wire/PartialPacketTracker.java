@@ -4,11 +4,12 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Knows which clients of one loop have sent a part of a large packet. Where such parts take too much of the node's memory, the client whose packet began first is
- * disconnected: it is the slowest, or never sends the rest. Owned by the loop.
+ * Tracks the clients of one event loop that have sent part of a large packet. If partial packets exceed the node's
+ * memory limit, the client with the oldest one is disconnected, since it is the slowest or has stalled. Confined to the
+ * event loop.
  */
 final class PartialPacketTracker {
-    /** Smaller parts do not count, since every packet may come in two pieces. */
+    /** Smaller partial packets are not tracked, since any packet can be split across two reads. */
     private static final int LARGE_BYTES = 16 << 10;
 
     private final ConnectionGate gate;
@@ -18,7 +19,7 @@ final class PartialPacketTracker {
         this.gate = gate;
     }
 
-    /** How many of these bytes count. */
+    /** Returns the number of bytes to account for a partial packet: 0 if it is small. */
     static int counted(int unfinishedBytes) {
         return unfinishedBytes < LARGE_BYTES ? 0 : unfinishedBytes;
     }
@@ -28,7 +29,7 @@ final class PartialPacketTracker {
         return !oldestFirst.isEmpty() && oldestFirst.iterator().next() != channel;
     }
 
-    /** More bytes of a client's packet have come, or it is whole, and perhaps the next one has begun. */
+    /** Updates a client's partial packet size, and enforces the limit. A decrease means that a packet was completed. */
     void changed(MqttChannel channel, int before, int now) {
         if (now < before) {
             oldestFirst.remove(channel);

@@ -44,12 +44,12 @@ final class PayloadStream extends ChannelOutboundHandlerAdapter {
         return queue.current() instanceof byte[] payload ? payload : null;
     }
 
-    /** Returns a number that grows while the client reads. */
+    /** Returns a counter that increases whenever the client reads. */
     long progress() {
         return chunksWritten;
     }
 
-    /** Takes a {@code byte[]} as a payload to stream. */
+    /** Queues a {@code byte[]} as a payload to stream. Other messages pass through, in order. */
     @Override
     @SuppressWarnings("FutureReturnValueIgnored") // the caller has the promise
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
@@ -104,10 +104,10 @@ final class PayloadStream extends ChannelOutboundHandlerAdapter {
 
     private void resume(ChannelHandlerContext context, boolean written) {
         if (written) {
-            // Not directly: the listener may run inside the socket's or the TLS handler's own flush.
+            // Deferred, because the listener may run inside a flush of the socket or the TLS handler.
             context.executor().execute(() -> drain(context));
         } else {
-            MqttChannel.closeNow(context.channel()); // the client has a part of a packet
+            MqttChannel.closeNow(context.channel()); // the client received a truncated packet
         }
     }
 

@@ -19,13 +19,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the PROXY protocol header, version 1 or 2, with which a proxy begins a connection to tell the client's address. Accepts it from the listener's proxies
- * only. TLS, WebSocket and MQTT begin behind the header.
+ * Reads the PROXY protocol header (version 1 or 2), in which a proxy sends the client's address. Accepts the header
+ * only from the listener's trusted proxies. TLS, WebSocket and MQTT start after the header.
  */
 final class ProxyHeader extends HAProxyMessageDecoder {
     private static final long PATIENCE_MILLIS = 10_000;
 
-    /** The name of the handler behind this one in the pipeline. What the connection goes on with comes behind that. */
+    /** The pipeline name of the handler that receives the decoded header. Later handlers are added after it. */
     static final String RESULT = "proxyAddress";
 
     private final ListenerSettings settings;
@@ -36,10 +36,10 @@ final class ProxyHeader extends HAProxyMessageDecoder {
     private boolean refused;
 
     /**
-     * What a proxy tells of a client.
+     * The client information from a PROXY protocol header.
      *
-     * @param address null where the proxy speaks for itself, as for a health check
-     * @param certifiedName the common name in a client certificate that the proxy has verified, or null
+     * @param address null for the proxy's own connections, such as health checks
+     * @param certifiedName the common name of a client certificate that the proxy has verified, or null
      */
     record Origin(@Nullable InetSocketAddress address, @Nullable String certifiedName) {
         private static Origin of(HAProxyMessage header) {
@@ -71,14 +71,14 @@ final class ProxyHeader extends HAProxyMessageDecoder {
         }
     }
 
-    /** @param next goes on with the connection */
+    /** @param next continues setting up the connection after the header */
     private ProxyHeader(ListenerSettings settings, ConnectionGate gate, Consumer<Origin> next) {
         this.settings = settings;
         this.gate = gate;
         this.next = next;
     }
 
-    /** Puts this handler at the head of a connection's pipeline. The handler goes when it has read the header. */
+    /** Adds this handler at the head of a pipeline. The handler removes itself after it has read the header. */
     static void readFirst(
             ChannelPipeline pipeline, ListenerSettings settings, ConnectionGate gate, Consumer<Origin> next) {
         ProxyHeader header = new ProxyHeader(settings, gate, next);
@@ -113,7 +113,10 @@ final class ProxyHeader extends HAProxyMessageDecoder {
         }
     }
 
-    /** Checks what can be told from the first byte: the decoder waits for a whole header, which another protocol never sends. */
+    /**
+     * Checks the peer address and the first byte. Otherwise the decoder would keep waiting for a header that a
+     * non-proxy never sends.
+     */
     private void look(ChannelHandlerContext context, byte first) {
         String key = "listeners." + settings.name();
         if (!(context.channel().remoteAddress() instanceof InetSocketAddress peer) || !isProxy(peer.getAddress())) {
@@ -140,7 +143,7 @@ final class ProxyHeader extends HAProxyMessageDecoder {
         MqttChannel.closeNow(context.channel());
     }
 
-    /** Gets the decoded header, and in its place whatever went wrong with it. */
+    /** Receives the decoded header or the decoding error. */
     private final class Result extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {

@@ -5,17 +5,22 @@ import io.covey.protocol.Publish;
 import io.covey.protocol.ReasonCode;
 import java.util.concurrent.TimeUnit;
 
-/** How fast one client publishes. What it may publish in a second it may send at once. Owned by the connection's loop. */
+/**
+ * Limits the publish rate of one client, and allows a burst of one second's quota. Confined to the connection's event
+ * loop.
+ */
 final class PublishRateLimiter {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
-    /** The longest pause; a client may have to send a packet within 1.5 times its Keep Alive. */
+    /** The longest pause. A pause must also be shorter than the client's Keep Alive timeout. */
     private static final long PAUSE_SECONDS_MAX = 60;
 
     private final ClientLimits limits;
     private final long pauseMaxNanos;
 
-    /** Each publish moves these times on by its share of a second. */
+    /**
+     * The limiter's virtual times for messages and bytes. Each publish advances them by its cost at the permitted rate.
+     */
     private long messagesPaidNanos;
 
     private long bytesPaidNanos;
@@ -29,7 +34,7 @@ final class PublishRateLimiter {
         bytesPaidNanos = nowNanos;
     }
 
-    /** Counts a PUBLISH. Returns how long the client has to wait before its next one; 0 where it may go on. */
+    /** Counts a PUBLISH and returns the pause in nanoseconds before the next one may be read, or 0. */
     long publish(Publish publish, long nowNanos) {
         long bytes = (long) publish.topic().length() + publish.payload().length;
         messagesPaidNanos = Math.max(messagesPaidNanos, nowNanos) + share(1, limits.messagesPerSecond());

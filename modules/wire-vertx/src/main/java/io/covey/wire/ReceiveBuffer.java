@@ -8,13 +8,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Received bytes of a connection that are not decoded yet. Owned by the connection's loop.
+ * Buffers the received bytes of a connection until they are decoded. Confined to the connection's event loop.
  *
- * <p>The decoder reads packets directly from the buffer that the socket was read into. Only an incomplete packet at the end is copied; the next bytes complete it.
- * So this buffer holds less than one packet of the largest size, and bytes that came while nobody asked for packets.
+ * <p>Packets are decoded directly from the socket's read buffer. Only an incomplete packet at the end is copied, to be
+ * completed by later reads. The buffer therefore holds less than one maximum-size packet, plus any bytes that arrived
+ * while decoding was paused.
  */
 final class ReceiveBuffer {
-    /** The smallest buffer for an incomplete packet. It grows with the bytes that come, not with the length that the client has announced. */
+    /**
+     * The initial buffer size for an incomplete packet. The buffer grows with the bytes received, not with the length
+     * that the client declared.
+     */
     private static final int HELD_BYTES_MIN = 64;
 
     private static final int HEADER_BYTES_MAX = 5;
@@ -30,9 +34,12 @@ final class ReceiveBuffer {
 
     private @Nullable ByteBuffer view;
 
-    /** Decodes packets of a client, or of a server. */
+    /** Decodes the packets sent by a client or by a server. */
     interface Decoder {
-        /** Decodes one packet and moves the position behind it; null, and the position stays, when the packet's end has not come. */
+        /**
+         * Decodes one packet and advances the position past it. If the packet is incomplete, returns null and leaves
+         * the position unchanged.
+         */
         @Nullable
         ControlPacket decode(ByteBuffer in);
     }
@@ -42,7 +49,7 @@ final class ReceiveBuffer {
         this.decoder = decoder;
     }
 
-    /** How many bytes of an incomplete packet this buffer holds. */
+    /** Returns the number of buffered bytes of an incomplete packet. */
     int heldBytes() {
         return held == null ? 0 : held.readableBytes();
     }
@@ -52,7 +59,10 @@ final class ReceiveBuffer {
         return heldBytes() + (view == null ? 0 : view.remaining());
     }
 
-    /** Returns the length of the next packet, or 0 if that is malformed. At least five {@link #bytes} must be there. */
+    /**
+     * Returns the length of the next packet, or 0 if its length field is malformed. Requires {@link #bytes} to be at
+     * least five.
+     */
     int nextPacketBytes() {
         int remainingLength = 0;
         for (int i = 1; i < HEADER_BYTES_MAX; i++) {
@@ -73,14 +83,13 @@ final class ReceiveBuffer {
         return undecoded.get(undecoded.position() + index - heldBytes());
     }
 
-    /** Adds bytes from the socket, and takes over their buffer. */
+    /** Adds bytes from the socket and takes ownership of their buffer. */
     void add(ByteBuf bytes) {
         ByteBuf waiting = arrived;
         if (waiting == null) {
             arrived(bytes);
         } else {
-            // Nobody has asked for packets since the last bytes came. Reading is off then, but the socket still
-            // delivers what it had read.
+            // Decoding is paused. Auto-read is off then, but the socket still delivers what it had already read.
             skipDecoded(waiting);
             waiting = waiting.discardReadBytes().writeBytes(bytes);
             bytes.release();
@@ -102,15 +111,15 @@ final class ReceiveBuffer {
         }
     }
 
-    /** Whether {@link #next} may find a packet without another {@link #add}. */
+    /** Returns whether {@link #next} may find a packet without another {@link #add}. */
     boolean hasArrived() {
         return arrived != null;
     }
 
     /**
-     * Decodes the next packet; null when its end has not come.
+     * Decodes the next packet, or returns null if it is incomplete.
      *
-     * @throws io.covey.protocol.ProtocolViolation when the bytes are no valid packet. Then this method must not be called again
+     * @throws io.covey.protocol.ProtocolViolation if the packet is malformed; do not call this method again after that
      */
     @Nullable
     ControlPacket next() {
@@ -146,7 +155,7 @@ final class ReceiveBuffer {
         }
     }
 
-    /** Moves the incomplete packet's next bytes behind its first ones, and decodes it if it is complete. */
+    /** Appends newly received bytes to the incomplete packet, and decodes the packet if it is now complete. */
     private @Nullable ControlPacket complete(ByteBuf packetBytes) {
         ByteBuffer undecoded = view;
         if (undecoded == null) {
@@ -169,7 +178,7 @@ final class ReceiveBuffer {
         return packet;
     }
 
-    /** How many bytes the packet still needs; 1 while its length has not come. */
+    /** Returns the number of bytes that the packet still lacks, or 1 if its length field is incomplete. */
     private static int missing(ByteBuf packet) {
         int start = packet.readerIndex();
         int readable = packet.readableBytes();
@@ -184,7 +193,10 @@ final class ReceiveBuffer {
         return 1;
     }
 
-    /** Copies the undecoded bytes to a smaller buffer, where they are few. To be called when nobody will ask for packets for a while. */
+    /**
+     * Moves the undecoded bytes to a smaller buffer if they fill less than a quarter of the current one. Call this when
+     * decoding pauses.
+     */
     void settle() {
         ByteBuf bytes = arrived;
         ByteBuffer undecoded = view;
@@ -199,7 +211,7 @@ final class ReceiveBuffer {
         return held != null || arrived != null;
     }
 
-    /** Drops all bytes. */
+    /** Discards all buffered bytes. */
     void release() {
         releaseArrived();
         if (held != null) {

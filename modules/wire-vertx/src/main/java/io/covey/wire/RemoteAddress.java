@@ -3,10 +3,10 @@ package io.covey.wire;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a remote broker listens.
+ * The address of a remote broker.
  *
- * @param host a name or an address, without brackets
- * @param tls null for a connection without TLS
+ * @param host a host name or IP address, without brackets
+ * @param tls null for a plaintext connection
  */
 public record RemoteAddress(String host, int port, @Nullable RemoteTls tls) {
     @Override

@@ -14,7 +14,7 @@ import java.util.Set;
 import javax.net.ssl.X509KeyManager;
 import javax.net.ssl.X509TrustManager;
 
-/** Connects this node to other brokers, as their client. From any thread. */
+/** Opens client connections from this node to remote brokers. Thread-safe. */
 public final class RemoteBrokers {
     private static final int CONNECT_MILLIS_MAX = 10_000;
     private static final Set<String> TLS_VERSIONS = Set.of("TLSv1.2", "TLSv1.3");
@@ -26,7 +26,7 @@ public final class RemoteBrokers {
     }
 
     /**
-     * Opens a network connection, whose events come on the loop of this shard.
+     * Opens a network connection whose events are delivered on the given shard's event loop.
      *
      * @param packetBytesMax a broker that sends a larger packet is disconnected
      */

@@ -20,10 +20,12 @@ import org.slf4j.LoggerFactory;
 final class RemoteChannel extends ChannelInboundHandlerAdapter implements RemoteOutput, TurnEnd {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteChannel.class);
 
-    /** A bridge is one connection for the messages of many clients, so more may wait for it than for a client. */
+    /** The water marks are higher than a client's, since one bridge connection carries the messages of many clients. */
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(1 << 18, 1 << 19);
 
-    /** A remote broker that does not read would otherwise keep the socket and its buffers for ever. */
+    /**
+     * The close timeout. Without it, a remote broker that does not read would hold the socket and its buffers forever.
+     */
     private static final long CLOSE_MICROS_MAX = 5_000_000;
 
     private final Channel channel;
@@ -153,7 +155,7 @@ final class RemoteChannel extends ChannelInboundHandlerAdapter implements Remote
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
-        // Netty may call this in the middle of a write, so the client hears of it at the end of the turn.
+        // Netty may call this in the middle of a write, so notify the bridge at the end of the iteration.
         if (!closed) {
             awaitTurnEnd();
         }

@@ -8,7 +8,7 @@ import java.net.UnknownHostException;
 import java.util.Locale;
 import javax.net.ssl.SSLException;
 
-/** Why a connection to a remote broker did not come about or broke, in words for the operator. */
+/** Describes for the operator why a connection to a remote broker failed or was lost. */
 final class RemoteFailure {
     private RemoteFailure() {}
 
@@ -31,7 +31,10 @@ final class RemoteFailure {
         return "no connection came about: " + failure;
     }
 
-    /** With TLS 1.3 the remote broker refuses a certificate after the handshake. */
+    /**
+     * Describes the loss of an established connection. With TLS 1.3, a rejected client certificate also shows up here,
+     * after the handshake.
+     */
     static String broken(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof SSLException) {

@@ -2,21 +2,21 @@ package io.covey.wire;
 
 import io.covey.protocol.ControlPacket;
 
-/** What a connection to a remote broker tells the client that has asked for it. All calls on the client's loop. */
+/** Receives the events of a connection to a remote broker. All methods are called on the connection's event loop. */
 public interface RemoteInput {
-    /** The network connection is there, and TLS where it was asked for. */
+    /** Reports that the connection is established, including the TLS handshake if TLS is configured. */
     void connected(RemoteOutput output);
 
-    /** A whole packet arrived. */
+    /** Delivers a received packet. */
     void packet(ControlPacket packet);
 
-    /** {@link RemoteOutput#isWritable} changed. */
+    /** Reports a change of {@link RemoteOutput#isWritable}. */
     void writable(boolean writable);
 
     /**
-     * The connection is gone, or never came about. Called exactly once, last.
+     * Reports that the connection was lost or could not be established. Called exactly once, as the last call.
      *
-     * @param why in words for the operator
+     * @param why the human-readable cause
      */
     void lost(String why);
 }

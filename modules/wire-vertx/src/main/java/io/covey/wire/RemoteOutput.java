@@ -3,7 +3,10 @@ package io.covey.wire;
 import io.covey.protocol.ControlPacket;
 import io.covey.protocol.Delivery;
 
-/** A connection to a remote broker. All calls on its loop. Packets of one turn are flushed together, at its end. */
+/**
+ * The sending side of a connection to a remote broker. Confined to its event loop. Packets are flushed together at the
+ * end of each loop iteration.
+ */
 public interface RemoteOutput {
     /** Sends a packet that is not a PUBLISH. */
     void send(ControlPacket packet);
@@ -11,10 +14,10 @@ public interface RemoteOutput {
     /** Sends a PUBLISH; the Packet Identifier is 0 at QoS 0. */
     void sendPublish(Delivery delivery, int packetId, boolean dup);
 
-    /** Goes on or stops reading from the remote broker. */
+    /** Resumes or pauses reading from the remote broker. */
     void reading(boolean on);
 
-    /** Whether less is buffered towards the remote broker than the high mark. */
+    /** Returns whether the write buffer is below its high-water mark. */
     boolean isWritable();
 
     /** Flushes and closes the connection. {@link RemoteInput#lost} follows. */

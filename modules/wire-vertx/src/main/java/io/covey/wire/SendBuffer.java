@@ -13,13 +13,14 @@ import io.netty.channel.Channel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the packets to one client, and collects their bytes until the flush. Holds no memory while there is nothing to send. Owned by the connection's loop.
+ * Encodes outgoing packets for one client and buffers the bytes until the next flush. Holds no memory while empty.
+ * Confined to the connection's event loop.
  */
 final class SendBuffer {
-    /** Up to this size it is cheaper to copy a payload behind its head than to give it to the socket by itself. */
+    /** Up to this size, copying a payload after its header is cheaper than writing it as a separate buffer. */
     static final int COPIED_PAYLOAD_BYTES_MAX = 2048;
 
-    /** With this many bytes a flush does not get cheaper by waiting for more. */
+    /** The flush threshold. Batching more bytes than this saves nothing. */
     static final int FLUSH_BYTES = 32 * 1024;
 
     private static final int BUFFER_BYTES_MIN = 256;
@@ -37,7 +38,7 @@ final class SendBuffer {
         this.loop = loop;
     }
 
-    /** Whether enough has been collected to flush it now. */
+    /** Returns whether the buffer has reached the flush threshold. */
     boolean isFull() {
         return unflushedBytes >= FLUSH_BYTES;
     }
@@ -108,7 +109,10 @@ final class SendBuffer {
         return PublishHead.encode(message, version, withPacketId, topicAlias, subscriptionIds);
     }
 
-    /** The rest of the message's life in seconds, rounded up. So a message that has not waited keeps its whole Message Expiry Interval [MQTT-3.3.2-6]. */
+    /**
+     * Returns the message's remaining lifetime in seconds. Rounds up, so that a message that was not delayed keeps its
+     * full Message Expiry Interval [MQTT-3.3.2-6].
+     */
     static int remainingSeconds(long expiresAtMillis, long nowMillis) {
         long left = expiresAtMillis - nowMillis;
         return left <= 0 ? 0 : (int) ((left + MILLIS_PER_SECOND - 1) / MILLIS_PER_SECOND);
@@ -117,7 +121,7 @@ final class SendBuffer {
     private ByteBuf room(int bytes) {
         ByteBuf buffer = open;
         if (buffer == null) {
-            // The last turn is the best guess for how much this turn will send.
+            // Size the buffer like the previous one, which is the best estimate.
             buffer = channel.alloc().directBuffer(Math.max(bytes, Math.max(lastBytes, BUFFER_BYTES_MIN)));
             open = buffer;
         }
@@ -133,12 +137,12 @@ final class SendBuffer {
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // failures come to MqttChannel.exceptionCaught
+    @SuppressWarnings("FutureReturnValueIgnored") // failures are reported to MqttChannel.exceptionCaught
     private void write(Object bytes) {
         channel.write(bytes, channel.voidPromise());
     }
 
-    /** Gives all bytes to the channel without flushing them. */
+    /** Writes all buffered bytes to the channel without flushing. */
     void write() {
         writeOpen();
         unflushedBytes = 0;
@@ -156,7 +160,7 @@ final class SendBuffer {
         return open != null;
     }
 
-    /** Drops all bytes. */
+    /** Discards all buffered bytes. */
     void release() {
         ByteBuf buffer = open;
         if (buffer != null) {

@@ -7,8 +7,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches the connections of one loop whose clients have not read all bytes within a turn. Closes a client that reads nothing for too long. Also closes clients
- * where too many bytes wait for all clients of the node together, those first that have waited longest. Persistent sessions lose nothing by that. Owned by the loop.
+ * Watches the connections of one event loop that still have unsent bytes after a flush. Disconnects a client that reads
+ * nothing within the send timeout. If the node's total of buffered output exceeds its limit, also disconnects the
+ * clients that have been slow the longest. Persistent sessions lose no messages. Confined to the event loop.
  */
 final class SlowConsumerMonitor {
     private static final long SWEEP_MILLIS = 100;
@@ -18,14 +19,14 @@ final class SlowConsumerMonitor {
     private List<Reader> waiting = new ArrayList<>();
     private boolean sweeping;
 
-    /** A connection as it was at the last look. */
+    /** The state of a watched connection at the last check. */
     private static final class Reader {
         private final MqttChannel channel;
-        /** Since when the client has read nothing. */
+        /** The time at which the client last made progress. */
         private long sinceNanos;
 
         private long pendingBytes;
-        /** The buffer that the socket sends now, and how many bytes of it are sent. */
+        /** The buffer that the socket is currently sending. The next field counts its sent bytes. */
         private @Nullable Object next;
 
         private long takenOfNext;
@@ -39,7 +40,7 @@ final class SlowConsumerMonitor {
             this.channel = channel;
         }
 
-        /** Looks again, and updates the gate's count of waiting bytes. */
+        /** Checks the client's progress and updates the gate's count of buffered bytes. */
         private void look(ConnectionGate gate, long nowNanos) {
             PayloadStream stream = channel.payloadStream();
             if (stream != null && stream.progress() != streamed) {
@@ -52,8 +53,8 @@ final class SlowConsumerMonitor {
             ChannelOutboundBuffer buffer = channel.channel().unsafe().outboundBuffer();
             Object nextNow = buffer == null ? null : buffer.current();
             long taken = buffer == null ? 0 : buffer.currentProgress();
-            // The number of waiting bytes alone does not show that a client reads: new packets may come faster. And a
-            // slow link takes minutes for one large packet.
+            // The buffered byte count alone does not show progress: new packets can arrive faster than the client
+            // reads, and one large packet can take minutes on a slow link.
             if (nextNow != next || taken != takenOfNext || pendingBytes < before) {
                 sinceNanos = nowNanos;
             }
@@ -75,7 +76,7 @@ final class SlowConsumerMonitor {
         this.gate = gate;
     }
 
-    /** Begins to watch a connection. */
+    /** Starts watching a connection. */
     void list(MqttChannel channel) {
         Reader reader = new Reader(channel);
         reader.look(gate, gate.nanos());
@@ -112,7 +113,7 @@ final class SlowConsumerMonitor {
     }
 
     private void close(long now) {
-        List<Reader> looked = waiting; // the longest listed first
+        List<Reader> looked = waiting; // in the order in which they became slow
         waiting = new ArrayList<>(looked.size());
         for (Reader reader : looked) {
             if (now - reader.sinceNanos >= gate.sendTimeoutNanos()) {

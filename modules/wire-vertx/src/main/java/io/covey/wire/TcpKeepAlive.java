@@ -13,11 +13,11 @@ import io.netty.channel.unix.IntegerUnixChannelOption;
 import jdk.net.ExtendedSocketOptions;
 
 /**
- * Has the operating system ask silent clients' machines whether they are still there. This finds clients without an MQTT Keep Alive that have vanished without
- * closing. A client that is merely silent stays connected, since its machine answers.
+ * Configures TCP keepalive, which detects dead clients that have no MQTT Keep Alive and never closed their connection.
+ * An idle client stays connected, since its operating system answers the probes.
  */
 final class TcpKeepAlive {
-    /** How long a connection is silent before the first question. */
+    /** The idle time before the first keepalive probe. */
     static final int IDLE_SECONDS = 600;
 
     private static final int INTERVAL_SECONDS = 60;
@@ -28,15 +28,15 @@ final class TcpKeepAlive {
     private static final ChannelOption<Integer> INTERVAL = NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL);
     private static final ChannelOption<Integer> COUNT = NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPCOUNT);
 
-    /** Linux' number for options of all sockets. */
+    /** The Linux constant for the socket option level. */
     private static final int SOL_SOCKET = 1;
 
-    /** Linux' number for options of TCP. */
+    /** The Linux constant for the TCP option level. */
     private static final int IPPROTO_TCP = 6;
 
     private TcpKeepAlive() {}
 
-    /** Turns the questions on for a new connection. Some platforms ignore these times and use their own. */
+    /** Enables TCP keepalive on a new connection. Some platforms ignore the intervals and use their own. */
     static void begin(Channel channel) {
         ChannelConfig config = channel.config();
         boolean epoll = channel instanceof EpollSocketChannel;
@@ -47,9 +47,10 @@ final class TcpKeepAlive {
     }
 
     /**
-     * Has a listening socket turn the questions on for the connections that come from now on, which saves four system calls for each.
+     * Enables TCP keepalive on a server socket, so that accepted sockets inherit it. This saves four system calls per
+     * connection.
      *
-     * @return false where only connections themselves have these times
+     * @return false if the transport requires setting the options on each connection
      */
     static boolean handOn(Channel listening) {
         if (!(listening instanceof EpollServerSocketChannel)) {
@@ -63,7 +64,8 @@ final class TcpKeepAlive {
     }
 
     /**
-     * Turns the questions off for a client with a long Keep Alive. Its machine may switch off the radio until the next packet is due, and cannot answer meanwhile.
+     * Disables TCP keepalive for a client with a long MQTT Keep Alive. Such a device may switch off its radio between
+     * packets and miss the probes.
      */
     static void leaveToClient(Channel channel, ControlPacket first) {
         if (first instanceof Connect connect && connect.keepAliveSeconds() * 3L / 2 > END_SECONDS) {

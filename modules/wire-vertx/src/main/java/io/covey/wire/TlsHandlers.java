@@ -30,22 +30,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the TLS handlers for the connections of one listener: with BoringSSL where it runs and knows the type of the listener's keys, else with Java's own TLS. Called
- * on all loops.
+ * Creates the TLS handlers for one listener's connections. Uses BoringSSL if it is available and supports the
+ * listener's key types, and otherwise the JDK's TLS. Thread-safe.
  */
 final class TlsHandlers {
     private static final Logger LOG = LoggerFactory.getLogger(TlsHandlers.class);
     private static final int HANDSHAKE_SECONDS_MAX = 10;
 
-    /** Whoever learns the key of session tickets can read the connections that begin with them. So a new context with a new key follows after this time. */
+    /**
+     * The lifetime of a TLS context. A leaked session ticket key exposes the sessions resumed with it, so the key is
+     * rotated with the context.
+     */
     private static final long CONTEXT_NANOS_MAX = TimeUnit.HOURS.toNanos(12);
 
-    /** What clients call MQTT in ALPN; the second name is Amazon's, which some clients always ask for. */
+    /** The ALPN names for MQTT. The second is used by AWS IoT, and some clients always request it. */
     private static final List<String> MQTT = List.of("mqtt", "x-amzn-mqtt-ca");
 
     private static final List<String> HTTP = List.of("http/1.1");
 
-    /** Types of keys that BoringSSL takes from no key manager. */
+    /** The key types that BoringSSL cannot load from a key manager. */
     private static final List<String> JAVA_KEY_TYPES = List.of("EdDSA", "RSASSA-PSS");
 
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -54,7 +57,9 @@ final class TlsHandlers {
     private final ListenerSettings.Type type;
     private volatile Current current;
 
-    /** The present context. It remembers the sessions of clients, which may come back without showing their certificate again. */
+    /**
+     * The active TLS context. It caches sessions, which clients can resume without presenting their certificate again.
+     */
     private record Current(SslContext context, SslProvider provider, int revision, long sinceNanos) {}
 
     TlsHandlers(TlsSettings settings, ListenerSettings listener) {
@@ -88,8 +93,8 @@ final class TlsHandlers {
                 .applicationProtocolConfig(applicationProtocols());
         X509ExtendedTrustManager authorities = settings.authorities();
         if (authorities == null) {
-            // Without this Netty reads all authorities that Java knows. After each change of the certificate it would
-            // do so on a loop.
+            // An empty trust store keeps Netty from loading the JVM's default CAs, which would block an event loop
+            // after each certificate reload.
             builder.trustManager(new X509Certificate[0]);
         } else {
             builder.trustManager(provider == SslProvider.JDK ? authorities : new AlertingTrustManager(authorities))
@@ -115,7 +120,9 @@ final class TlsHandlers {
         return random;
     }
 
-    /** A client may name no protocol, or only others: then none is agreed on, and it is served like a client without ALPN. */
+    /**
+     * Returns the ALPN configuration. A client that offers no matching protocol is served like a client without ALPN.
+     */
     private ApplicationProtocolConfig applicationProtocols() {
         return new ApplicationProtocolConfig(
                 ApplicationProtocolConfig.Protocol.ALPN,
@@ -139,7 +146,7 @@ final class TlsHandlers {
         return handler;
     }
 
-    /** The certificate that the client of a connection has shown, or null. */
+    /** Returns the certificate that the client presented, or null. */
     static @Nullable X509Certificate certificate(Channel channel) {
         X509Certificate[] chain = chain(channel);
         return chain == null ? null : chain[0];
@@ -159,7 +166,7 @@ final class TlsHandlers {
         }
     }
 
-    /** Hands the listener's key manager to Netty, which asks for each key once and keeps it for BoringSSL. */
+    /** Adapts the listener's key manager for Netty, which loads each key once and caches it for BoringSSL. */
     private static final class Keys extends SimpleKeyManagerFactory {
         private final X509KeyManager manager;
 

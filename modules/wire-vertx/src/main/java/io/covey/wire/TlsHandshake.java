@@ -7,7 +7,10 @@ import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 
-/** Waits until a client has done its TLS handshake, behind the handler that does it. Then the connection goes on; where the handshake fails, the log says why. */
+/**
+ * Waits for the TLS handler before it in the pipeline to complete the handshake. Then continues setting up the
+ * connection, or logs why the handshake failed.
+ */
 final class TlsHandshake extends ChannelInboundHandlerAdapter {
     private final ListenerSettings settings;
     private final ConnectionGate gate;
@@ -39,8 +42,9 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Has the system acknowledge the end of the client's handshake now, and not 40 ms later with the next bytes for it. In TLS 1.3 the server has nothing to say at this
-     * point, and many devices send their CONNECT only after that acknowledgement (Nagle's algorithm).
+     * Sends the TCP ACK for the client's last handshake message immediately, avoiding the 40 ms delayed ACK. A TLS 1.3
+     * server has nothing to send at this point, and many devices hold their CONNECT until that ACK arrives (Nagle's
+     * algorithm).
      */
     private static void acknowledgeAtOnce(Channel channel) {
         if (channel instanceof EpollSocketChannel) {
@@ -48,7 +52,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** The failure has come as an event already. */
+    /** Closes the connection without logging, since the handshake completion event has already reported the failure. */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         MqttChannel.closeNow(context.channel());

@@ -8,15 +8,15 @@ import javax.net.ssl.X509KeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a listener speaks TLS.
+ * The TLS settings of a listener.
  *
- * @param certificate what the listener shows its clients
- * @param authorities whose certificates the listener accepts from clients; null if it asks for none
+ * @param certificate the server certificate and key
+ * @param authorities the CAs trusted for client certificates; null if the listener requests none
  * @param clientCertificateRequired whether a client without a certificate is refused
- * @param revision another number than before when the listener's certificate is another one, or a client that was accepted may be refused now. The listener then
- *     looks anew which TLS library knows the type of its key, and forgets clients' TLS sessions
- * @param identity what clients are named by their certificates; null if they name themselves
- * @param javaTls whether the listener has to use Java's TLS instead of BoringSSL; read again with each revision
+ * @param revision changes when the server certificate or the trust settings change. The listener then selects the TLS
+ *     library again and discards cached TLS sessions
+ * @param identity how client identities are derived from certificates; null to use the values in CONNECT
+ * @param javaTls whether the listener must use the JDK's TLS instead of BoringSSL; read again for each revision
  */
 public record TlsSettings(
         X509KeyManager certificate,

@@ -1,10 +1,10 @@
 package io.covey.wire;
 
-/** A connection that has something to send when the event loop's turn ends. */
+/** A connection with output to flush at the end of the event loop iteration. */
 interface TurnEnd {
-    /** Flushes all that was sent in this turn. */
+    /** Flushes everything that was sent in this iteration. */
     void endTurn();
 
-    /** Ends the connection, because {@link #endTurn} has thrown this. */
+    /** Closes the connection after {@link #endTurn} has thrown an exception. */
     void failed(Throwable cause);
 }

@@ -1,17 +1,17 @@
 package io.covey.wire;
 
 /**
- * Decides how long a busy loop rests between two turns, so that more events gather for the next turn. They then share batches, flushes and wake-ups of other
- * threads. Network cards do the same and call it interrupt moderation. Owned by the loop's thread.
+ * Decides how long a busy event loop pauses between iterations, so that more events accumulate and share batches,
+ * flushes and thread wake-ups. This is like interrupt moderation in network cards. Confined to the event loop.
  *
- * <p>A loop rests only while many different connections have work, {@link #CONNECTIONS_MIN} at least. So a few clients that wait for each answer are served at
- * once. A loop whose turn takes the whole interval never rests.
+ * <p>The loop pauses only while at least {@link #CONNECTIONS_MIN} connections are active, so a few request-response
+ * clients see no added latency. A loop whose iteration fills the whole interval never pauses.
  */
 final class TurnPacing {
-    /** The length of a slice of time. Each slice counts the connections that have work in it. */
+    /** The length of the time slices in which active connections are counted. */
     static final long SLICE_NANOS = 8_000_000;
 
-    /** With fewer connections at work in a slice, the loop does not rest in the next one. */
+    /** If fewer connections were active in a slice, the loop does not pause in the next slice. */
     static final int CONNECTIONS_MIN = 24;
 
     private final long intervalNanos;
@@ -22,8 +22,8 @@ final class TurnPacing {
     private long lastTurnEndedNanos;
 
     /**
-     * @param intervalNanos the loop rests until this long after the end of the turn before; 0 for no rest
-     * @param nowNanos a monotonic clock's reading
+     * @param intervalNanos the minimum time between the ends of two iterations; 0 disables pausing
+     * @param nowNanos the current monotonic time
      */
     TurnPacing(long intervalNanos, long nowNanos) {
         this.intervalNanos = intervalNanos;
@@ -32,9 +32,9 @@ final class TurnPacing {
     }
 
     /**
-     * A connection has work in this turn.
+     * Counts a connection as active in the current slice, and returns the slice number.
      *
-     * @param countedIn what this method returned for the connection the last time, 0 at first
+     * @param countedIn the value previously returned for this connection, initially 0
      */
     int count(int countedIn) {
         if (countedIn != slice) {
@@ -43,15 +43,15 @@ final class TurnPacing {
         return slice;
     }
 
-    /** Whether many connections had work lately. */
+    /** Returns whether many connections were active in the previous slice. */
     boolean isCrowded() {
         return crowded;
     }
 
-    /** How long the loop should rest at the end of a turn, in nanoseconds; 0 for no rest. */
+    /** Returns how long the loop should pause after this iteration, in nanoseconds, or 0. */
     long pauseNanos(long nowNanos) {
         if (nowNanos - sliceEndsNanos >= 0) {
-            // After a longer silence the count is of an old slice, and says nothing about now.
+            // After an idle period the count belongs to an old slice and is ignored.
             crowded = connections >= CONNECTIONS_MIN && nowNanos - sliceEndsNanos < SLICE_NANOS;
             connections = 0;
             slice = slice == Integer.MAX_VALUE ? 1 : slice + 1;
@@ -65,7 +65,7 @@ final class TurnPacing {
         return due - nowNanos;
     }
 
-    /** The rest is over. */
+    /** Records the end of a pause. */
     void resumed(long nowNanos) {
         lastTurnEndedNanos = nowNanos;
     }

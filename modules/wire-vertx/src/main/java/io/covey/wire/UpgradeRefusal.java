@@ -3,12 +3,12 @@ package io.covey.wire;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
 /**
- * Why a WebSocket listener refuses a client's HTTP request, in words for the client and for the operator.
+ * Explains a rejected WebSocket upgrade to the client and the operator.
  *
- * @param reason of a closed set: the label of a metric
- * @param why what the client has done
- * @param remedy what the client should do; the HTTP response says so
- * @param key the setting that would let the client in, or empty
+ * @param reason the metric label; has low cardinality
+ * @param why the human-readable cause
+ * @param remedy what the client should do; sent as the HTTP response body
+ * @param key the configuration key that would allow the request, or the empty string
  */
 record UpgradeRefusal(HttpResponseStatus status, String reason, String why, String remedy, String key) {
     private static final int SHOWN_MAX = 64;

@@ -18,15 +18,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A shard's event loop over one of Vert.x. In each turn it reads all ready sockets, then runs the submitted tasks, then the tasks for the end of the turn. Last it
- * flushes each connection that has something to send.
+ * A shard's event loop, backed by a Vert.x event loop. Each iteration (turn) reads all ready sockets, runs the
+ * submitted tasks, runs the end-of-turn tasks, and finally flushes the connections that have output.
  *
- * <p>Delays below a millisecond are rounded up to one by the NIO transport.
+ * <p>The NIO transport rounds delays below one millisecond up to one millisecond.
  */
 final class VertxEventLoop implements EventLoop {
     private static final Logger LOG = LoggerFactory.getLogger(VertxEventLoop.class);
 
-    /** A task at the end of a turn can add more such tasks. After this many rounds the loop reads the sockets again first. */
+    /**
+     * End-of-turn tasks can add more such tasks. After this many rounds, the loop polls its sockets before running the
+     * rest.
+     */
     private static final int ROUNDS_MAX = 4;
 
     private static final int SCRATCH_BYTES = 512;
@@ -46,12 +49,13 @@ final class VertxEventLoop implements EventLoop {
     private final Runnable turnEnd = this::endTurn;
     private boolean turnEndAwaited;
 
-    /** The loop's thread while it rests between two turns. */
+    /** The loop's thread while it is parked between iterations; otherwise null. */
     private volatile @Nullable Thread resting;
 
     /**
-     * Whether another thread wants the rest to end. That thread sets this field and then reads {@link #resting}; the loop sets {@link #resting} and then reads
-     * this field. So at least one of them sees the other, and the loop does not miss the wish.
+     * Whether another thread has requested a wake-up. That thread writes this field and then reads {@link #resting};
+     * the loop writes {@link #resting} and then reads this field. At least one of them sees the other's write, so no
+     * wake-up is lost.
      */
     private volatile boolean restEnds;
 
@@ -104,7 +108,10 @@ final class VertxEventLoop implements EventLoop {
         awaitTurnEnd();
     }
 
-    /** Calls {@link TurnEnd#endTurn} after everything else of this turn. The channel must ask only once in a turn. */
+    /**
+     * Schedules {@link TurnEnd#endTurn} as the last step of this iteration. Call this at most once per channel and
+     * iteration.
+     */
     void flushAtEndOfTurn(TurnEnd channel) {
         assert eventLoop.inEventLoop();
         unflushed.add(channel);
@@ -128,8 +135,8 @@ final class VertxEventLoop implements EventLoop {
         forgetSharedPayload();
         turnEndAwaited = !(ending.isEmpty() && unflushed.isEmpty());
         if (turnEndAwaited) {
-            // The rest comes at the end of the next turn, since Netty would not end this one before all is done, nor
-            // read the sockets between tasks.
+            // Defer the rest to the next iteration. Netty would otherwise keep running end-of-iteration tasks without
+            // polling the sockets.
             eventLoop.execute(() -> eventLoop.executeAfterEventLoopIteration(turnEnd));
             return;
         }
@@ -155,9 +162,9 @@ final class VertxEventLoop implements EventLoop {
     }
 
     /**
-     * Counts a connection that has work in this turn.
+     * Counts a connection as active for {@link TurnPacing}.
      *
-     * @param countedIn what this method returned for the connection the last time, 0 at first
+     * @param countedIn the value previously returned for this connection, initially 0
      */
     int count(int countedIn) {
         awaitTurnEnd();
@@ -171,7 +178,7 @@ final class VertxEventLoop implements EventLoop {
             try {
                 tasks.get(i).run();
             } catch (RuntimeException | AssertionError defect) {
-                // One defect must not stop the work of all others. Netty does the same with submitted tasks.
+                // One failing task must not prevent the others from running. Netty treats submitted tasks the same way.
                 LOG.error("a task at the end of a turn failed; shard={}", shard, defect);
             }
         }
@@ -194,7 +201,7 @@ final class VertxEventLoop implements EventLoop {
         unflushedSpare = channels;
     }
 
-    /** An empty writer, in which the caller may encode one packet. */
+    /** Returns a reusable, empty writer for encoding one packet. */
     ByteWriter scratch() {
         if (scratch.array().length > SCRATCH_KEPT_BYTES_MAX) {
             scratch = new ByteWriter(SCRATCH_BYTES);
@@ -203,8 +210,8 @@ final class VertxEventLoop implements EventLoop {
     }
 
     /**
-     * Copies a payload to direct memory, from where the socket can send it. All receivers of a message in this turn share one copy. The caller must release the
-     * result.
+     * Copies a payload to direct memory for sending. All receivers of a message in this iteration share one copy. The
+     * caller must release the result.
      */
     ByteBuf shared(byte[] payload, ByteBufAllocator allocator) {
         ByteBuf bytes = sharedBytes;
@@ -234,7 +241,9 @@ final class VertxEventLoop implements EventLoop {
         return () -> scheduled.cancel(false);
     }
 
-    /** Logs defects; Netty would put them into a future that nobody reads. */
+    /**
+     * Runs a scheduled task and logs its exceptions, which Netty would otherwise store in a future that is never read.
+     */
     private void runTimed(Runnable task) {
         try {
             task.run();

@@ -30,9 +30,9 @@ public final class VertxEventLoops {
     /**
      * Deploys the verticles.
      *
-     * @param shards how many loops; fails when the Vert.x instance has fewer event loops
-     * @param turnIntervalMicros how long a loop with many busy connections rests between two turns ({@link TurnPacing}); 0 for no rest
-     * @param clusterMillis the node's cluster time; from any thread
+     * @param shards the number of event loops; the future fails if Vert.x has fewer
+     * @param turnIntervalMicros the pacing interval of a busy loop ({@link TurnPacing}); 0 disables pacing
+     * @param clusterMillis returns the cluster time; must be thread-safe
      */
     public static Future<VertxEventLoops> deploy(
             Vertx vertx, int shards, int turnIntervalMicros, LongSupplier clusterMillis) {
@@ -44,7 +44,7 @@ public final class VertxEventLoops {
             return Future.failedFuture(
                     new IllegalArgumentException(shards + " shards do not fit the " + available + " event loops"));
         }
-        // The first buffer of a process takes Netty some 100 ms, which no event loop should spend.
+        // The first allocation in a process takes Netty about 100 ms, so do it here and not on an event loop.
         ByteBufAllocator.DEFAULT.directBuffer().release();
         Promise<VertxEventLoops> done = Promise.promise();
         BiFunction<Integer, Context, VertxEventLoop> made =
@@ -53,7 +53,10 @@ public final class VertxEventLoops {
         return done.future();
     }
 
-    /** Deploys verticles until each has another loop. Vert.x gives out its loops in turn, so a verticle may get a loop that another one has. */
+    /**
+     * Deploys verticles until each shard has a distinct event loop. Vert.x assigns loops round-robin, so a verticle can
+     * get one that is already taken.
+     */
     private static void deployNext(
             Vertx vertx,
             int shards,
@@ -90,17 +93,17 @@ public final class VertxEventLoops {
         return found.stream().anyMatch(other -> other.eventLoop() == loop);
     }
 
-    /** The loops in the order of their shards. */
+    /** Returns the event loops in shard order. */
     public List<EventLoop> loops() {
         return List.copyOf(loops);
     }
 
-    /** The Vert.x context of a shard's loop, for code that calls Vert.x from there. */
+    /** Returns the Vert.x context of a shard's event loop. */
     public Context context(int shard) {
         return loops.get(shard).context();
     }
 
-    /** Counts of the packets and bytes of a shard's connections. From any thread. */
+    /** Returns the packet and byte counters of a shard's connections. Thread-safe. */
     public LoopTraffic traffic(int shard) {
         return loops.get(shard).traffic();
     }
@@ -113,7 +116,7 @@ public final class VertxEventLoops {
         return loops;
     }
 
-    /** Has the Vert.x context of a shard. */
+    /** An empty verticle that provides the Vert.x context of a shard. */
     private static final class ShardVerticle extends AbstractVerticle {
         Context context() {
             return context;

@@ -11,8 +11,8 @@ import io.netty.handler.codec.http.websocketx.WebSocketServerProtocolHandler.Han
 import io.netty.util.ReferenceCountUtil;
 
 /**
- * Turns WebSocket frames into bytes and bytes into frames, without copying. Packets need not be aligned with frames [MQTT-6.0.0-2]. Adds {@link MqttChannel}
- * behind itself when the upgrade is done.
+ * Converts between WebSocket frames and bytes, without copying. Packets need not be aligned with frames [MQTT-6.0.0-2].
+ * Adds {@link MqttChannel} to the pipeline when the upgrade completes.
  */
 final class WebSocketBytes extends ChannelDuplexHandler {
     private final MqttChannel mqtt;
@@ -30,7 +30,7 @@ final class WebSocketBytes extends ChannelDuplexHandler {
         }
     }
 
-    /** Takes errors of the WebSocket codec. They may come before {@link MqttChannel} is in the pipeline. */
+    /** Handles errors of the WebSocket codec, which can occur before {@link MqttChannel} is in the pipeline. */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         mqtt.exceptionCaught(context, cause);

@@ -4,7 +4,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 
-/** Tells {@link MqttChannel} of the bytes that Netty keeps until a WebSocket frame is whole. Stands before Netty's codec. */
+/**
+ * Reports to {@link MqttChannel} the bytes that Netty buffers for an incomplete WebSocket frame. Precedes Netty's codec
+ * in the pipeline.
+ */
 final class WebSocketParts extends ChannelInboundHandlerAdapter {
     private final MqttChannel mqtt;
 

@@ -6,8 +6,8 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
 
 /**
- * Drops WebSocket pings while their client does not read. Netty would answer each of them, and the answers would pile up. A server may answer only the newest
- * ping (RFC 6455, 5.5.3).
+ * Drops WebSocket pings while the channel is not writable. Netty would answer each ping, and the pongs would pile up. A
+ * server may answer only the latest ping (RFC 6455, 5.5.3).
  */
 @ChannelHandler.Sharable
 final class WebSocketPings extends ChannelInboundHandlerAdapter {

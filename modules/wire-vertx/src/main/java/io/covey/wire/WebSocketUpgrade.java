@@ -23,11 +23,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the HTTP request of a WebSocket connection. An upgrade to MQTT at one of the listener's paths goes on to Netty. Any other request gets an HTTP status and
- * a remedy in words, and the connection is closed. It is also closed where no request comes in time.
+ * Validates the HTTP request of a WebSocket connection. An MQTT upgrade on one of the listener's paths is passed to
+ * Netty. Any other request gets an HTTP error with an explanation, and the connection is closed. The connection is also
+ * closed if no request arrives in time.
  */
 final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
-    /** The only path that Netty's upgrade accepts, as vertx-mqtt has set it up. It accepts no query either. */
+    /**
+     * The only path that Netty's upgrade handler accepts, as configured by vertx-mqtt. It also rejects a query string.
+     */
     private static final String CODEC_PATH = "/mqtt";
 
     private static final long PATIENCE_MILLIS = 10_000;
@@ -39,7 +42,7 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
     private final MqttChannel mqtt;
     private @Nullable ScheduledFuture<?> timeout;
 
-    /** @param mqtt gets the connection after the upgrade */
+    /** @param mqtt handles the connection after the upgrade */
     WebSocketUpgrade(ListenerSettings settings, ConnectionGate gate, MqttChannel mqtt) {
         this.settings = settings;
         this.gate = gate;
@@ -113,7 +116,7 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
         return offersMqtt(request) ? null : UpgradeRefusal.subProtocol();
     }
 
-    /** Whether the listener has this path. Some clients add a slash to the path that they were given. */
+    /** Returns whether the listener serves this path. Ignores a trailing slash, which some clients append. */
     private boolean isServed(String path) {
         return settings.webSocketPaths().contains(path)
                 || path.endsWith("/") && settings.webSocketPaths().contains(path.substring(0, path.length() - 1));
@@ -124,7 +127,7 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
                 || settings.allowedOrigins().stream().anyMatch(origin::equalsIgnoreCase);
     }
 
-    /** Whether the client offers "mqtt" [MQTT-6.0.0-3]; clients of MQTT 3.1 offer "mqttv3.1". */
+    /** Returns whether the client offers the subprotocol "mqtt" [MQTT-6.0.0-3], or "mqttv3.1" for MQTT 3.1. */
     private static boolean offersMqtt(FullHttpRequest request) {
         for (String header : request.headers().getAll(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL)) {
             for (String offered : header.split(",")) {
