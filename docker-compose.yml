@@ -1,18 +1,19 @@
-# Three brokers as a cluster, HAProxy in front of them, Prometheus and Grafana: to see a cluster, and to break it. README.md shows how.
+# A demo cluster: three brokers behind HAProxy, with Prometheus and Grafana. See docs/docker.md.
 #
-#   docker-compose up -d                          everything
-#   COMPOSE_PROFILES= docker-compose up -d        the brokers alone: needs no image but the one that scripts/image builds
+#   docker-compose up -d                          all services
+#   COMPOSE_PROFILES= docker-compose up -d        only the brokers; needs only the image that scripts/image builds
 #
-# Everything is published on 127.0.0.1 only, and clients need no credentials there. To open it to your network, for users only:
+# Ports are published on 127.0.0.1 only, and clients need no credentials. To allow authenticated clients from your
+# network:
 #
 #   COVEY_PUBLISH=0.0.0.0 COVEY_ANONYMOUS=false COVEY_USERS=/run/covey/passwords docker-compose up -d
-#   docker-compose exec broker1 cat /run/covey/password        of the user `covey`, who may also ask the management ports
+#   docker-compose exec broker1 cat /run/covey/password        the password of `covey`, also valid on the management ports
 #
-# Works with docker compose 2 and with docker-compose 1.29. The default of COMPOSE_PROFILES is in the file .env.
+# Works with docker compose 2 and docker-compose 1.29. The file .env sets the default of COMPOSE_PROFILES.
 
 x-broker: &broker
   image: ${COVEY_IMAGE:-covey:latest}
-  # What a broker may not do costs nothing to forbid: it writes to its volume and to /tmp only.
+  # Least privilege: a broker writes only to its volume and to /tmp.
   read_only: true
   tmpfs:
     - /tmp
@@ -25,7 +26,7 @@ x-broker: &broker
   depends_on:
     secrets:
       condition: service_completed_successfully
-  # SIGTERM lets clients go and hands the sessions over; that takes up to half a minute.
+  # On SIGTERM the node disconnects clients and hands over its sessions, which takes up to 30 s.
   stop_grace_period: 40s
 
 x-environment: &environment
@@ -39,7 +40,7 @@ x-environment: &environment
   COVEY_CLUSTER__MEMBERS: broker1.cluster:5701,broker2.cluster:5701,broker3.cluster:5701
 
 services:
-  # Makes what the brokers share, once: a secret that only they know, and a user with a password.
+  # Generates the cluster secret and a user with a password, on the first start only.
   secrets:
     image: ${COVEY_IMAGE:-covey:latest}
     read_only: true
@@ -111,7 +112,7 @@ services:
       - data3:/data
       - secrets:/run/covey:ro
 
-  # One address for clients; only brokers that are ready get any.
+  # The load balancer. It sends clients only to brokers that are ready.
   haproxy:
     image: ${COVEY_HAPROXY_IMAGE:-haproxy:2.8}
     profiles: [proxy]
@@ -136,7 +137,7 @@ services:
       - ./deploy/prometheus:/etc/prometheus:ro
     restart: unless-stopped
 
-  # Whoever reaches it may look at the dashboard; only the user admin may change it (password: admin, until it is changed).
+  # Anonymous users can view the dashboard. Only admin can edit it (initial password: admin).
   grafana:
     image: ${COVEY_GRAFANA_IMAGE:-grafana/grafana:11.6.0}
     profiles: [monitoring]
@@ -157,7 +158,7 @@ services:
 
 networks:
   clients:
-  # The brokers' own network; nothing else is on it, and `docker network disconnect` shows what a cut does.
+  # The private cluster network. Use `docker network disconnect` on it to simulate a network partition.
   cluster:
     internal: true
 

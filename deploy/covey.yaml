@@ -1,43 +1,46 @@
-# The configuration of a Covey node. As it is, programs on this machine may publish and subscribe, and no other machine can connect.
+# The configuration of a Covey node. By default, local clients can publish and subscribe, and remote clients cannot
+# connect.
 #
-# covey check                 says what is in force, and where each value comes from
-# systemctl restart covey     puts changes in force; covey reload or systemctl reload covey does for users, access rules and log.level
+#   covey check                 prints the effective configuration and the source of each value
+#   systemctl restart covey     applies all changes
+#   systemctl reload covey      applies changes to users, ACL rules and log.level without a restart
 #
-# docs/configuration.md has every key. Relative paths begin in the directory where the node runs, as a service in /var/lib/covey.
+# docs/configuration.md lists all keys. Relative paths are resolved against the working directory, which is
+# /var/lib/covey for the service.
 
 listeners:
   tcp:
-    host: localhost               # 0.0.0.0: every address of this machine, for users with a password (below)
+    host: localhost               # 0.0.0.0 listens on all interfaces; set up authentication first (below)
     port: 1883
-#  secure:                        # with TLS; the node's user has to be able to read both files
+#  secure:                        # TLS; the node's user must be able to read both files
 #    type: tls
 #    host: 0.0.0.0
 #    port: 8883
 #    certificate-file: /etc/covey/covey.crt
 #    key-file: /etc/covey/covey.key
 
-# Who may connect: those whom `covey passwd /etc/covey/passwords NAME` has written down.
+# Authentication (docs/authentication.md). Add users with `covey passwd /etc/covey/passwords NAME`.
 #auth:
 #  password-file: /etc/covey/passwords
 
-# Who may publish and read what; docs/access-rules.md. Mosquitto's acl_file works as it is.
+# Authorization (docs/authorization.md). A Mosquitto acl_file works unchanged.
 #access:
 #  file: /etc/covey/acl
 
-# Metrics, health and sessions are on port 8080, for this machine only. To let in Prometheus, and the dashboard
-# users that `covey passwd /etc/covey/operators NAME` has created:
+# Metrics, health checks and the dashboard are on localhost:8080. To allow remote access for Prometheus and for
+# users created with `covey passwd /etc/covey/operators NAME`:
 #management:
 #  host: 0.0.0.0
 #  users-file: /etc/covey/operators
 #  trust-local: false             # otherwise a reverse proxy on this machine bypasses authentication
 
-# One of several nodes; docs/membership.md. All name the same members and the same secret, and each its own address.
+# Clustering (docs/clustering.md). Use the same members and secret on all nodes, and each node's own host.
 #cluster:
 #  enabled: true
 #  host: 192.0.2.1
 #  members: 192.0.2.1:5701, 192.0.2.2:5701, 192.0.2.3:5701
-#  secret: SECRET                 # `openssl rand -hex 32` makes a good one
+#  secret: SECRET                 # generate one with `openssl rand -hex 32`
 
-# What an acknowledgement promises when the machine loses power; docs/guarantees.md.
+# Use fsync if acknowledged messages must survive a power failure (docs/guarantees.md).
 #storage:
 #  durability: fsync

@@ -1,23 +1,23 @@
-# The container image of a Covey node, from the directory that scripts/image puts together. No RUN: nothing of the base is executed, so the image
-# is built for any platform on any machine, by any builder.
+# The container image of a Covey node, built from the directory that scripts/image assembles. It has no RUN instruction,
+# so any builder can build it for any platform without emulation.
 ARG BASE_IMAGE=eclipse-temurin:25-jre
 FROM ${BASE_IMAGE}
 
 LABEL org.opencontainers.image.title="Covey" \
       org.opencontainers.image.description="A clustered MQTT broker whose sessions survive the loss of any node."
 
-# An empty directory that belongs to the node's user: a new volume takes this owner.
+# An empty directory owned by the node's user. A new volume inherits this owner.
 COPY --chown=10001:10001 data /data
 COPY etc /etc/covey
 COPY lib /opt/covey/lib
 COPY bin /opt/covey/bin
 
 ENV PATH=/opt/covey/bin:$PATH
-# A number, so that Kubernetes can see that it is not root.
+# A numeric user id lets Kubernetes verify runAsNonRoot.
 USER 10001:10001
 WORKDIR /data
 VOLUME /data
-# MQTT, management, and in a cluster Hazelcast and the event bus.
+# MQTT, the management port, and the two cluster ports (Hazelcast and the event bus).
 EXPOSE 1883 8080 5701 5702
 STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=15s --timeout=5s --start-period=60s --retries=3 \

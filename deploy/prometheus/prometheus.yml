@@ -1,4 +1,4 @@
-# Prometheus for a Covey cluster: scrapes each node's management port and evaluates the rules beside this file.
+# Scrapes the management port of each Covey node and evaluates the alert rules in rules/.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s
@@ -8,9 +8,9 @@ rule_files:
 
 scrape_configs:
   - job_name: covey
-    # /metrics is answered from memory; a node that takes longer than this has trouble.
+    # /metrics is served from memory, so a slower response indicates an unhealthy node.
     scrape_timeout: 5s
-    # The nodes of docker-compose.yml. A file of targets, DNS or Kubernetes may stand here just as well; the rules ask for job="covey" only.
+    # The nodes of docker-compose.yml. Any service discovery works instead: the rules only require job="covey".
     static_configs:
       - targets:
           - broker1:8080

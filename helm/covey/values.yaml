@@ -1,90 +1,94 @@
-# Values of the chart covey. Every value is described by the comment above it; README.md has them as a table.
+# Default values of the covey chart. The table in README.md is generated from these comments.
 
-# How many nodes. 1 is a node without a cluster; 2 do not survive the loss of one; 3 and more do.
+# The number of nodes. 1 runs a standalone node. High availability needs at least 3; 2 cannot survive a node failure.
 replicaCount: 3
 
-# The node's configuration file as a free map: every key of docs/configuration.md, except those that the chart sets itself
-# (node.name; ports and certificates of the listeners tcp, websocket, tls and secure-websocket; management.host and port; cluster.enabled, host,
-# port, event-bus-port, members, dns, secret and drain-on-stop; storage.directory; auth.allow-anonymous and auth.password-file). Example:
-# {mqtt: {max-packet-size: 262144}}
+# The node's configuration file. Accepts every key in docs/configuration.md except those that the chart manages
+# (node.name; ports and certificates of the listeners tcp, websocket, tls and secure-websocket; management.host and
+# port; cluster.enabled, host, port, event-bus-port, members, dns, secret and drain-on-stop; storage.directory;
+# auth.allow-anonymous and auth.password-file). Example: {mqtt: {max-packet-size: 262144}}
 config: {}
 
 image:
-  # Where the image is.
+  # The image repository.
   repository: covey
-  # Empty: the chart's appVersion.
+  # The image tag. Defaults to the chart's appVersion.
   tag: ""
-  # sha256:...; stronger than the tag.
+  # The image digest (sha256:...). Overrides the tag.
   digest: ""
   # Always, IfNotPresent or Never.
   pullPolicy: IfNotPresent
-  # Names of secrets: [{name: ...}].
+  # Image pull secrets: [{name: ...}].
   pullSecrets: []
 
-# Replaces the chart's name in the names of objects.
+# Overrides the chart name in object names.
 nameOverride: ""
-# Replaces the whole name of objects.
+# Overrides the full object name.
 fullnameOverride: ""
-# Labels of all objects.
+# Labels added to all objects.
 commonLabels: {}
 
 auth:
   # Whether clients may connect without credentials.
   anonymous: false
-  # The user that the chart makes.
+  # The MQTT user that the chart creates.
   username: covey
-  # Its password, at most 72 bytes. Empty: generated at the first installation and kept; NOTES tell how to read it.
+  # That user's password, at most 72 bytes. If empty, it is generated on install and kept across upgrades; the release
+  # notes show how to read it.
   password: ""
-  # More users, name: bcrypt hash ($2a$, $2b$ or $2y$, as `covey passwd` and `htpasswd -B` write it).
+  # Additional users, as name: bcrypt hash ($2a$, $2b$ or $2y$, as written by `covey passwd` or `htpasswd -B`).
   users: {}
-  # A secret of yours with a password file under the key `passwords`, instead of all this. Running nodes take its changes within
-  # a minute or two. Needed where manifests are rendered without access to the cluster, as by Argo CD.
+  # An existing Secret with a password file under the key `passwords`, used instead of the users above. Running nodes
+  # reload it within a minute or two. Required when rendering without cluster access, as in Argo CD.
   existingSecret: ""
 
 tls:
-  # A secret with tls.crt and tls.key, as cert-manager writes them: opens a port for MQTT over TLS, and with websocket.enabled one for
-  # WebSocket over TLS. New connections get a renewed certificate within a minute or two. Empty: no TLS.
+  # A Secret with tls.crt and tls.key, as written by cert-manager. Enables MQTT over TLS and, with websocket.enabled,
+  # secure WebSocket. A renewed certificate is reloaded within a minute or two. Empty disables TLS.
   existingSecret: ""
-  # Whether the ports without TLS are closed.
+  # Whether to close the plaintext ports.
   only: false
-  # Whether clients need a certificate, too: none, optional or required.
+  # Client certificates (mutual TLS): none, optional or required.
   clientCertificates: none
-  # A secret whose ca.crt has the authorities of clients' certificates; empty: ca.crt of existingSecret.
+  # A Secret whose ca.crt has the CAs for client certificates. Defaults to the ca.crt of existingSecret.
   clientCaSecret: ""
 
 clusterSecret:
-  # Whether nodes join only if they know a secret.
+  # Whether nodes authenticate each other with a shared secret.
   enabled: true
-  # A secret of yours that has it under the key `secret`; empty: generated and kept over upgrades.
+  # An existing Secret with the shared secret under the key `secret`. If empty, one is generated and kept across
+  # upgrades.
   existingSecret: ""
-  # To change the secret: the secret object that has the one before under the key `secret`. Nodes accept that, too, until this is empty again.
+  # For secret rotation: the Secret with the previous value under the key `secret`. Nodes accept both values while this
+  # is set.
   formerSecret: ""
-  # true or false: whether nodes without it are refused. Empty: yes, but when running nodes get it one after the other, only from the next
-  # upgrade on.
+  # Whether nodes without the secret are refused: true or false. Empty means true, except during the upgrade that first
+  # gives the secret to running nodes.
   required: ""
 
 clusterTls:
-  # A secret with tls.crt, tls.key and ca.crt, as cert-manager writes them: the event bus between nodes speaks TLS. Its authority should be the
-  # cluster's own. Nodes read it at their start. Hazelcast's traffic has no TLS: see docs/membership.md.
+  # A Secret with tls.crt, tls.key and ca.crt, as written by cert-manager. Enables TLS on the event bus between nodes;
+  # use a CA dedicated to this cluster. Read only at startup. Hazelcast traffic is not encrypted: see
+  # docs/clustering.md.
   existingSecret: ""
 
 management:
-  # A secret with a password file under the key `users`: who may use the dashboard and the management API. Health and metrics need no credentials.
-  # With this or tokensSecret, config.management.trust-local defaults to false.
+  # A Secret with a password file under the key `users`, for the dashboard and the REST API. Health and metrics need no
+  # credentials. If this or tokensSecret is set, config.management.trust-local defaults to false.
   usersSecret: ""
-  # Which of these users may also end sessions and drain nodes.
+  # The users with the operate role, who can make changes such as deleting sessions and draining nodes.
   operators: []
-  # A secret with tokens under the key `tokens`, each in a line as `read TOKEN` or `operate TOKEN`.
+  # A Secret with API tokens under the key `tokens`, one per line as `read TOKEN` or `operate TOKEN`.
   tokensSecret: ""
 
 websocket:
-  # Whether a listener for MQTT over WebSocket (path /mqtt) opens beside the one for TCP.
+  # Whether to enable a listener for MQTT over WebSocket (path /mqtt).
   enabled: false
 
 service:
-  # ClusterIP, NodePort or LoadBalancer: the service that clients connect to.
+  # The type of the client Service: ClusterIP, NodePort or LoadBalancer.
   type: ClusterIP
-  # Such as a cloud's settings of its load balancer.
+  # Service annotations, such as cloud load balancer settings.
   annotations: {}
   ports:
     # MQTT over TCP.
@@ -104,46 +108,48 @@ service:
     mqtts: 0
     # NodePort of MQTT over WebSocket over TLS; 0: chosen by Kubernetes.
     wss: 0
-  # Cluster or Local; Local keeps clients' addresses. Only for NodePort and LoadBalancer.
+  # Cluster or Local. Local preserves client addresses. Applies only to NodePort and LoadBalancer.
   externalTrafficPolicy: Cluster
-  # The class of a LoadBalancer; empty: the cluster's default.
+  # The load balancer class. Empty uses the cluster's default.
   loadBalancerClass: ""
-  # Address ranges that may connect to a LoadBalancer; empty: all.
+  # The CIDR ranges that may connect to a LoadBalancer. Empty allows all.
   loadBalancerSourceRanges: []
 
 ingress:
-  # An ingress for MQTT over WebSocket; wants websocket.enabled.
+  # Whether to create an Ingress for MQTT over WebSocket. Requires websocket.enabled.
   enabled: false
-  # Empty: the cluster's default.
+  # The Ingress class. Empty uses the cluster's default.
   className: ""
-  # Such as time-outs: MQTT connections are silent for as long as their keep-alive.
+  # Ingress annotations, such as timeouts. An MQTT connection can be idle for its whole Keep Alive interval.
   annotations: {}
-  # Host name that clients use; empty: any.
+  # The host name that clients use. Empty matches any host.
   host: ""
-  # Path of the listener.
+  # The path of the WebSocket listener.
   path: /mqtt
-  # As in the ingress: [{secretName: ..., hosts: [...]}].
+  # The Ingress TLS configuration: [{secretName: ..., hosts: [...]}].
   tls: []
 
 persistence:
-  # Whether nodes keep their data on volumes that outlive pods. Without, the loss of more nodes than have copies loses sessions.
+  # Whether nodes store their data on persistent volumes. Without them, sessions are lost if all replicas of a partition
+  # fail together.
   enabled: true
-  # Empty: the cluster's default.
+  # The Ingress class. Empty uses the cluster's default.
   storageClass: ""
-  # How volumes are mounted.
+  # The access modes of the volumes.
   accessModes: [ReadWriteOnce]
   # Size of each node's volume.
   size: 8Gi
   # Annotations of the volume claims.
   annotations: {}
   retention:
-    # Retain or Delete the volumes when the release is uninstalled (from Kubernetes 1.27 on; before, they are kept).
+    # Retain or Delete the volumes when the release is uninstalled. Needs Kubernetes 1.27; older versions always retain
+    # them.
     whenDeleted: Retain
-    # Retain or Delete the volume of a node that scaling removed.
+    # Retain or Delete the volume of a node that is removed by a scale-down.
     whenScaled: Retain
 
-# Processor and memory of a node. The heap is half of the memory limit. A limit for the processor is not advised: a node that is
-# throttled for seconds loses its lease.
+# CPU and memory of a node. The heap is half of the memory limit. Avoid a CPU limit: a node that is throttled for
+# seconds loses its lease.
 resources:
   requests:
     cpu: 500m
@@ -151,29 +157,30 @@ resources:
   limits:
     memory: 2Gi
 
-# More options for the Java virtual machine.
+# Additional JVM options.
 javaOptions: ""
 
 pdb:
-  # Whether voluntary disruptions, such as draining a machine, are limited.
+  # Whether to create a PodDisruptionBudget.
   enabled: true
-  # How many nodes may be away at a time: a number or a percentage. Not together with minAvailable.
+  # The number or percentage of nodes that may be unavailable. Cannot be combined with minAvailable.
   maxUnavailable: 1
-  # How many nodes must be there; empty: maxUnavailable counts.
+  # The number of nodes that must be available. If empty, maxUnavailable applies.
   minAvailable: ""
 
 autoscaling:
-  # Whether the number of nodes follows their load, instead of replicaCount.
+  # Whether a HorizontalPodAutoscaler sets the number of nodes, instead of replicaCount.
   enabled: false
-  # Fewest nodes.
+  # The minimum number of nodes.
   minReplicas: 3
-  # Most nodes.
+  # The maximum number of nodes.
   maxReplicas: 9
-  # Utilization of the requested processor time that is aimed at, in percent; 0: not looked at.
+  # The target CPU utilization, in percent of the request. 0 disables it.
   targetCPUUtilizationPercentage: 70
-  # The same for memory; 0: not looked at. The heap grows to its limit before it is cleaned, so this says little.
+  # The target memory utilization, in percent of the request. 0 disables it. A poor signal, since the heap grows to its
+  # limit before it is collected.
   targetMemoryUtilizationPercentage: 0
-  # How fast it scales: by default one node at a time, since each move of data takes a while.
+  # The scaling behavior. The default is one node at a time, since each step migrates data.
   behavior:
     scaleUp:
       stabilizationWindowSeconds: 60
@@ -183,45 +190,47 @@ autoscaling:
       policies: [{type: Pods, value: 1, periodSeconds: 300}]
 
 networkPolicy:
-  # Whether only those named below reach the ports. The cluster's ports are always for the nodes alone.
+  # Whether to create a NetworkPolicy with the rules below. It opens the cluster ports only to Covey nodes.
   enabled: true
-  # Who reaches MQTT, as `from` of a NetworkPolicy; empty: everybody.
+  # The sources that may reach the MQTT ports, in NetworkPolicy `from` syntax. Empty allows all.
   clientsFrom: []
-  # Who reaches management and metrics beside the pods of the release's namespace, such as Prometheus:
-  # [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]. Health and metrics need no credentials.
+  # The sources outside the release's namespace that may reach the management port, such as Prometheus:
+  # [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]. Health and metrics need no
+  # credentials.
   managementFrom: []
 
 serviceAccount:
-  # Whether the chart makes an account. It has no rights and no token is mounted: Covey does not talk to Kubernetes.
+  # Whether to create a ServiceAccount. It has no permissions and no mounted token, since Covey does not use the
+  # Kubernetes API.
   create: true
-  # Empty: the full name where it is made, else `default`.
+  # The ServiceAccount name. Defaults to the full name if the chart creates the account, otherwise to `default`.
   name: ""
-  # Such as a cloud's identity.
+  # ServiceAccount annotations, such as a cloud workload identity.
   annotations: {}
 
 serviceMonitor:
-  # Whether the Prometheus operator is told to scrape the nodes.
+  # Whether to create a ServiceMonitor for the Prometheus Operator.
   enabled: false
-  # Where it is made; empty: the release's namespace.
+  # The ServiceMonitor's namespace. Defaults to the release's namespace.
   namespace: ""
-  # Labels that the operator selects by.
+  # Labels by which the Prometheus Operator selects the object.
   labels: {}
-  # How often; empty: Prometheus' default.
+  # The scrape interval. Empty uses Prometheus's default.
   interval: 30s
-  # How long a scrape may take.
+  # The scrape timeout.
   scrapeTimeout: 10s
-  # As in the ServiceMonitor.
+  # The ServiceMonitor's relabeling rules.
   metricRelabelings: []
 
 prometheusRule:
-  # Whether the Prometheus operator gets the alert rules of deploy/prometheus/rules, for the nodes of this release.
+  # Whether to create a PrometheusRule with the alerts in deploy/prometheus/rules, scoped to this release.
   enabled: false
-  # Where they are made; empty: the release's namespace.
+  # The PrometheusRule's namespace. Defaults to the release's namespace.
   namespace: ""
-  # Labels that the operator selects by.
+  # Labels by which the Prometheus Operator selects the object.
   labels: {}
 
-# For the zones and machines of the nodes; the selector is added where it is missing.
+# Spreads the pods across zones and machines. A missing label selector is filled in.
 topologySpreadConstraints:
   - maxSkew: 1
     topologyKey: topology.kubernetes.io/zone
@@ -229,29 +238,29 @@ topologySpreadConstraints:
   - maxSkew: 1
     topologyKey: kubernetes.io/hostname
     whenUnsatisfiable: ScheduleAnyway
-# soft: nodes on different machines where possible; hard: always; none: no rule. Only where affinity is empty.
+# Pod anti-affinity: soft prefers separate machines, hard requires them, none adds no rule. Ignored if affinity is set.
 podAntiAffinityPreset: soft
-# Instead of the preset.
+# Custom affinity rules, which replace the anti-affinity preset.
 affinity: {}
-# Machines that may be used.
+# The node selector of the pods.
 nodeSelector: {}
-# Taints that are tolerated.
+# The tolerations of the pods.
 tolerations: []
-# Priority of the pods.
+# The priority class of the pods.
 priorityClassName: ""
 
 # Annotations of the pods.
 podAnnotations: {}
 # Labels of the pods.
 podLabels: {}
-# More environment variables: [{name: ..., value: ...}].
+# Additional environment variables: [{name: ..., value: ...}].
 extraEnv: []
-# More volumes of the pods.
+# Additional pod volumes.
 extraVolumes: []
-# Where the container mounts them.
+# Additional volume mounts of the container.
 extraVolumeMounts: []
 
-# Security context of the pods; together with the next, Kubernetes' "restricted" standard.
+# The pod security context. With the container security context, it meets the "restricted" Pod Security Standard.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 10001
@@ -267,28 +276,28 @@ securityContext:
   capabilities:
     drop: [ALL]
 
-# Alive is a node whose event loops answer. This gives the virtual machine and the disk the time to come up.
+# The startup probe checks that the event loops respond. It allows time for JVM startup and recovery from disk.
 startupProbe:
   periodSeconds: 2
   timeoutSeconds: 2
   failureThreshold: 150
-# A node that does not answer for so long is killed. Waiting for other nodes is no reason: that only makes it not ready.
+# The liveness probe restarts a node whose event loops stall. A node that waits for other nodes is live but not ready.
 livenessProbe:
   periodSeconds: 10
   timeoutSeconds: 3
   failureThreshold: 6
-# Ready is a node that has joined, holds its lease, has its share of the data, knows all routes and listens.
+# The readiness probe passes when the node has joined, holds its lease, has its partitions and all routes, and listens.
 readinessProbe:
   periodSeconds: 3
   timeoutSeconds: 2
   failureThreshold: 2
-# How long a node must be ready before a rolling update goes on with the next one (from Kubernetes 1.23 on).
+# How long a node must be ready before a rolling update continues with the next one. Needs Kubernetes 1.23.
 minReadySeconds: 10
 drain:
-  # Whether a node is drained before its pod ends: its clients are sent away a few at a time, its data moves to the other nodes, and the
-  # cluster counts without it. With replicaCount 1 there is nobody to take the data, and no drain.
+  # Whether to drain a node before its pod terminates: clients are disconnected gradually, data migrates to the other
+  # nodes, and the node leaves the quorum. Has no effect with replicaCount 1.
   enabled: true
-  # How long that may take, in seconds. Whatever is left then, the pod ends.
+  # The drain timeout in seconds. The pod then terminates even if the drain is incomplete.
   deadlineSeconds: 90
-# How long a pod may take to end before it is killed: the drain's time and 30 s more.
+# The time until a terminating pod is killed: the drain timeout plus 30 s.
 terminationGracePeriodSeconds: 150

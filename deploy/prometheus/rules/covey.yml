@@ -1,5 +1,5 @@
-# Alerts for a Covey cluster. Each asks for the job "covey" only; docs/metrics.md says what every metric means and what to do.
-# "page": somebody has to act now, clients are hurt. "warning": look at it today.
+# Alert rules for a Covey cluster. They select job="covey". docs/metrics.md describes every metric.
+# Severity "page": clients are affected, act now. Severity "warning": investigate the same day.
 groups:
   - name: covey-nodes
     rules:
@@ -9,8 +9,8 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "{{ $labels.instance }} does not answer Prometheus"
-          description: "The process or the machine is gone, or the management port is not reachable. Clients reconnect elsewhere; partitions have a copy fewer until the node is back."
+          summary: "{{ $labels.instance }} is down"
+          description: "The process or host is down, or the management port is unreachable. Clients reconnect to other nodes. The node's partitions have one replica fewer until it returns."
 
       - alert: CoveyNodeNotReady
         expr: covey_ready{job="covey"} == 0
@@ -18,8 +18,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} runs but does not serve clients"
-          description: "/health/ready on its management port names what is missing; so does covey_condition."
+          summary: "{{ $labels.instance }} is running but not ready"
+          description: "Check /health/ready on the node's management port, or covey_condition, for the unmet condition."
 
       - alert: CoveyNoQuorum
         expr: covey_cluster_members{job="covey"} < covey_cluster_members_needed{job="covey"}
@@ -27,8 +27,8 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "{{ $labels.instance }} sees too few members and refuses clients"
-          description: "It sees {{ $value }} members. Bring back nodes or the network between them; only when nodes are gone for good, lower what is expected."
+          summary: "{{ $labels.instance }} has lost quorum and refuses clients"
+          description: "The node sees {{ $value }} members. Restart the missing nodes or repair the network. Lower the expected cluster size only if nodes are permanently gone."
 
       - alert: CoveyLeaseLost
         expr: covey_lease_held{job="covey"} == 0 and covey_cluster_members{job="covey"} >= covey_cluster_members_needed{job="covey"}
@@ -36,8 +36,8 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "{{ $labels.instance }} has no lease although it sees enough members"
-          description: "A majority does not renew it: the network loses messages between nodes, or they are too busy to answer."
+          summary: "{{ $labels.instance }} has no lease although it sees a quorum"
+          description: "A majority of the members is not renewing the lease. Check for packet loss between nodes and for overloaded nodes."
 
       - alert: CoveyClocksDiffer
         expr: max(covey_clock_offset_seconds{job="covey"}) - min(covey_clock_offset_seconds{job="covey"}) > 10
@@ -45,8 +45,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "the clocks of the nodes are {{ $value | humanizeDuration }} apart"
-          description: "Clients are not affected. Have all clocks set by NTP; where covey_clock_offset_seconds differs from that of the other nodes, the clock is wrong."
+          summary: "Node clocks differ by {{ $value | humanizeDuration }}"
+          description: "Clients are not affected. Synchronize the clocks with NTP. The node whose covey_clock_offset_seconds differs from the others has the wrong clock."
 
       - alert: CoveyClusterSplit
         expr: max(covey_cluster_members{job="covey"}) != min(covey_cluster_members{job="covey"})
@@ -54,28 +54,29 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "nodes do not agree on who the members are"
-          description: "The cluster is split, or one node has not noticed a change. The smaller part refuses clients and joins again by itself once the network is whole."
+          summary: "Nodes disagree on cluster membership"
+          description: "There is a network partition, or a node has missed a membership change. The minority side refuses clients and rejoins automatically when the network recovers."
 
       - alert: CoveyNodeRestartsItself
         expr: increase(covey_node_restarts_total{job="covey"}[30m]) > 2
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} gave up its membership {{ $value | humanize }} times in half an hour"
-          description: "Each time all its clients are disconnected. Long pauses of the process or a bad network; the log says why."
+          summary: "{{ $labels.instance }} lost its lease and rejoined {{ $value | humanize }} times in 30 minutes"
+          description: "Each rejoin disconnects all clients of the node. The usual causes are long process pauses and an unstable network. Check the log."
 
   - name: covey-data
     rules:
       - alert: CoveyPartitionsWithoutOwner
-        # What a member owns that Prometheus does not reach cannot be counted, so then there is no alert; members that are down own nothing.
+        # No alert while a live member cannot be scraped, since its partitions cannot be counted. Members that are down
+        # own no partitions.
         expr: sum(covey_partitions_owned{job="covey"}) < max(covey_partitions{job="covey"}) and count(covey_partitions_owned{job="covey"}) >= max(covey_cluster_members{job="covey"})
         for: 2m
         labels:
           severity: page
         annotations:
-          summary: "only {{ $value }} partitions have an owner"
-          description: "Sessions of the others cannot be opened, and publishes to them are not acknowledged. More nodes are down than there are copies; bring them back."
+          summary: "Only {{ $value }} partitions have an owner"
+          description: "Sessions in the other partitions cannot be opened, and publishes to them are not acknowledged. More nodes are down than there are backups. Restart them."
 
       - alert: CoveyPartitionsLost
         expr: max(covey_recovery_lost_partitions{job="covey"}) > 0
@@ -83,8 +84,8 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "{{ $value }} partitions have no bucket: all nodes that held them are down"
-          description: "Their sessions are unavailable, not lost: start the nodes that held them, on their disks. /health/ready says whose."
+          summary: "{{ $value }} partitions are unavailable because all their replicas are down"
+          description: "Their sessions are not lost. Restart the nodes that held them, with their disks. /health/ready names these nodes."
 
       - alert: CoveyUnderReplicated
         expr: covey_partitions_under_replicated{job="covey"} > 0
@@ -92,8 +93,8 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "{{ $value }} partitions of {{ $labels.instance }} have too few copies"
-          description: "Publishes of QoS 1 and 2 to them are not acknowledged, and the loss of one more node may lose messages. Bring back nodes."
+          summary: "{{ $labels.instance }} has {{ $value }} under-replicated partitions"
+          description: "QoS 1 and 2 publishes to these partitions are not acknowledged, and another node failure may lose messages. Restart the missing nodes."
 
       - alert: CoveyRecoveryWaits
         expr: covey_recovery_waiting{job="covey"} == 1
@@ -101,32 +102,32 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "{{ $labels.instance }} waits for other nodes' disks"
-          description: "/health/ready says whose. Start these nodes, or say with cluster.recovery-members that fewer are enough. That loses data if more than cluster.backup-count nodes are missing."
+          summary: "{{ $labels.instance }} is waiting for other nodes to complete recovery"
+          description: "/health/ready names the missing nodes. Start them, or lower cluster.recovery-members. Lowering it loses data if more than cluster.backup-count nodes are missing."
 
       - alert: CoveyDamagedPartitions
         expr: covey_recovery_partitions{job="covey", state="damaged"} > 0
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} found {{ $value }} damaged partitions on its disk"
-          description: "Another node's copies are used where there are any. The log names the files; the disk may be failing."
+          summary: "{{ $labels.instance }} found {{ $value }} corrupt partitions on its disk"
+          description: "Replicas from other nodes are used if available. The log names the files. The disk may be failing."
 
       - alert: CoveyStorageFails
         expr: increase(covey_storage_failures_total{job="covey"}[10m]) > 0
         labels:
           severity: page
         annotations:
-          summary: "{{ $labels.operation }} fails on the disk of {{ $labels.instance }}"
-          description: "Each is tried again; what waits for it is not acknowledged. The log says why."
+          summary: "Storage operation {{ $labels.operation }} is failing on {{ $labels.instance }}"
+          description: "The operation is retried, and publishes that depend on it are not acknowledged meanwhile. Check the log for the cause."
 
       - alert: CoveyDiskFull
         expr: covey_storage_full{job="covey"} == 1
         labels:
           severity: page
         annotations:
-          summary: "the disk of {{ $labels.instance }} is full: publishes of QoS 1 and 2 are refused"
-          description: "Reading goes on. Make room; the node takes publishes again by itself."
+          summary: "The disk of {{ $labels.instance }} is full; QoS 1 and 2 publishes are rejected"
+          description: "Delivery continues. Free disk space, and the node accepts publishes again automatically."
 
       - alert: CoveyDiskFillsUp
         expr: predict_linear(covey_storage_usable_bytes{job="covey"}[1h], 4 * 3600) < 0
@@ -134,8 +135,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "the disk of {{ $labels.instance }} will be full within four hours"
-          description: "At the reserve (storage.reserve) publishes of QoS 1 and 2 are refused. Look for growing queues (mqtt_queue_bytes) first."
+          summary: "The disk of {{ $labels.instance }} will be full within four hours"
+          description: "QoS 1 and 2 publishes are rejected when free space falls to storage.reserve. Check for growing queues (mqtt_queue_bytes) first."
 
       - alert: CoveyMemoryNearlyUsed
         expr: covey_buckets_bytes{job="covey"} / covey_buckets_limit_bytes{job="covey"} > 0.9
@@ -143,8 +144,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "sessions and queues take {{ $value | humanizePercentage }} of what {{ $labels.instance }} may use for them"
-          description: "At 100 % publishes are refused with reason node_full. Consumers that are away are the usual cause; else more nodes or memory."
+          summary: "Sessions and queues use {{ $value | humanizePercentage }} of the memory limit on {{ $labels.instance }}"
+          description: "At the limit, publishes are rejected with reason node_full. The usual cause is offline subscribers. Otherwise add nodes or memory."
 
   - name: covey-messages
     rules:
@@ -154,8 +155,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "queues grow by {{ $value | humanize }} messages per second, for half an hour"
-          description: "Consumers are away or too slow. mqtt_sessions - mqtt_sessions_connected tells how many are away; /api/v1/sessions/{client-id} why one gets nothing."
+          summary: "Queues have grown by {{ $value | humanize }} messages per second for 30 minutes"
+          description: "Subscribers are offline or too slow. mqtt_sessions - mqtt_sessions_connected is the number of offline sessions. covey explain diagnoses a single client."
 
       - alert: CoveyMessagesDropped
         expr: sum by (reason) (rate(mqtt_messages_dropped_total{job="covey", reason!~"expired|slow_reader"}[5m])) > 0
@@ -164,7 +165,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value | humanize }} messages per second are dropped: {{ $labels.reason }}"
-          description: "The reason names the limit; docs/limits.md has its key and what else can be done."
+          description: "The reason label names the limit. See docs/limits.md for its configuration key."
 
       - alert: CoveySlowReaders
         expr: sum(rate(mqtt_messages_dropped_total{job="covey", reason="slow_reader"}[5m])) > 0.01 * sum(rate(mqtt_messages_sent_total{job="covey", qos="0"}[5m]))
@@ -172,8 +173,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "more than one in a hundred messages of QoS 0 is dropped because clients do not read"
-          description: "They are slower than what they subscribed to, or their network is. QoS 1 would queue instead, within bounds."
+          summary: "More than 1% of QoS 0 messages are dropped for slow consumers"
+          description: "The subscribers or their networks cannot keep up with the message rate. With QoS 1, messages would be queued up to the queue limit."
 
       - alert: CoveyPublishesRefused
         expr: sum by (reason) (rate(mqtt_publishes_refused_total{job="covey", reason=~".*_full|quota_exceeded"}[5m])) > 0
@@ -181,8 +182,8 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "{{ $value | humanize }} publishes per second are refused: {{ $labels.reason }}"
-          description: "Publishers are told 0x97 or get no PUBACK; they keep their messages, if they can."
+          summary: "{{ $value | humanize }} publishes per second are rejected: {{ $labels.reason }}"
+          description: "Publishers receive reason code 0x97 (MQTT 5) or no PUBACK (MQTT 3), and must retry."
 
       - alert: CoveyStuckSessions
         expr: mqtt_stuck_sessions{job="covey"} > 0
@@ -190,8 +191,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} sessions at {{ $labels.instance }} get nothing although messages wait and there is room"
-          description: "They were asked for again without success: a defect of the broker. /api/v1/sessions/{client-id} has what is known; the client may reconnect."
+          summary: "{{ $value }} sessions on {{ $labels.instance }} are stuck with undelivered messages"
+          description: "Automatic retries did not help, which indicates a bug in the broker. Save the output of /api/v1/sessions/{client-id} for a report, and reconnect the client."
 
       - alert: CoveyHintsLost
         expr: rate(covey_hints_reconciled_total{job="covey"}[15m]) > 10
@@ -199,8 +200,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value | humanize }} messages per second reach {{ $labels.instance }} late because their hint was lost"
-          description: "Nothing is lost. The network between the nodes drops, or a node is overloaded; covey_link_messages_dropped_total tells which."
+          summary: "{{ $value | humanize }} messages per second are delayed on {{ $labels.instance }} by lost delivery hints"
+          description: "No message is lost. The cluster network drops packets or a node is overloaded. Check covey_link_messages_dropped_total."
 
   - name: covey-latency
     rules:
@@ -210,7 +211,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "one in a hundred publishes waits longer than {{ $value | humanizeDuration }} for its acknowledgement"
+          summary: "The p99 publish acknowledgement latency is {{ $value | humanizeDuration }}"
           description: "Compare covey_batch_seconds, covey_storage_sync_seconds and covey_event_loop_lag_seconds."
 
       - alert: CoveyEventLoopLag
@@ -219,8 +220,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "event loops of {{ $labels.instance }} are {{ $value | humanizeDuration }} late"
-          description: "Too few processors for the load, long garbage collections (jvm_gc_pause_seconds), or the machine is starved by others."
+          summary: "Event loop lag on {{ $labels.instance }} is {{ $value | humanizeDuration }}"
+          description: "Check for CPU saturation, long GC pauses (jvm_gc_pause_seconds) and other workloads on the host."
 
       - alert: CoveyDiskSlow
         expr: histogram_quantile(0.99, sum by (instance, le) (rate(covey_storage_sync_seconds_bucket{job="covey"}[10m]))) > 1
@@ -228,8 +229,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "syncing the log of {{ $labels.instance }} takes {{ $value | humanizeDuration }}"
-          description: "With storage.durability=fsync every acknowledgement waits for it; with os, more is at stake when the power fails."
+          summary: "fsync of the write-ahead log on {{ $labels.instance }} takes {{ $value | humanizeDuration }}"
+          description: "With storage.durability=fsync, every acknowledgement waits for it. With os, a power failure can lose more data."
 
       - alert: CoveyFewFileDescriptors
         expr: process_files_open_files{job="covey"} / process_files_max_files{job="covey"} > 0.9
@@ -238,7 +239,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} has used {{ $value | humanizePercentage }} of its file descriptors"
-          description: "New connections will be refused by the system. Raise the limit (ulimit -n, LimitNOFILE) and start the node again."
+          description: "New connections will be refused at the limit. Raise it (ulimit -n, LimitNOFILE) and restart the node."
 
       - alert: CoveyBridgeDown
         expr: max by (bridge) (covey_bridge_connected{job="covey"}) == 0
@@ -246,8 +247,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "bridge {{ $labels.bridge }} is not connected"
-          description: "Its queue grows until it drops messages. The dashboard and the log of the node that runs the bridge show the cause."
+          summary: "Bridge {{ $labels.bridge }} is not connected"
+          description: "The bridge's queue grows until it drops messages. The dashboard and the log of the node that runs the bridge show the cause."
 
       - alert: CoveyBridgeDeadLetters
         expr: max by (bridge) (covey_bridge_dead_letters{job="covey"}) > 0
@@ -255,7 +256,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "bridge {{ $labels.bridge }} has {{ $value }} messages in its dead-letter queue"
+          summary: "Bridge {{ $labels.bridge }} has {{ $value }} messages in its dead-letter queue"
           description: "The remote broker did not accept them. The log names each cause; fix it, then replay or purge the queue."
 
       - alert: CoveyRevocationListExpires
@@ -264,8 +265,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "a revocation list of listener {{ $labels.listener }} at {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
-          description: "Once it has expired, the listener refuses all clients of that authority. A node uses a newer list within ten seconds: look whether the job that fetches it runs."
+          summary: "A CRL of listener {{ $labels.listener }} on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+          description: "After it expires, the listener refuses all clients of that CA. A node loads a new CRL within ten seconds. Check the job that fetches it."
 
       - alert: CoveyCertificateExpires
         expr: covey_certificate_expiry_seconds{job="covey"} < 14 * 86400
@@ -273,5 +274,5 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "the certificate of listener {{ $labels.listener }} at {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
-          description: "Clients refuse an expired certificate, and so does the remote broker of a bridge. A node uses renewed files within ten seconds: look whether the renewal runs, and whether it writes these files."
+          summary: "The certificate of listener {{ $labels.listener }} on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+          description: "Clients and remote brokers reject an expired certificate. A node loads renewed files within ten seconds. Check that renewal runs and writes to the configured files."

@@ -2,7 +2,9 @@
 {{- default .Chart.Name .Values.nameOverride | trunc 50 | trimSuffix "-" -}}
 {{- end -}}
 
-{{/* The name of objects; short enough for the longest suffix and the labels that Kubernetes makes of it. */}}
+{{/*
+The base name of all objects, truncated to leave space for suffixes and for labels that Kubernetes derives from it.
+*/}}
 {{- define "covey.fullname" -}}
 {{- if .Values.fullnameOverride -}}
 {{- .Values.fullnameOverride | trunc 45 | trimSuffix "-" -}}
@@ -22,7 +24,7 @@ app.kubernetes.io/name: {{ include "covey.name" . }}
 app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end -}}
 
-{{/* What tells the nodes' pods from the test's. */}}
+{{/* The selector labels, which distinguish broker pods from the test pod. */}}
 {{- define "covey.nodeLabels" -}}
 {{ include "covey.selectorLabels" . }}
 app.kubernetes.io/component: node
@@ -58,7 +60,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- default (printf "%s-auth" (include "covey.fullname" .)) .Values.auth.existingSecret -}}
 {{- end -}}
 
-{{/* Of how many nodes the cluster is made at first. */}}
+{{/* The initial cluster size. */}}
 {{- define "covey.founders" -}}
 {{- if .Values.autoscaling.enabled -}}
 {{- int .Values.autoscaling.minReplicas -}}
@@ -67,14 +69,14 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end -}}
 {{- end -}}
 
-{{/* The StatefulSet that is installed; empty where there is none, or where Helm does not see the cluster. */}}
+{{/* The installed StatefulSet. Empty on first install, or if Helm has no cluster access. */}}
 {{- define "covey.installed" -}}
 {{- lookup "apps/v1" "StatefulSet" .Release.Namespace (include "covey.fullname" .) | default dict | toJson -}}
 {{- end -}}
 
 {{/*
-How many pods the StatefulSet has. With the autoscaler it is as many as there are: Kubernetes takes a field that an upgrade leaves out for 1. Empty where
-manifests are rendered without the cluster, lest each rendering undoes what the autoscaler did.
+The StatefulSet's replica count. With autoscaling this is the current count, because Kubernetes resets a removed field
+to 1. Empty when rendering without cluster access, so that a sync does not undo the autoscaler's changes.
 */}}
 {{- define "covey.replicas" -}}
 {{- $running := int (dig "spec" "replicas" 0 (include "covey.installed" . | fromJson)) -}}
@@ -87,12 +89,14 @@ manifests are rendered without the cluster, lest each rendering undoes what the 
 {{- end -}}
 {{- end -}}
 
-{{/* Empty where Helm does not see the secret that the operator has made: manifests are rendered without the cluster then, as by Argo CD. */}}
+{{/*
+Empty if Helm cannot look up the user's Secret, which means that it renders without cluster access, as in Argo CD.
+*/}}
 {{- define "covey.seesCluster" -}}
 {{- if or (not .Values.auth.existingSecret) (lookup "v1" "Secret" .Release.Namespace .Values.auth.existingSecret) -}}true{{- end -}}
 {{- end -}}
 
-{{/* Empty for a node without a cluster. */}}
+{{/* Empty for a standalone node. */}}
 {{- define "covey.clustered" -}}
 {{- if gt (int (include "covey.founders" .)) 1 -}}true{{- end -}}
 {{- end -}}
@@ -109,7 +113,7 @@ manifests are rendered without the cluster, lest each rendering undoes what the 
 {{- end -}}
 {{- end -}}
 
-{{/* What the chart sets in the configuration file, key and the value of the chart that decides on it. */}}
+{{/* The configuration keys that the chart manages, each with the chart value that controls it. */}}
 {{- define "covey.ownedKeys" -}}
 node.name: the pod's name
 {{- $listeners := dict "tcp" "service.ports.mqtt" "websocket" "websocket.enabled and service.ports.websocket" -}}
@@ -153,8 +157,9 @@ auth.password-file: auth.password, auth.users or auth.existingSecret
 {{- end -}}
 
 {{/*
-More than half of the first nodes, so that parts of a cluster cannot form apart. Once there is a cluster it counts its nodes itself, and this is
-only a floor: it stays when nodes come, lest all are restarted for it, and goes down when so many have gone that it would be too high.
+A majority of the initial nodes, which prevents split brain while the cluster forms. Afterwards the cluster tracks its
+own size and this is only a lower bound. It does not grow on scale-up, which would restart all nodes, but shrinks if a
+scale-down makes it too high.
 */}}
 {{- define "covey.minimumMembers" -}}
 {{- $majority := add1 (div (int (include "covey.founders" .)) 2) -}}
@@ -162,7 +167,7 @@ only a floor: it stays when nodes come, lest all are restarted for it, and goes 
 {{- if and $before (lt (int $before) (int $majority)) }}{{ int $before }}{{ else }}{{ $majority }}{{ end -}}
 {{- end -}}
 
-{{/* The configuration file of the nodes that are installed; empty where there are none, or where Helm does not see the cluster. */}}
+{{/* The installed configuration file. Empty on first install, or if Helm has no cluster access. */}}
 {{- define "covey.configBefore" -}}
 {{- $map := lookup "v1" "ConfigMap" .Release.Namespace (include "covey.fullname" .) | default dict -}}
 {{- dig "data" "covey.yaml" "" $map -}}
@@ -192,8 +197,8 @@ secure-websocket: {{ merge (dict "type" "secure-websocket" "port" 8084) $tls | t
 {{- end -}}
 
 {{/*
-The secret object with what only the nodes know; empty: there is none. It is generated only where Helm sees the cluster, or where the password of
-clients is generated, too: elsewhere each rendering would make another one, and nodes would refuse each other.
+The name of the Secret with the cluster secret, or empty. It is generated only if Helm has cluster access or also
+generates the client password. Otherwise each rendering would produce a new secret, and nodes would reject each other.
 */}}
 {{- define "covey.clusterSecretName" -}}
 {{- if and .Values.clusterSecret.enabled (include "covey.clustered" .) -}}
@@ -205,7 +210,7 @@ clients is generated, too: elsewhere each rendering would make another one, and 
 {{- end -}}
 {{- end -}}
 
-{{/* Whether the installed nodes refuse those without the secret: true, false, or empty where they have none. */}}
+{{/* Whether the installed nodes require the cluster secret: true, false, or empty if they have none. */}}
 {{- define "covey.clusterSecretBefore" -}}
 {{- $present := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "covey.fullname" .) | default dict -}}
 {{- range (dig "spec" "template" "spec" "containers" list $present) -}}
@@ -215,7 +220,9 @@ clients is generated, too: elsewhere each rendering would make another one, and 
 {{- end -}}
 {{- end -}}
 
-{{/* Nodes that run without the secret get it one after the other. Until all have it, they must accept each other without. */}}
+{{/*
+Running nodes receive a new secret in a rolling restart, during which they must still accept nodes without it.
+*/}}
 {{- define "covey.clusterSecretRequired" -}}
 {{- $present := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "covey.fullname" .) | default dict -}}
 {{- $running := int (dig "spec" "replicas" 0 $present) -}}
@@ -228,7 +235,10 @@ clients is generated, too: elsewhere each rendering would make another one, and 
 {{- end -}}
 {{- end -}}
 
-{{/* The node's configuration file: the operator's map and what the chart sets. Nodes are whatever the headless service knows. */}}
+{{/*
+The node's configuration file: the `config` value merged with the chart's settings. Nodes discover each other through
+the headless Service.
+*/}}
 {{- define "covey.config" -}}
 {{- $listeners := include "covey.listeners" . | fromYaml -}}
 {{- $management := dict "host" "0.0.0.0" "port" 8080 -}}

@@ -2,7 +2,7 @@
 {{- define "covey.podSpec" -}}
 serviceAccountName: {{ include "covey.serviceAccountName" . }}
 automountServiceAccountToken: false
-# Kubernetes' variables of services are named like Covey's own where the release is named covey.
+# The Service variables that Kubernetes injects would collide with Covey's own if the release is named covey.
 enableServiceLinks: false
 terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
 {{- with .Values.image.pullSecrets }}
@@ -47,7 +47,7 @@ containers:
           fieldRef:
             fieldPath: status.podIP
       {{- end }}
-      {{- /* The only node has nobody who could take its data: it ends with its pod, and finds the data when it comes back. */}}
+      {{- /* A standalone node cannot be drained. It stops with its pod and recovers its data from the volume. */}}
       {{- if and .Values.drain.enabled (include "covey.clustered" .) }}
       - name: COVEY_CLUSTER__DRAIN_ON_STOP
         value: {{ .Values.drain.deadlineSeconds | quote }}
@@ -135,7 +135,7 @@ volumes:
   - name: auth
     secret:
       secretName: {{ include "covey.authSecretName" . }}
-      defaultMode: 288 # 0440: the pod's group may read
+      defaultMode: 288 # 0440: readable by the pod's group
       items:
         - key: passwords
           path: passwords
@@ -152,7 +152,9 @@ volumes:
   {{- end }}
 {{- end -}}
 
-{{/* Secrets beside that of the users, each mounted as a directory: so a renewed file arrives in running nodes. */}}
+{{/*
+The Secrets other than the password file. Each is mounted as a directory, so that running nodes see updates.
+*/}}
 {{- define "covey.secretVolumes" -}}
 {{- $volumes := list -}}
 {{- with include "covey.clusterSecretName" . }}{{- $volumes = append $volumes (dict "name" "cluster-secret" "path" "cluster" "secret" .) }}{{- end -}}
@@ -172,8 +174,8 @@ volumes:
 {{- end -}}
 
 {{/*
-The ports for clients: the container's, their names there and in the service, and the value below service.ports that has the service's. Listeners that
-the operator adds in config have none, and the same port everywhere; those that only this pod reaches have no port at all.
+The client ports: the container port, its name in the container and the Service, and its key under service.ports.
+Listeners added in `config` have no such key and use the same port everywhere. Loopback listeners are not exposed.
 */}}
 {{- define "covey.clientPorts" -}}
 {{- $ports := list -}}
@@ -204,7 +206,7 @@ the operator adds in config have none, and the same port everywhere; those that 
 {{- toYaml $ports -}}
 {{- end -}}
 
-{{/* Where the nodes' pods go in respect of each other. */}}
+{{/* The pod affinity and topology spread rules. */}}
 {{- define "covey.affinity" -}}
 {{- if .Values.affinity }}
 affinity:

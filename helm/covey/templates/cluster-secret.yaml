@@ -1,6 +1,6 @@
 {{- $name := include "covey.generatedClusterSecretName" . }}
 {{- $present := lookup "v1" "Secret" .Release.Namespace $name | default dict }}
-{{- /* It stays while nodes change over to another one: Helm would delete it. */}}
+{{- /* Keep rendering the generated Secret during a rotation, or Helm would delete it. */}}
 {{- if or (eq (include "covey.clusterSecretName" .) $name) (and $present (eq .Values.clusterSecret.formerSecret $name)) }}
 apiVersion: v1
 kind: Secret
@@ -11,6 +11,6 @@ metadata:
     {{- include "covey.labels" . | nindent 4 }}
 type: Opaque
 data:
-  # What only the nodes know.
+  # The shared secret with which nodes authenticate each other.
   secret: {{ dig "data" "secret" (randAlphaNum 48 | b64enc) $present }}
 {{- end }}

@@ -8,7 +8,7 @@ metadata:
     app.kubernetes.io/component: headless
 spec:
   clusterIP: None
-  # Nodes find each other before they are ready: becoming ready takes the others.
+  # Nodes must discover each other before they are ready, since readiness requires a quorum.
   publishNotReadyAddresses: true
   selector:
     {{- include "covey.nodeLabels" . | nindent 4 }}

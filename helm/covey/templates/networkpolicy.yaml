@@ -22,7 +22,7 @@ spec:
       from:
         {{- toYaml . | nindent 8 }}
       {{- end }}
-    # The other nodes: what is said between them is not encrypted.
+    # Cluster traffic, which is not encrypted.
     - ports:
         - port: hazelcast
           protocol: TCP

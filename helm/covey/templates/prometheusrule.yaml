@@ -11,7 +11,7 @@ metadata:
     {{- end }}
 spec:
   groups:
-    {{- /* The rules ask for the job covey; here they ask for the nodes of this release. */}}
+    {{- /* Replaces the selector job="covey" in the rules with one for this release's nodes. */}}
     {{- $mine := printf "job=%q,namespace=%q" (include "covey.fullname" .) .Release.Namespace }}
     {{- range $path, $unused := .Files.Glob "files/rules/*.yml" }}
     {{- $rules := $.Files.Get $path | replace "job=\"covey\"" $mine | fromYaml }}

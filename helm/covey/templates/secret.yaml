@@ -5,7 +5,7 @@
 {{- $user := .Values.auth.username }}
 {{- $kept := default "" $data.password | b64dec }}
 {{- $password := default (default (randAlphaNum 24) $kept) .Values.auth.password }}
-{{- /* Each bcrypt hash has a salt of its own, so the line is kept as long as it is the same user's with the same password. */}}
+{{- /* bcrypt salts are random, so reuse the existing hash while user and password are unchanged. */}}
 {{- $line := "" }}
 {{- if and $kept (eq $password $kept) (eq (default "" $data.username | b64dec) $user) }}
 {{- range (default "" $data.passwords | b64dec | splitList "\n") }}

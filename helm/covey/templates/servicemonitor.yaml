@@ -19,7 +19,7 @@ spec:
   endpoints:
     - port: http-management
       path: /metrics
-      # What the alert rules ask for.
+      # The job label that the alert rules select.
       relabelings:
         - targetLabel: job
           replacement: {{ include "covey.fullname" . }}

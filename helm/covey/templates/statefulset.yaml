@@ -11,12 +11,13 @@ spec:
   {{- with include "covey.replicas" . }}
   replicas: {{ . }}
   {{- end }}
-  # All at once, since a cluster forms, or comes back after all nodes were down, only when its nodes are there together.
-  # Updates go one by one all the same, each waiting for the one before to be ready.
+  # Start all pods in parallel, since the cluster forms or recovers only when its nodes run together. Updates still
+  # replace one pod at a time and wait for readiness.
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
-    # Said although it is the default: else a pod that is deleted during an update comes back as it was before the update.
+    # Set explicitly although it is the default. Otherwise a pod deleted during an update is recreated with the old
+    # revision.
     rollingUpdate:
       partition: 0
   {{- if semverCompare ">=1.23-0" $kube }}
@@ -32,7 +33,7 @@ spec:
       {{- include "covey.nodeLabels" . | nindent 6 }}
   template:
     metadata:
-      # Without the chart's version, lest a change of the chart alone restarts the nodes.
+      # Omits the chart version, so that a chart-only change does not restart the nodes.
       labels:
         {{- include "covey.nodeLabels" . | nindent 8 }}
         {{- with mustMerge (dict) .Values.podLabels .Values.commonLabels }}
@@ -40,7 +41,7 @@ spec:
         {{- end }}
       annotations:
         checksum/config: {{ include "covey.config" . | sha256sum }}
-        {{- /* The cluster's autoscaler otherwise keeps a machine for the sake of this volume. */}}
+        {{- /* Otherwise the cluster autoscaler would not remove a machine with this volume. */}}
         {{- $evictable := dict "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes" "tmp" }}
         {{- with mustMerge (dict) .Values.podAnnotations (ternary $evictable (dict) .Values.persistence.enabled) }}
         {{- toYaml . | nindent 8 }}

@@ -1,4 +1,4 @@
-# `helm test` asks each node whether it is ready.
+# `helm test` checks that every node is ready.
 apiVersion: v1
 kind: Pod
 metadata:

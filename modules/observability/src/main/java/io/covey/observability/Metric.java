@@ -10,72 +10,56 @@ public enum Metric {
     CONNECTIONS(
             Kind.GAUGE,
             "mqtt_connections",
-            "clients connected to this node",
-            "Uneven over the nodes: look at the balancer in front."),
+            "clients connected to this node", "If uneven across nodes, check the load balancer."),
     CONNECTIONS_HALF_OPEN(
             Kind.GAUGE,
             "mqtt_connections_half_open",
-            "connections that have not sent CONNECT",
-            "Near `mqtt.half-open-connections`: somebody opens connections and says nothing; look for their addresses."),
+            "connections that have not sent CONNECT yet", "Near `mqtt.half-open-connections`: a peer is holding idle connections open. Find its address."),
     CONNECTION_EVENTS(
             Kind.COUNTER,
             "mqtt_connection_events_total",
-            "what happened to connections: connected, disconnected, violation, subscription_refused, and the like, with the MQTT reason",
-            "Many `violation`: a client library is faulty. Many `session_without_expiry`: clients that believe they have a durable session.",
+            "connection events, such as connected, disconnected, violation and subscription_refused, by MQTT" + " reason code", "Many `violation`: a client library is faulty. Many `session_without_expiry`: clients expect a" + " persistent session but set no Session Expiry Interval.",
             "listener",
             "event",
             "reason"),
     CONNECTIONS_REFUSED(
             Kind.COUNTER,
             "mqtt_connections_refused_total",
-            "connections that were closed as they were accepted, failed TLS handshakes, and refused CONNECTs and upgrades to WebSocket",
-            "The reason names the limit or the MQTT reason code (docs/limits.md has the keys). It is `tls` for a failed handshake and begins with `websocket_` for a refused upgrade: the log tells why.",
+            "refused connections: closed on accept, failed TLS handshakes, rejected WebSocket upgrades and" + " refused CONNECTs", "The reason is a limit (see docs/limits.md), an MQTT reason code, `tls` for a failed handshake," + " or `websocket_*` for a rejected upgrade. The log has the details.",
             "listener",
             "reason"),
     CERTIFICATE_EXPIRY(
             Kind.GAUGE,
             "covey_certificate_expiry_seconds",
-            "time until the first certificate of a listener with TLS expires; negative once it has",
-            "Below 14 days: the renewal does not work, or its files are not those of the listener. `cluster.event-bus` is the certificate by"
-                    + " which the nodes know each other: restart them one by one with a new one. `bridges.` and a name: what that bridge shows"
-                    + " its remote broker. `(management)` is that of the management port.",
+            "time until a TLS listener's first certificate expires; negative after expiry", "Below 14 days: renewal is failing or writes to other files. The label `cluster.event-bus` is the" + " inter-node certificate, which needs a rolling restart. `bridges.<name>` is a bridge's client" + " certificate, and `(management)` is the management port's.",
             "listener"),
     REVOCATION_LIST_EXPIRY(
             Kind.GAUGE,
             "covey_revocation_list_expiry_seconds",
-            "time until the first revocation list in a listener's `crl-file` expires; negative once it has",
-            "Near 0: clients of its authority are refused soon; the job that fetches the list does not work.",
+            "time until the first CRL in a listener's `crl-file` expires; negative after expiry", "Near 0: clients of that CA will be refused soon. Check the job that fetches the CRL.",
             "listener"),
     BRIDGE_CONNECTED(
             Kind.GAUGE,
             "covey_bridge_connected",
-            "1 while this node has a connection to the remote broker of this bridge",
-            "0 on all nodes: the log of the node that runs the bridge says why.",
+            "1 while the bridge is connected to its remote broker from this node", "0 on all nodes: check the log of the node that runs the bridge.",
             "bridge"),
     BRIDGE_MESSAGES(
             Kind.COUNTER,
             "covey_bridge_messages_total",
-            "messages that a bridge has copied; `out`: to the remote broker",
-            "Stands still while messages come in: the remote broker does not acknowledge.",
+            "messages forwarded by a bridge; `out` is toward the remote broker", "Flat while messages are published: the remote broker is not acknowledging.",
             "bridge",
             "direction"),
     BRIDGE_DROPPED(
             Kind.COUNTER,
             "covey_bridge_dropped_total",
-            "messages that a bridge has not copied",
-            "`refused`: rejected permanently. `too_large`: for the remote broker. `unacknowledged`: the remote broker closed the"
-                    + " connection or never responded. `invalid`: no valid topic on the other side. `no_rule`: left over from earlier"
-                    + " rules. Outgoing QoS 1 and 2 messages with these reasons are in the dead-letter queue. `expired`: while being"
-                    + " retried. `slow`: QoS 0 that the remote broker did not read in time. `loop` (came back to this cluster) and"
-                    + " `duplicate` (overlapping rules) are no losses.",
+            "messages that a bridge did not forward", "`refused`: rejected permanently. `too_large`: above the remote broker's limit. `unacknowledged`:" + " the remote broker closed the connection or never responded. `invalid`: the mapped topic is" + " invalid. `no_rule`: queued under earlier rules. Outgoing QoS 1 and 2 messages with these reasons" + " are in the dead-letter queue. `expired`: expired during retries. `slow`: QoS 0 that the remote" + " broker did not read in time. `loop` (returned to this cluster) and `duplicate` (overlapping" + " rules) are not losses.",
             "bridge",
             "direction",
             "reason"),
     BRIDGE_RETRIES(
             Kind.COUNTER,
             "covey_bridge_retries_total",
-            "temporary rejections by the remote broker; the bridge retries each message",
-            "Rises steadily: the remote broker is throttling or full. Set `bridges.<name>.message-rate`.",
+            "temporary rejections by the remote broker, after which the bridge retries", "Rising steadily: the remote broker is throttling or full. Set `bridges.<name>.message-rate`.",
             "bridge"),
     BRIDGE_DEAD_LETTERS(
             Kind.GAUGE,
@@ -86,360 +70,290 @@ public enum Metric {
     CLIENTS_SLOWED(
             Kind.COUNTER,
             "mqtt_clients_slowed_total",
-            "how often a client had to wait because it did too much",
-            "`publish_rate`: a client publishes faster than `mqtt.client.message-rate` or `byte-rate`. `takeovers`: clients fight over one"
-                    + " client id, which the log names. `large_publishes`: a large packet waits for memory (`mqtt.large-publish-bytes`, `mqtt.input-bytes`).",
+            "times that a client was throttled", "`publish_rate`: a client exceeds `mqtt.client.message-rate` or `byte-rate`. `takeovers`: several" + " clients use one client id, which the log names. `large_publishes`: a large packet waits for" + " memory (`mqtt.large-publish-bytes`, `mqtt.input-bytes`).",
             "listener",
             "reason"),
     SLOW_READERS_CLOSED(
             Kind.COUNTER,
             "mqtt_slow_readers_closed_total",
-            "clients that were closed because they do not read",
-            "`timeout`: dead or overloaded clients. `memory`: all of them together held too much; see `mqtt.output-bytes`.",
+            "slow consumers that were disconnected", "`timeout`: the client is dead or overloaded. `memory`: the total buffered output exceeded" + " `mqtt.output-bytes`.",
             "listener",
             "reason"),
     OUTPUT_BYTES(
             Kind.GAUGE,
             "mqtt_output_bytes",
-            "bytes that wait for clients that did not take them at once",
-            "Grows while clients read more slowly than messages come."),
+            "bytes buffered for slow consumers", "Grows while clients read more slowly than messages arrive."),
     TAKEOVER_SECONDS(
             Kind.HISTOGRAM,
             "mqtt_takeover_seconds",
-            "how long a connection waited until the earlier one of its client id was gone",
-            "Seconds: the node of the earlier connection is silent or very busy."),
+            "time that a new connection waited for the previous connection of its client id to close", "Seconds: the node of the previous connection is unresponsive or overloaded."),
     PACKETS_RECEIVED(Kind.COUNTER, "mqtt_packets_received_total", "control packets of all types received", ""),
     PACKETS_SENT(Kind.COUNTER, "mqtt_packets_sent_total", "control packets of all types sent", ""),
     WIRE_RECEIVED_BYTES(
-            Kind.COUNTER, "mqtt_wire_received_bytes_total", "bytes of MQTT received, below any TLS or WebSocket", ""),
-    WIRE_SENT_BYTES(Kind.COUNTER, "mqtt_wire_sent_bytes_total", "bytes of MQTT sent, below any TLS or WebSocket", ""),
+            Kind.COUNTER, "mqtt_wire_received_bytes_total", "MQTT bytes received, excluding TLS and WebSocket overhead", ""),
+    WIRE_SENT_BYTES(Kind.COUNTER, "mqtt_wire_sent_bytes_total", "MQTT bytes sent, excluding TLS and WebSocket overhead", ""),
 
     MESSAGES_RECEIVED(Kind.COUNTER, "mqtt_messages_received_total", "PUBLISH packets accepted from clients", "", "qos"),
     MESSAGES_SENT(
             Kind.COUNTER,
             "mqtt_messages_sent_total",
-            "PUBLISH packets sent to clients, repetitions included; the broker's own below $SYS do not count",
-            "",
+            "PUBLISH packets sent to clients, including redeliveries and excluding the broker's $SYS messages", "",
             "qos"),
     PAYLOAD_RECEIVED_BYTES(
-            Kind.COUNTER, "mqtt_payload_received_bytes_total", "payload accepted from clients", "", "qos"),
-    PAYLOAD_SENT_BYTES(Kind.COUNTER, "mqtt_payload_sent_bytes_total", "payload sent to clients", "", "qos"),
+            Kind.COUNTER, "mqtt_payload_received_bytes_total", "payload bytes accepted from clients", "", "qos"),
+    PAYLOAD_SENT_BYTES(Kind.COUNTER, "mqtt_payload_sent_bytes_total", "payload bytes sent to clients", "", "qos"),
     MESSAGES_DROPPED(
             Kind.COUNTER,
             "mqtt_messages_dropped_total",
-            "messages that did not reach someone who was to have them, where nobody could be told",
-            "The reason names the limit (docs/limits.md). `queue_full` and `expired` are lost for sessions that are away too long;"
-                    + " `absent_session` made room for new messages: `covey sessions` lists who is away. `slow_reader` and `channel_full` are"
-                    + " QoS 0 only. `not_authorized`: the access rules do not let the receiver have them. `publish_rate`: QoS 0 of a client that publishes"
-                    + " more than `mqtt.client.*` allows, with `too-fast: refuse`. `bridge_loop`: came back by a ring of bridges.",
+            "messages dropped for a subscriber without notifying the publisher", "The reason names the limit (see docs/limits.md). `queue_full`, `expired`: a subscriber was" + " offline or slow for too long. `absent_session`: evicted from an offline session; `covey" + " sessions` lists those. `slow_reader`, `channel_full`: QoS 0 only. `not_authorized`: the ACL" + " denies the subscriber. `publish_rate`: QoS 0 above the `mqtt.client.*` rate limits, with" + " `too-fast: refuse`. `bridge_loop`: returned through a loop of bridges.",
             "reason"),
     PUBLISHES_REFUSED(
             Kind.COUNTER,
             "mqtt_publishes_refused_total",
-            "publishes that were not accepted; the publisher was told, or was left without an answer where MQTT 3.1.1 has none",
-            "`storage_full`: make room on the disk. `bucket_full`, `node_full`: consumers are away or too slow."
-                    + " `publish_rate`: a client publishes more than `mqtt.client.*` allows, with `too-fast: refuse`.",
+            "rejected publishes; MQTT 5 publishers get a reason code, MQTT 3 publishers get no" + " acknowledgement", "`storage_full`: free disk space. `bucket_full`, `node_full`: subscribers are offline or too" + " slow. `publish_rate`: a client exceeds the `mqtt.client.*` rate limits, with `too-fast: refuse`.",
             "reason"),
     PUBLISH_ACKNOWLEDGE_SECONDS(
             Kind.HISTOGRAM,
             "mqtt_publish_acknowledge_seconds",
-            "from the arrival of a PUBLISH of QoS 1 or 2 to its PUBACK or PUBREC",
-            "Compare with `covey_batch_seconds` (buckets and backups), `covey_event_loop_lag_seconds` and `covey_storage_sync_seconds`."),
+            "latency from receiving a QoS 1 or 2 PUBLISH to sending its PUBACK or PUBREC", "Compare with `covey_batch_seconds` (replication), `covey_event_loop_lag_seconds` and" + " `covey_storage_sync_seconds`."),
     PUBLISH_DELIVERY_SECONDS(
             Kind.HISTOGRAM,
             "mqtt_publish_delivery_seconds",
-            "from the arrival of a message to its sending to a client that was connected by then; whole milliseconds of the clocks of the"
-                    + " two nodes, retained and repeated messages left out",
-            "High while acknowledgements are fast: the receivers' windows are full, or clocks differ."),
+            "latency from receiving a message to sending it to an already connected subscriber; measured in" + " milliseconds across two nodes' clocks, excluding retained and redelivered messages", "High while acknowledgements are fast: the subscribers' in-flight windows are full, or clocks" + " differ."),
 
     SESSIONS(
             Kind.GAUGE,
             "mqtt_sessions",
-            "sessions of the partitions that this node owns, transient ones included; the sum over the nodes counts each once",
-            ""),
+            "sessions in the partitions that this node owns, including transient ones; sum over nodes for the" + " cluster total", ""),
     SESSIONS_CONNECTED(
             Kind.GAUGE,
             "mqtt_sessions_connected",
-            "those of mqtt_sessions that have a connection, at whichever node",
-            "Falls while mqtt_sessions stays: clients are away, and their queues grow."),
+            "sessions in mqtt_sessions whose client is connected to any node", "Falling while mqtt_sessions is constant: clients are offline and their queues grow."),
     SESSIONS_EXPIRED(
             Kind.COUNTER,
             "mqtt_sessions_expired_total",
-            "sessions of owned partitions that have ended because their client did not come back within the Session Expiry Interval",
-            "What was queued for them is gone with them; clients ask for the interval, `mqtt.session.expiry.max` bounds it."),
+            "sessions in owned partitions that reached their Session Expiry Interval", "Their queued messages are deleted too. Clients choose the interval, up to" + " `mqtt.session.expiry.max`."),
     SUBSCRIPTIONS(
             Kind.GAUGE,
             "mqtt_subscriptions",
-            "subscriptions of the durable sessions of the partitions that this node owns, without Shared Subscriptions",
-            ""),
+            "subscriptions of persistent sessions in owned partitions, excluding Shared Subscriptions", ""),
     SUBSCRIPTIONS_SHARED(
             Kind.GAUGE,
             "mqtt_subscriptions_shared",
-            "Shared Subscriptions of the durable sessions of owned partitions, and of this node's clients whose session ends with the connection",
-            ""),
+            "Shared Subscriptions of persistent sessions in owned partitions and of transient sessions on" + " this node", ""),
     SUBSCRIPTIONS_TRANSIENT(
             Kind.GAUGE,
             "mqtt_subscriptions_transient",
-            "subscriptions of clients connected to this node whose session ends with the connection, without Shared Subscriptions",
-            ""),
+            "subscriptions of transient sessions (which end with the connection) on this node, excluding" + " Shared Subscriptions", ""),
     ROUTES(
             Kind.GAUGE,
             "covey_routes",
-            "different topic filters in this node's route table",
-            "Differs between nodes for longer than seconds: routes do not get through."),
+            "distinct Topic Filters in this node's route table", "Different between nodes for more than a few seconds: route updates are not propagating."),
     QUEUE_MESSAGES(
             Kind.GAUGE,
             "mqtt_queue_messages",
-            "messages queued for the sessions of owned partitions, unacknowledged ones included",
-            "Steady growth: consumers are away or too slow; /api/v1/sessions/{client-id} tells why nothing is sent."),
+            "messages queued for sessions in owned partitions, including those in flight", "Growing steadily: subscribers are offline or too slow. Use `covey explain` on one of them."),
     QUEUE_BYTES(
-            Kind.GAUGE, "mqtt_queue_bytes", "bytes of mqtt_queue_messages; each queue counts the whole message", ""),
+            Kind.GAUGE, "mqtt_queue_bytes", "size of the messages in mqtt_queue_messages; a message counts in full in each queue", ""),
     QUEUE_OLDEST_AGE_SECONDS(
             Kind.GAUGE,
             "mqtt_queue_oldest_age_seconds",
-            "age of the oldest message in the queue of a session of an owned partition; looked at every few seconds",
-            "How long the slowest consumer, or one that is away, has been behind."),
-    RETAINED_MESSAGES(Kind.GAUGE, "mqtt_retained_messages", "retained messages of owned partitions", ""),
-    RETAINED_BYTES(Kind.GAUGE, "mqtt_retained_bytes", "bytes of mqtt_retained_messages", ""),
+            "age of the oldest queued message in owned partitions; sampled every few seconds", "This is the lag of the slowest or longest-offline subscriber."),
+    RETAINED_MESSAGES(Kind.GAUGE, "mqtt_retained_messages", "retained messages in owned partitions", ""),
+    RETAINED_BYTES(Kind.GAUGE, "mqtt_retained_bytes", "size of the messages in mqtt_retained_messages", ""),
     ORIGINS_FORGOTTEN(
             Kind.GAUGE,
             "mqtt_qos2_publishers_forgotten",
-            "how often a partition that this node owns forgot, for want of room, what a publisher had sent at QoS 2 and not yet released",
-            "Grows: more publishers than there is room for leave QoS 2 unfinished, and what they send again may come twice; docs/limits.md."),
+            "times that an owned partition evicted a publisher's QoS 2 deduplication state because the table" + " was full", "Growing: too many publishers leave QoS 2 flows unfinished, and their retries may be delivered" + " twice. See docs/limits.md."),
     STUCK_SESSIONS(
             Kind.GAUGE,
             "mqtt_stuck_sessions",
-            "sessions connected here that are owed messages, have room for them, and have been sent nothing for `mqtt.session.stuck-after`",
-            "Not 0 for minutes: a defect. /api/v1/sessions/{client-id} has what is known; the client may reconnect."),
+            "sessions on this node that have queued messages and a free window, but were sent nothing for" + " `mqtt.session.stuck-after`", "Above 0 for minutes indicates a bug. Save /api/v1/sessions/{client-id} for a report, and" + " reconnect the client."),
     SESSIONS_KICKED(
             Kind.COUNTER,
             "mqtt_sessions_kicked_total",
-            "how often a session was found stuck and its queue was asked for again",
-            "Single ones after the loss of a node are no harm. Steady ones: hints are lost; see covey_link_messages_dropped_total."),
+            "times that a stuck session's queue was fetched again", "A few after a node failure are harmless. A steady rate means that delivery hints are lost; see" + " covey_link_messages_dropped_total."),
     WILLS_PENDING(
             Kind.GAUGE,
             "covey_wills_pending",
-            "wills and messages for shared groups that are due and not confirmed everywhere",
-            "Stays above 0: a partition does not answer."),
+            "Will Messages and Shared Subscription messages that are due but not yet confirmed by all target" + " partitions", "Constantly above 0: a partition is not responding."),
 
     READY(
             Kind.GAUGE,
             "covey_ready",
-            "1 while this node serves clients, as /health/ready says",
-            "0: covey_condition and /health/ready name what is missing."),
+            "1 while this node is ready to serve clients, as reported by /health/ready", "0: covey_condition and /health/ready name the unmet condition."),
     CONDITION(
             Kind.GAUGE,
             "covey_condition",
-            "1 where this condition of readiness is met",
-            "/health/ready tells each in words.",
+            "1 if the readiness condition is met", "/health/ready describes each condition.",
             "condition"),
     UNANSWERED_SECONDS(
             Kind.GAUGE,
             "covey_unanswered_seconds",
-            "for how long this node has answered none of the CONNECTs and publishes that it makes to itself; 0 while it answers",
-            "Some seconds while a node is lost or very busy. From 30 on the node is not ready: clients get no answer; /health/ready and the log say what"
-                    + " was asked."),
+            "time for which this node's self-test (a CONNECT and a publish to itself) has had no response; 0" + " while it passes", "A few seconds are normal during failover or overload. At 30 the node becomes not ready;" + " /health/ready and the log name the stalled step."),
     CLOCK_OFFSET_SECONDS(
             Kind.GAUGE,
             "covey_clock_offset_seconds",
-            "how far the machine's clock is ahead of the time by which this node counts what expires; negative where it is behind",
-            "Differs from node to node by seconds: some clock is wrong. Nobody is affected; have all of them set by NTP."),
+            "offset of the system clock from cluster time, which is used for expiry; negative if the system" + " clock is behind", "Differing by seconds between nodes: a clock is wrong. Clients are not affected. Synchronize the" + " clocks with NTP."),
     LEASE_HELD(
             Kind.GAUGE,
             "covey_lease_held",
-            "1 while a majority of the members lets this node serve clients",
-            "0: the node is cut off, or there is no quorum."),
+            "1 while this node holds its lease, which a majority of members grants and which it needs to" + " serve clients", "0: the node is isolated, or the cluster has no quorum."),
     CLUSTER_MEMBERS(
             Kind.GAUGE,
             "covey_cluster_members",
-            "members that this node sees, itself included",
-            "Nodes that disagree: the cluster is split."),
+            "members that this node sees, including itself", "Different between nodes: there is a network partition."),
     CLUSTER_MEMBERS_NEEDED(
             Kind.GAUGE,
             "covey_cluster_members_needed",
-            "the fewest members that may serve clients: a majority of the nodes of which the cluster is made, as its nodes have agreed, and at least"
-                    + " `cluster.minimum-members`",
-            "More than covey_cluster_members: no quorum, clients are refused."),
+            "the quorum: a majority of the agreed cluster size, and at least `cluster.minimum-members`", "Above covey_cluster_members: there is no quorum, and clients are refused."),
     PARTITIONS(Kind.GAUGE, "covey_partitions", "partitions of the cluster", ""),
     PARTITIONS_OWNED(
             Kind.GAUGE,
             "covey_partitions_owned",
-            "partitions that this node owns",
-            "The sum over the nodes is covey_partitions; less: partitions have no owner."),
+            "partitions that this node owns", "If the sum over nodes is below covey_partitions, some partitions have no owner."),
     PARTITIONS_UNDER_REPLICATED(
             Kind.GAUGE,
             "covey_partitions_under_replicated",
-            "owned partitions that are not known to have `cluster.backup-count` backups, each with what the owner has; asked anew within seconds after"
-                    + " their replicas have moved",
-            "Above 0 for long: too few members, or copies do not arrive; publishes to these partitions may not be acknowledged."),
+            "owned partitions with fewer than `cluster.backup-count` confirmed in-sync backups; rechecked" + " within seconds after a migration", "Above 0 for long: there are too few members or replication is failing. Publishes to these" + " partitions may not be acknowledged."),
     RESTARTS(
             Kind.COUNTER,
             "covey_node_restarts_total",
-            "how often this process gave up its membership and joined anew, with all its connections closed",
-            "After a cut or a freeze: once. Otherwise the log says why."),
+            "times that this process lost its lease, closed all connections and rejoined the cluster", "One is expected after a network partition or a process pause. Otherwise check the log."),
     BATCH_SECONDS(
             Kind.HISTOGRAM,
             "covey_batch_seconds",
-            "from sending a batch of changes to its confirmation by the owner and all backups",
-            "The network between the nodes, the partition threads or the disk are slow."),
+            "latency from sending a batch of changes to its confirmation by the owner and all backups", "High: the cluster network, the partition threads or the disk are slow."),
     BATCH_COMMANDS(
             Kind.HISTOGRAM,
             "covey_batch_commands",
-            "changes in a confirmed batch",
-            "Always near 64: partitions have much to do, more of them may help."),
+            "changes per confirmed batch", "Always near 64: the partitions are saturated, and more partitions may help."),
     BATCH_REPEATS(
             Kind.COUNTER,
             "covey_batch_repeats_total",
-            "batches sent again because they were refused or not confirmed",
-            "Some while members come and go. Steady ones: the log says why, at DEBUG."),
+            "batches retried because they were rejected or not confirmed", "Some are normal during membership changes. For a steady rate, check the log at DEBUG level."),
     HINTS_LOST(
             Kind.COUNTER,
             "covey_hints_lost_total",
-            "how often a connection missed what its queue had handed out, and asked for it; counted again where it asked again",
-            "Costs latency, never a message. Many: as with covey_hints_reconciled_total."),
+            "times that a connection missed a delivery hint and fetched from its queue instead, including" + " retries", "This adds latency but loses no message. If frequent, see covey_hints_reconciled_total."),
     HINTS_RECONCILED(
             Kind.COUNTER,
             "covey_hints_reconciled_total",
-            "messages fetched from their queue because the hint with them was lost or late",
-            "Costs latency, never a message. Many: the network between the nodes drops, or nodes are overloaded."),
+            "messages fetched from a queue because their delivery hint was lost or late", "This adds latency but loses no message. If frequent, the cluster network drops packets or nodes" + " are overloaded."),
     NODES_REFUSED(
             Kind.COUNTER,
             "covey_nodes_refused_total",
-            "connections of other nodes that this one refused; a refused node tries again each second",
-            "`other_secret`, `no_secret`: a node has an old `cluster.secret` or none, or somebody tries to join; the log names the address."
-                    + " `too_much`: it sent too much before it proved the secret."
-                    + " `forbidden_class` counts rejected packets: they named a class outside the deserialization allow-list.",
+            "connections from other nodes that this node refused; a refused node retries every second", "`other_secret`, `no_secret`: the peer has a wrong `cluster.secret` or none; the log has its" + " address. `too_much`: the peer sent too much data before authenticating. `forbidden_class` counts" + " packets that named a class outside the deserialization allow-list.",
             "reason"),
     LINK_DROPPED(
             Kind.COUNTER,
             "covey_link_messages_dropped_total",
-            "messages between nodes that were dropped; they come again or are fetched",
-            "The event bus does not keep up; a node is slow or gone."),
+            "dropped inter-node messages; they are resent or fetched later", "The event bus is overloaded, or a node is slow or down."),
     BUCKETS_BYTES(
             Kind.GAUGE,
             "covey_buckets_bytes",
-            "memory of all replicas on this node, estimated",
-            "Near covey_buckets_limit_bytes: publishes will be refused; more nodes, or a larger heap."),
+            "estimated memory of all replicas on this node", "Near covey_buckets_limit_bytes: publishes will be rejected. Add nodes or increase the heap."),
     BUCKETS_LIMIT_BYTES(
             Kind.GAUGE,
             "covey_buckets_limit_bytes",
-            "memory of replicas from which publishes are refused (`mqtt.memory-limit`)",
-            ""),
+            "replica memory above which publishes are rejected (`mqtt.memory-limit`)", ""),
     EVENT_LOOP_LAG_SECONDS(
             Kind.HISTOGRAM,
             "covey_event_loop_lag_seconds",
-            "how much later than asked a timer of an event loop ran; tried four times a second",
-            "Above 0.1: too few processors, long collections of garbage, or a frozen process.",
+            "delay of an event loop's timers; sampled once a second", "Above 0.1: CPU saturation, long GC pauses or a frozen process.",
             "loop"),
 
     STORAGE_LOG_BYTES(
             Kind.GAUGE,
             "covey_storage_log_bytes",
-            "bytes of the log on disk",
-            "At a constant backlog at most three times the live data."),
+            "size of the write-ahead log on disk", "With a constant backlog, at most three times the live data."),
     STORAGE_SNAPSHOT_BYTES(
-            Kind.GAUGE, "covey_storage_snapshot_bytes", "bytes of the newest snapshot of each bucket", ""),
+            Kind.GAUGE, "covey_storage_snapshot_bytes", "total size of the latest snapshot of each bucket", ""),
     STORAGE_SNAPSHOT_AGE_SECONDS(
             Kind.GAUGE,
             "covey_storage_snapshot_age_seconds",
-            "age of the oldest snapshot in use",
-            "Old ones are no harm: little changed."),
+            "age of the oldest snapshot in use", "An old snapshot is harmless: its bucket has changed little."),
     STORAGE_USABLE_BYTES(
             Kind.GAUGE,
             "covey_storage_usable_bytes",
-            "free space on the disk of storage.directory",
-            "At `storage.reserve` publishes are refused. Make room; the node goes on by itself."),
+            "free space on the disk of storage.directory", "At `storage.reserve`, publishes are rejected. Free disk space, and the node resumes" + " automatically."),
     STORAGE_RESERVE_BYTES(
             Kind.GAUGE,
             "covey_storage_reserve_bytes",
-            "space that is held for the log, for when there is no other",
-            "0 on a full disk: the reserve has given way; make room."),
+            "disk space reserved for the write-ahead log in case the disk fills up", "0 on a full disk: the reserve has been released. Free disk space."),
     STORAGE_FULL(
             Kind.GAUGE,
             "covey_storage_full",
-            "1 while messages are refused for want of space on the disk",
-            "Make room; the node goes on by itself."),
-    STORAGE_WRITTEN_BYTES(Kind.COUNTER, "covey_storage_written_bytes_total", "bytes written to the log", ""),
+            "1 while messages are rejected because the disk is full", "Free disk space, and the node resumes automatically."),
+    STORAGE_WRITTEN_BYTES(Kind.COUNTER, "covey_storage_written_bytes_total", "bytes written to the write-ahead log", ""),
     STORAGE_WRITE_SECONDS(
             Kind.HISTOGRAM,
             "covey_storage_write_seconds",
-            "one write to the log, into the system's cache",
-            "Milliseconds: the system writes back under pressure; the disk is too slow."),
+            "duration of one write of the write-ahead log to the page cache", "Milliseconds: the kernel is throttling writes because the disk is too slow."),
     STORAGE_SYNC_SECONDS(
             Kind.HISTOGRAM,
             "covey_storage_sync_seconds",
-            "one sync of the log to the device",
-            "With `storage.durability=fsync` every acknowledgement waits for it."),
-    STORAGE_SNAPSHOT_SECONDS(Kind.HISTOGRAM, "covey_storage_snapshot_seconds", "writing and syncing one bucket", ""),
+            "duration of one fsync of the write-ahead log", "With `storage.durability=fsync`, every acknowledgement waits for it."),
+    STORAGE_SNAPSHOT_SECONDS(Kind.HISTOGRAM, "covey_storage_snapshot_seconds", "time to write and sync one bucket's snapshot", ""),
     STORAGE_RENEWING(
             Kind.GAUGE,
             "covey_storage_renewing",
-            "1 while nothing is acknowledged because a sync has failed, until all buckets are written anew",
-            "A moment, or the node ends. Look at the device."),
+            "1 while acknowledgements are suspended after a failed fsync, until all buckets are rewritten", "Either this is brief or the node exits. Check the disk."),
     STORAGE_FAILURES(
             Kind.COUNTER,
             "covey_storage_failures_total",
-            "failed writes, syncs and snapshots; what they were for is written again",
-            "The log says why; look at the disk.",
+            "failed writes, syncs and snapshots; the affected data is rewritten", "Check the log and the disk.",
             "operation"),
     RECOVERY_PARTITIONS(
             Kind.GAUGE,
             "covey_recovery_partitions",
-            "what the start has found on this node's disk: sound, damaged, absent",
-            "`damaged`: the log names the file; another node's copy is used.",
+            "partitions found on disk at startup, by state: sound (intact), damaged or absent", "`damaged`: the log names the file. Another node's replica is used.",
             "state"),
     RECOVERY_WAITING(
             Kind.GAUGE,
             "covey_recovery_waiting",
-            "1 while the buckets are not all there",
-            "/health/ready says whose disk is waited for."),
+            "1 while recovery is waiting for buckets from other nodes", "/health/ready names the missing nodes."),
     RECOVERY_LOST_PARTITIONS(
             Kind.GAUGE,
             "covey_recovery_lost_partitions",
-            "partitions without a bucket, since all nodes that held them were down, as far as this node knows",
-            "The log says how many nodes are waited for: start those that are down. Take the largest value over the nodes."),
+            "partitions that this node knows to be unavailable because all nodes with a replica were down", "Start the nodes that are down; the log says how many are missing. Aggregate with max() over" + " nodes."),
     MANAGEMENT_CONNECTIONS_CLOSED(
             Kind.COUNTER,
             "covey_management_connections_closed_total",
-            "connections to the management port that were closed because newer ones came: there are 256 at most",
-            "Somebody opens connections and keeps them; look for their addresses.",
+            "management port connections closed to stay within the limit of 256", "A client is holding many connections open. Find its address.",
             "reason"),
     MANAGEMENT_REFUSED(
             Kind.COUNTER,
             "covey_management_refused_total",
-            "requests to the management port that were refused",
-            "wrong_credentials: a program has an old password, or somebody guesses; the log names its address.",
+            "denied requests to the management port", "`wrong_credentials`: a client has an outdated password or is guessing. The log has its address.",
             "reason"),
-    BUILD_INFO(Kind.GAUGE, "covey_build_info", "1; the labels tell what runs", "", "version", "commit", "java"),
+    BUILD_INFO(Kind.GAUGE, "covey_build_info", "always 1; the labels identify the build", "", "version", "commit", "java"),
 
     JVM_MEMORY_USED(
             Kind.JVM,
             "jvm_memory_used_bytes",
-            "used memory by area",
-            "Heap after collections near jvm_memory_max_bytes: a larger heap."),
-    JVM_MEMORY_COMMITTED(Kind.JVM, "jvm_memory_committed_bytes", "memory that is committed", ""),
-    JVM_MEMORY_MAX(Kind.JVM, "jvm_memory_max_bytes", "the most that an area may have; -1: not limited", ""),
-    JVM_BUFFER_MEMORY(Kind.JVM, "jvm_buffer_memory_used_bytes", "buffers outside the heap", ""),
+            "used memory by area", "If the heap after GC is near jvm_memory_max_bytes, increase the heap."),
+    JVM_MEMORY_COMMITTED(Kind.JVM, "jvm_memory_committed_bytes", "committed memory by area", ""),
+    JVM_MEMORY_MAX(Kind.JVM, "jvm_memory_max_bytes", "maximum memory by area; -1 if unlimited", ""),
+    JVM_BUFFER_MEMORY(Kind.JVM, "jvm_buffer_memory_used_bytes", "memory in off-heap buffers", ""),
     JVM_GC_PAUSE(
             Kind.JVM,
             "jvm_gc_pause_seconds",
-            "pauses by collector and cause",
-            "Above a second: the node may lose its lease."),
-    JVM_GC_ALLOCATED(Kind.JVM, "jvm_gc_memory_allocated_bytes_total", "allocation", ""),
-    JVM_GC_LIVE(Kind.JVM, "jvm_gc_live_data_size_bytes", "what was alive after the last full look", ""),
-    JVM_THREADS(Kind.JVM, "jvm_threads_live_threads", "threads", ""),
+            "GC pauses by collector and cause", "Above a second: the node may lose its lease."),
+    JVM_GC_ALLOCATED(Kind.JVM, "jvm_gc_memory_allocated_bytes_total", "bytes allocated on the heap", ""),
+    JVM_GC_LIVE(Kind.JVM, "jvm_gc_live_data_size_bytes", "live heap data after the last major GC", ""),
+    JVM_THREADS(Kind.JVM, "jvm_threads_live_threads", "live threads", ""),
     JVM_CLASSES(Kind.JVM, "jvm_classes_loaded_classes", "loaded classes", ""),
-    PROCESS_CPU(Kind.JVM, "process_cpu_usage", "share of all processors that the process uses, 0 to 1", ""),
-    SYSTEM_CPU(Kind.JVM, "system_cpu_usage", "share of all processors that is used, 0 to 1", ""),
-    SYSTEM_CPUS(Kind.JVM, "system_cpus", "processors", ""),
+    PROCESS_CPU(Kind.JVM, "process_cpu_usage", "CPU usage of the process across all cores, 0 to 1", ""),
+    SYSTEM_CPU(Kind.JVM, "system_cpu_usage", "CPU usage of the system across all cores, 0 to 1", ""),
+    SYSTEM_CPUS(Kind.JVM, "system_cpus", "available CPU cores", ""),
     PROCESS_FILES_OPEN(Kind.JVM, "process_files_open_files", "open file descriptors, sockets included", ""),
     PROCESS_FILES_MAX(
             Kind.JVM,
             "process_files_max_files",
-            "the most that there may be",
-            "Below the connections you want: raise `ulimit -n`."),
+            "the file descriptor limit", "If it is below the expected number of connections, raise `ulimit -n`."),
     PROCESS_UPTIME(
-            Kind.JVM, "process_uptime_seconds", "since the process started", "Falls: the node was started again.");
+            Kind.JVM, "process_uptime_seconds", "time since the process started", "A drop means that the node restarted.");
 
     /** The kind of a metric. */
     enum Kind {

@@ -23,7 +23,7 @@ class MetricsReferenceTest {
         }
         assertThat(Files.readString(FILE))
                 .as(
-                        "docs/metrics.md is stale; write it anew with: mvn -pl modules/observability -am -Dtest=MetricsReferenceTest "
+                        "docs/metrics.md is stale; regenerate it with: mvn -pl modules/observability -am -Dtest=MetricsReferenceTest "
                                 + "-Dsurefire.failIfNoSpecifiedTests=false -Dcovey.write.reference=true verify")
                 .isEqualTo(reference());
     }
@@ -33,17 +33,15 @@ class MetricsReferenceTest {
                 """
                 # Metrics
 
-                Written from the list in `modules/observability` by its `MetricsReferenceTest`; a change by hand does not last.
+                <!-- Generated from Metric.java by MetricsReferenceTest. Do not edit. -->
 
-                Every node shows these at `/metrics` on its management port, in Prometheus's text format. Labels come from closed sets: never
-                a client id or a topic; what concerns one client is at `/api/v1/sessions/{client-id}`. What a node owns (sessions, queues,
-                retained messages, partitions) is counted by the owner only, so `sum()` over the nodes counts everything once; connections,
-                messages and bytes are those of the node's own clients. Counters begin at 0 with the process. The messages below `$SYS` that
-                the broker sends itself do not count as messages.
+                Every node serves these metrics at `/metrics` on its management port, in the Prometheus text format. See
+                [Monitoring](monitoring.md) for the alert rules and the Grafana dashboard.
 
-                What comes with every message is counted in plain memory of the event loop that handles it, and summed up only when
-                Prometheus asks (docs/benchmarks.md has the cost). Alert rules are in `deploy/prometheus/rules`, a dashboard in
-                `deploy/grafana/dashboards`.
+                - Labels never contain a client id or a topic. Use the [REST API](rest-api.md) to inspect one client.
+                - Sessions, queues, retained messages and partitions are counted only by their owner, so `sum()` over the
+                  nodes gives the cluster total. Connections, messages and bytes are those of the node's own clients.
+                - Counters start at 0 when the process starts. The broker's own `$SYS` messages are not counted.
 
                 | metric | type | labels | unit | meaning | what to do |
                 |---|---|---|---|---|---|
@@ -58,8 +56,8 @@ class MetricsReferenceTest {
 
                 ## Java and the process
 
-                Measured by Micrometer, which shows some more of the same families; labels and further names depend on the virtual machine
-                and the system.
+                Micrometer exports these metrics and a few related ones. Their labels depend on the JVM and the
+                operating system.
 
                 | metric | meaning | what to do |
                 |---|---|---|
