@@ -133,7 +133,7 @@ persistence:
   # Whether nodes store their data on persistent volumes. Without them, sessions are lost if all replicas of a partition
   # fail together.
   enabled: true
-  # The Ingress class. Empty uses the cluster's default.
+  # The storage class. Empty uses the cluster's default.
   storageClass: ""
   # The access modes of the volumes.
   accessModes: [ReadWriteOnce]
@@ -219,7 +219,7 @@ serviceMonitor:
   interval: 30s
   # The scrape timeout.
   scrapeTimeout: 10s
-  # The ServiceMonitor's relabeling rules.
+  # The ServiceMonitor's metric relabeling rules.
   metricRelabelings: []
 
 prometheusRule:

@@ -5,7 +5,7 @@
 {{- range $key := $flat -}}
 {{- range $mine, $by := $owned -}}
 {{- if or (eq $key $mine) (hasPrefix (printf "%s." $mine) $key) -}}
-{{- fail (printf "config: the key %s is managed by the chart; set %s instead" $key $by) -}}
+{{- fail (printf "config: the key %s is managed by the chart, which derives it from %s" $key $by) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
@@ -70,7 +70,7 @@
 {{- $was := dig "cluster" "enabled" true $before -}}
 {{- $is := dig "cluster" "enabled" false $after -}}
 {{- if ne $was $is -}}
-{{- fail (printf "replicaCount: the %s nodes of this release are %s, and their data cannot be used by %s; run `covey backup` and restore it into a new release, see docs/kubernetes.md" (toString $running) (ternary "a cluster" "one without a cluster" $was) (ternary "a cluster" "one without" $is)) -}}
+{{- fail (printf "replicaCount: this release (replicas: %s) is %s, and its data cannot be used by %s; run `covey backup` and restore it into a new release, see docs/kubernetes.md" (toString $running) (ternary "a cluster" "a standalone node" $was) (ternary "a cluster" "a standalone node" $is)) -}}
 {{- end -}}
 {{- range $key, $default := dict "backup-count" 1 "lease" 5000 "partitions" 0 "name" "" -}}
 {{- $now := dig "cluster" $key $default $after -}}

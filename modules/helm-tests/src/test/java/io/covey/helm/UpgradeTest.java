@@ -142,9 +142,8 @@ class UpgradeTest {
         install("{}");
 
         assertThat(Chart.refusal("clusterSecret: {existingSecret: other}"))
-                .contains("running nodes know the secret in demo-covey-cluster");
-        assertThat(Chart.refusal("clusterSecret: {enabled: false}"))
-                .contains("the running nodes refuse those without the secret");
+                .contains("the running nodes use the secret in demo-covey-cluster");
+        assertThat(Chart.refusal("clusterSecret: {enabled: false}")).contains("the running nodes require the secret");
 
         install("clusterSecret: {required: false}");
         assertThat(required(Chart.render("clusterSecret: {enabled: false}"))).isEqualTo("none");
@@ -167,7 +166,7 @@ class UpgradeTest {
         install("{}");
 
         assertThat(Chart.refusal("clusterTls: {existingSecret: node-tls}"))
-                .contains("clusterTls.existingSecret: nodes with and without TLS do not understand each other");
+                .contains("clusterTls.existingSecret: a rolling upgrade cannot enable or disable TLS between nodes");
     }
 
     /** Each rendering would make another one, and nodes would refuse each other. */
@@ -181,7 +180,7 @@ class UpgradeTest {
         install("replicaCount: 5");
 
         assertThat(Chart.refusal("replicaCount: 3"))
-                .contains("replicaCount: from 5 nodes to 3 at once; no more than 1 may leave at a time");
+                .contains("replicaCount: cannot scale down from 5 nodes to 3 in one step; at most 1,");
         assertThat(Manifests.at(Chart.render("replicaCount: 4").statefulSet(), "spec.replicas"))
                 .isEqualTo(4);
         assertThat(Manifests.at(Chart.render("replicaCount: 9").statefulSet(), "spec.replicas"))
@@ -240,7 +239,7 @@ class UpgradeTest {
         install("replicaCount: 1");
 
         assertThat(Chart.refusal("replicaCount: 3"))
-                .contains("replicaCount: the 1 nodes of this release are one without a cluster");
+                .contains("replicaCount: this release (replicas: 1) is a standalone node");
     }
 
     @Test
@@ -248,9 +247,11 @@ class UpgradeTest {
         install("{}");
 
         assertThat(Chart.refusal("config: {cluster: {backup-count: 2}}"))
-                .contains("config.cluster.backup-count: it is 1 in the running nodes and the same on every node");
-        assertThat(Chart.refusal("config: {cluster: {lease: 4000}}")).contains("config.cluster.lease: it is 5000");
-        assertThat(Chart.refusal("config: {cluster: {name: other}}")).contains("config.cluster.name: it is demo-covey");
+                .contains("config.cluster.backup-count: the running nodes use 1, and a rolling upgrade cannot");
+        assertThat(Chart.refusal("config: {cluster: {lease: 4000}}"))
+                .contains("config.cluster.lease: the running nodes use 5000");
+        assertThat(Chart.refusal("config: {cluster: {name: other}}"))
+                .contains("config.cluster.name: the running nodes use demo-covey");
         Chart.render("config: {cluster: {backup-count: 1, lease: 5000}}");
     }
 

@@ -60,50 +60,46 @@ class ValuesRefusedTest {
         return Stream.of(
                 refused(
                         "config: {cluster: {members: [a]}}",
-                        "config: the key cluster.members is set by the chart; it follows from the headless service"),
-                refused("config: {cluster.members: a}", "config: the key cluster.members is set by the chart"),
+                        "config: the key cluster.members is managed by the chart, which derives it from the headless service"),
+                refused("config: {cluster.members: a}", "config: the key cluster.members is managed by the chart"),
                 refused(
                         "config: {auth: {allow-anonymous: true}}",
-                        "config: the key auth.allow-anonymous is set by the chart; it follows from auth.anonymous"),
+                        "config: the key auth.allow-anonymous is managed by the chart, which derives it from auth.anonymous"),
                 refused(
                         "config: {listeners: {tcp: {port: 1884}}}",
-                        "config: the key listeners.tcp.port is set by the chart; it follows from service.ports.mqtt"),
+                        "config: the key listeners.tcp.port is managed by the chart, which derives it from service.ports.mqtt"),
                 refused(
                         "tls: {existingSecret: a}\nconfig: {listeners: {tls: {client-ca-file: b}}}",
-                        "config: the key listeners.tls.client-ca-file is set by the chart; it follows from tls.clientCertificates"),
+                        "config: the key listeners.tls.client-ca-file is managed by the chart, which derives it from tls.clientCertificates"),
                 refused(
                         "config: {listeners: {websocket: {paths: /a}}}",
-                        "config: the key listeners.websocket.paths is set by the chart; it follows from websocket.enabled"),
+                        "config: the key listeners.websocket.paths is managed by the chart, which derives it from websocket.enabled"),
                 refused(
                         "config: {cluster: {backup-count: 3}}",
-                        "config.cluster.backup-count: 3 copies beside the owner's want at least 4 nodes, there are 3"),
+                        "config.cluster.backup-count: 3 backups need at least 4 nodes, but there are 3"),
                 refused(
                         "config: {cluster: {minimum-members: 4}}",
-                        "config.cluster.minimum-members: 4 nodes would be needed for service, there are 3"),
+                        "config.cluster.minimum-members: 4 exceeds the number of nodes, which is 3"),
                 refused(
                         "replicaCount: 5\nconfig: {cluster: {minimum-members: 2}}",
-                        "config.cluster.minimum-members: it takes more than half of the nodes, of which there are 5,"
-                                + " not 2"),
-                refused("ingress: {enabled: true}", "ingress.enabled: an ingress carries MQTT over WebSocket only"),
+                        "config.cluster.minimum-members: must be a majority of the 5 nodes, but is 2"),
+                refused("ingress: {enabled: true}", "ingress.enabled: an Ingress carries only MQTT over WebSocket"),
                 refused(
                         "auth: {existingSecret: s, password: p}",
-                        "auth.existingSecret: its password file takes the place"),
-                refused(
-                        "auth: {password: \"" + "\u00e4".repeat(37) + "\"}",
-                        "auth.password: bcrypt looks at no more than 72 bytes"),
+                        "auth.existingSecret: cannot be combined with auth.password"),
+                refused("auth: {password: \"" + "\u00e4".repeat(37) + "\"}", "auth.password: must be at most 72 bytes"),
                 refused(
                         "auth: {users: {covey: $2b$10$abcdefghijklmnopqrstuuuuuuuuuuuuuuuuuuuuuuuuuuuuuuuuu}}",
-                        "auth.users: covey is the user of auth.username already"),
+                        "auth.users: covey is already defined by auth.username"),
                 refused(
                         "autoscaling: {enabled: true, minReplicas: 5, maxReplicas: 4}",
-                        "autoscaling.minReplicas: more than autoscaling.maxReplicas"),
+                        "autoscaling.minReplicas: must not exceed autoscaling.maxReplicas"),
                 refused(
                         "autoscaling: {enabled: true, targetCPUUtilizationPercentage: 0}",
-                        "there is nothing to scale by"),
+                        "autoscaling: set targetCPUUtilizationPercentage"),
                 refused(
                         "drain: {deadlineSeconds: 300}",
-                        "terminationGracePeriodSeconds: 150 is too short for drain.deadlineSeconds=300; it takes at"
-                                + " least 330"));
+                        "terminationGracePeriodSeconds: 150 is too short for drain.deadlineSeconds=300; it must be at least 330"));
     }
 
     private static Arguments refused(String values, String message) {

@@ -152,7 +152,7 @@ class DashboardTest {
         }
         browser.go("overview");
         browser.below("Several devices use the client id twin", "What to do").click();
-        browser.awaitText("Give each device a client id of its own");
+        browser.awaitText("Give each device a unique client id");
         browser.named("Disconnect").click();
         browser.find("dialog button.main").click();
         browser.awaitText("Done for 1 client");
@@ -179,10 +179,10 @@ class DashboardTest {
             lamp.connect();
             lamp.subscribe("Home/Lamp", 1);
             browser.go("client?id=lamp");
-            browser.type("Topic that it should get", "home/lamp");
-            browser.named("Why does it get nothing?").click();
-            browser.awaitText("lamp is subscribed to Home/Lamp, which differs from home/lamp in upper and lower case.");
-            browser.awaitText("Write both in the same way.");
+            browser.type("Expected topic", "home/lamp");
+            browser.named("Diagnose").click();
+            browser.awaitText("lamp is subscribed to Home/Lamp, which differs from home/lamp in letter case.");
+            browser.awaitText("Topics are case-sensitive. Use the same case in both.");
             lamp.disconnect();
         }
     }
@@ -211,13 +211,13 @@ class DashboardTest {
         }
         browser.awaitText("for whom?");
         browser.named("Move the queue").click();
-        browser.type("Client id that gets the messages", "heir");
+        browser.type("Target client id", "heir");
         browser.find("dialog button.main").click();
         browser.awaitText("Done for 1 client");
         browser.named("Close").click();
         browser.named("Unsubscribe").click();
         browser.find("dialog button.main").click();
-        browser.awaitText("None: it gets no message.");
+        browser.awaitText("The client has no subscriptions.");
         browser.go("client?id=heir");
         browser.awaitText("for whom?");
     }
@@ -236,7 +236,7 @@ class DashboardTest {
         browser.named("Delete").click();
         browser.awaitText("This deletes 1 message");
         browser.find("dialog button.main").click();
-        browser.awaitText("1 message is deleted");
+        browser.awaitText("Deleted 1 message");
         browser.named("Close").click();
         browser.awaitText("No retained message matches");
         assertThat(node.get("/api/v1/retained")).contains("fresh/door").doesNotContain("stale/door");
@@ -282,16 +282,16 @@ class DashboardTest {
         browser.driver.navigate().refresh();
         browser.settled();
         browser.press(Keys.TAB);
-        assertThat(browser.focused().getText()).isEqualTo("Skip to the page");
+        assertThat(browser.focused().getText()).isEqualTo("Skip to content");
         browser.press(Keys.ENTER);
         browser.press(Keys.TAB);
-        assertThat(browser.focused().getText()).isEqualTo("Set a message");
+        assertThat(browser.focused().getText()).isEqualTo("Add a retained message");
         browser.press(Keys.ENTER);
         WebElement dialog = browser.find("dialog[open]");
         assertThat(dialog.findElements(By.cssSelector(":focus")))
                 .as("the dialogue has the focus")
                 .isNotEmpty();
         browser.press(Keys.ESCAPE);
-        assertThat(browser.focused().getText()).as("the focus is back").isEqualTo("Set a message");
+        assertThat(browser.focused().getText()).as("the focus is back").isEqualTo("Add a retained message");
     }
 }

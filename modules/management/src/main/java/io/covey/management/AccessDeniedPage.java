@@ -17,9 +17,8 @@ import org.jspecify.annotations.Nullable;
 enum AccessDeniedPage {
     /** The request is remote, and no users or tokens are configured. */
     CLOSED(
-            "This dashboard is open to the node's own machine only",
-            "To open it from here, go through SSH: <pre>ssh -L 8080:localhost:8080 THE-NODE</pre> and then"
-                    + " <code>http://localhost:8080</code>. Or let users in. On the node: <pre>covey passwd operators anna\n"
+            "This dashboard accepts only local connections",
+            "Use an SSH tunnel: <pre>ssh -L 8080:localhost:8080 THE-NODE</pre> and open <code>http://localhost:8080</code>. Or create a user on the node: <pre>covey passwd operators anna\n"
                     + "covey start --set management.users-file=operators --set management.operators=anna --set management.trust-local=false</pre>",
             "此控制台只对节点本机开放",
             "要从这里打开，可以使用 SSH 隧道：<pre>ssh -L 8080:localhost:8080 节点地址</pre>然后访问 <code>http://localhost:8080</code>。"
@@ -36,8 +35,8 @@ enum AccessDeniedPage {
                     + "然后设置 <code>management.users-file=operators</code> 和 <code>management.operators=anna</code>，并重启节点。"),
     /** The credentials are missing or wrong. */
     CREDENTIALS(
-            "Who are you?",
-            "This dashboard needs a user name and a password. Load the page again to enter them. On the node,"
+            "Authentication required",
+            "This dashboard needs a user name and a password. Reload the page to enter them. On the node,"
                     + " <code>covey passwd FILE USER</code> sets a password; <code>management.users-file</code> names the file.",
             "请登录",
             "此控制台需要用户名和密码。请刷新页面重新输入。在节点上可以用 <code>covey passwd 文件 用户名</code> 设置密码，"
@@ -45,20 +44,20 @@ enum AccessDeniedPage {
     /** Authentication is rate-limited or overloaded. */
     LATER(
             "Please wait a moment",
-            "There were too many attempts to log in. Load the page again in a minute.",
+            "There were too many authentication attempts. Reload the page in a minute.",
             "请稍候",
             "登录尝试次数过多。请一分钟后刷新页面。"),
     /** The Host header is not allowed (DNS rebinding protection). */
     NAME(
-            "This name is not known to the node",
+            "This host name is not allowed",
             "Open the dashboard by the node's address or as <code>localhost</code>, or add the name to"
                     + " <code>management.allowed-hosts</code>.",
             "节点不认识这个主机名",
             "请用节点的 IP 地址或 <code>localhost</code> 打开控制台，或者把该主机名加入 <code>management.allowed-hosts</code>。"),
     /** The request is cross-site, for example from a frame in another site. */
     FOREIGN(
-            "Open the dashboard by itself",
-            "Another web site tried to show it. Type the node's address into the browser.",
+            "Open the dashboard directly",
+            "Another site tried to embed it. Type the node's address into the browser.",
             "请直接打开控制台",
             "有其他网站试图嵌入此页面。请在浏览器地址栏中输入节点地址。");
 

@@ -96,7 +96,7 @@ final class AccessGuard {
                     context,
                     FORBIDDEN,
                     Reason.FOREIGN_PAGE,
-                    "a web page from elsewhere may not use the management port; for the dashboard behind a proxy,"
+                    "cross-site requests are not allowed; for the dashboard behind a proxy,"
                             + " forward the Host header or add the proxy's name to management.allowed-hosts");
         } else if (local && isLocalToken(given)) {
             context.put(USER, "the local token");
@@ -112,7 +112,8 @@ final class AccessGuard {
                     context,
                     FORBIDDEN,
                     Reason.HOST,
-                    "without credentials, the URL takes localhost, an address, or a name that management.allowed-hosts lists");
+                    "without credentials, the host must be localhost, an IP address or a name in"
+                            + " management.allowed-hosts");
         } else {
             context.next();
         }
@@ -139,14 +140,18 @@ final class AccessGuard {
     private void demandCredentials(RoutingContext context) {
         if (access.operators().areNamed()) {
             ask(context);
-            refuse(context, UNAUTHORIZED, Reason.NO_CREDENTIALS, "requests from other machines need a user or a token");
+            refuse(
+                    context,
+                    UNAUTHORIZED,
+                    Reason.NO_CREDENTIALS,
+                    "remote requests need a user name and password, or a token");
         } else {
             refuse(
                     context,
                     FORBIDDEN,
                     Reason.NO_CREDENTIALS,
-                    "only programs on the node's own host may ask for this, until management.users-file or management.tokens-file"
-                            + " names others");
+                    "remote access is disabled; to enable it, set management.users-file or"
+                            + " management.tokens-file");
         }
     }
 
@@ -161,7 +166,7 @@ final class AccessGuard {
                     context,
                     UNAUTHORIZED,
                     Reason.WRONG_CREDENTIALS,
-                    "the header Authorization takes a user and a password (Basic) or a token (Bearer)");
+                    "the Authorization header must use the Basic or Bearer scheme");
             return;
         }
         String who = address(context.request()) + " " + given.user();
@@ -197,8 +202,8 @@ final class AccessGuard {
                             context,
                             FORBIDDEN,
                             Reason.ROLE,
-                            "these credentials may only read; management.operators lists the users who may change something, and"
-                                    + " such a token's line in management.tokens-file begins with operate");
+                            "these credentials are read-only; add the user to management.operators, or use a token"
+                                    + " with the operate role in management.tokens-file");
                 }
             }
             case WRONG -> {
@@ -215,7 +220,7 @@ final class AccessGuard {
                         context,
                         UNAVAILABLE,
                         Reason.BUSY,
-                        "too many passwords are being compared; try again in a second");
+                        "too many password checks are in progress; try again in a second");
         }
     }
 
@@ -233,8 +238,9 @@ final class AccessGuard {
         String address = address(context.request());
         log.tell(
                 address + " " + reason,
-                "requests to the management port are refused, " + TraceReasons.plain(reason),
-                "management: a request of " + address + " was refused: " + why,
+                "denied a management request; reason=" + reason.name().toLowerCase(Locale.ROOT),
+                "denied a management request; address=" + address + " reason="
+                        + reason.name().toLowerCase(Locale.ROOT) + ": " + why,
                 System.nanoTime());
         if (AccessDeniedPage.isWanted(context.request())) {
             page(status, reason).send(context, status);

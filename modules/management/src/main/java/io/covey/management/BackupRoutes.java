@@ -46,10 +46,10 @@ public final class BackupRoutes implements Routes {
 
     private void send(RoutingContext context) {
         if (!AccessGuard.mayOperate(context)) {
-            throw new ApiException(403, "a backup has all messages, so it takes credentials that may change something");
+            throw new ApiException(403, "a backup contains all messages, so it requires the operate role");
         }
         if (busy) {
-            throw new ApiException(UNAVAILABLE, "another backup is being made; try again when it is complete");
+            throw new ApiException(UNAVAILABLE, "another backup is in progress; try again when it is complete");
         }
         busy = true;
         context.addEndHandler(ended -> busy = false);
@@ -86,15 +86,12 @@ public final class BackupRoutes implements Routes {
      * {@code covey restore} rejects the truncated file.
      */
     private static void fail(RoutingContext context, int partition, @Nullable Throwable cause) {
-        LOG.warn("a backup could not be completed; partition={}", partition, cause);
+        LOG.warn("backup failed; partition={}", partition, cause);
         if (context.response().headWritten()) {
             context.response().reset();
             context.request().connection().close();
         } else {
-            Responses.refuse(
-                    context,
-                    UNAVAILABLE,
-                    "partition " + partition + " has no bucket at the moment; /health/ready says why");
+            Responses.refuse(context, UNAVAILABLE, "partition " + partition + " is unavailable; check /health/ready");
         }
     }
 }

@@ -50,8 +50,7 @@ record ChangeResult(List<JsonObject> applied, List<JsonObject> failed, List<Stri
         if (!skipped.isEmpty()) {
             AuditLog.addWhat(context, "not applied on " + String.join(", ", skipped));
             LOG.warn(
-                    "a change did not reach every node; request={} {} missing={} failed={}; repeat it when these nodes"
-                            + " are ready",
+                    "a change did not reach every node; request={} {} missing={} failed={}. Retry it when these nodes are ready",
                     context.request().method(),
                     context.normalizedPath(),
                     missing,

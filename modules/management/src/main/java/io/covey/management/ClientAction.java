@@ -39,8 +39,8 @@ record ClientAction(Kind kind, @Nullable SubscriptionChange change, String to) {
         String word = body == null ? "" : MessageJson.text(body, "action", "").toLowerCase(Locale.ROOT);
         List<String> words = Arrays.stream(Kind.values()).map(Kind::word).toList();
         if (body == null || !words.contains(word)) {
-            throw new ApiException("the body takes a JSON object with an action: " + String.join(", ", words)
-                    + "; not '" + word + "'");
+            throw new ApiException("the body must be a JSON object with one of these actions: "
+                    + String.join(", ", words) + "; not '" + word + "'");
         }
         Kind kind = Kind.values()[words.indexOf(word)];
         return switch (kind) {
@@ -54,7 +54,7 @@ record ClientAction(Kind kind, @Nullable SubscriptionChange change, String to) {
     private static String to(JsonObject body) {
         String to = MessageJson.text(body, "to", "");
         if (to.isEmpty()) {
-            throw new ApiException("to takes the client id that gets the messages");
+            throw new ApiException("to must be the client id that receives the messages");
         }
         return to;
     }
@@ -62,7 +62,8 @@ record ClientAction(Kind kind, @Nullable SubscriptionChange change, String to) {
     private static String filter(JsonObject body) {
         String filter = MessageJson.text(body, "filter", "");
         if (!TopicFilters.isValid(filter)) {
-            throw new ApiException("filter takes a Topic Filter such as plant/+/heat or plant/#, not '" + filter + "'");
+            throw new ApiException(
+                    "filter must be a Topic Filter such as plant/+/heat or plant/#, not '" + filter + "'");
         }
         return filter;
     }
@@ -71,7 +72,7 @@ record ClientAction(Kind kind, @Nullable SubscriptionChange change, String to) {
         String filter = filter(body);
         boolean noLocal = flag(body, "noLocal");
         if (noLocal && TopicFilters.isShared(filter)) {
-            throw new ApiException("noLocal is not possible with a Shared Subscription");
+            throw new ApiException("noLocal is not allowed on a Shared Subscription");
         }
         return new SubscriptionRequest(
                 filter,
@@ -84,7 +85,7 @@ record ClientAction(Kind kind, @Nullable SubscriptionChange change, String to) {
     private static boolean flag(JsonObject body, String name) {
         Object value = body.getValue(name);
         if (value != null && !(value instanceof Boolean)) {
-            throw new ApiException(name + " takes true or false, not " + value);
+            throw new ApiException(name + " must be true or false, not " + value);
         }
         return Boolean.TRUE.equals(value);
     }

@@ -40,7 +40,7 @@ final class ClientActions {
     private static final int TRIES_MAX = 30;
 
     private static final long TRY_AGAIN_MILLIS = 100;
-    static final String NOT_SERVING = "this node does not serve at the moment";
+    static final String NOT_SERVING = "this node is not ready";
 
     private final Vertx vertx;
     private final RunningBroker broker;
@@ -124,7 +124,8 @@ final class ClientActions {
                 ShardAddress owner = report.session().owner();
                 String name = owner == null ? null : clusterRpc.name(owner.node());
                 boolean unconfirmed = name != null && silent.contains(name);
-                own.runOnContext(back -> done.accept(unconfirmed ? "its node " + name + " did not respond" : null));
+                own.runOnContext(
+                        back -> done.accept(unconfirmed ? "the client's node " + name + " did not respond" : null));
             }
 
             @Override
@@ -193,14 +194,15 @@ final class ClientActions {
         node.command(
                 clientId,
                 new MaintenanceCommand.RemoveWaiting(clientId, List.of()),
-                result -> own.runOnContext(back ->
-                        done.accept(result instanceof Result.RoomMade ? null : "its partition does not answer")));
+                result -> own.runOnContext(back -> done.accept(
+                        result instanceof Result.RoomMade ? null : "the client's partition is not responding")));
     }
 
     private void move(String from, String to, Consumer<@Nullable String> done) {
         Node node = broker.serving();
         if (node == null || from.equals(to)) {
-            vertx.runOnContext(turn -> done.accept(node == null ? NOT_SERVING : "it has its messages already"));
+            vertx.runOnContext(
+                    turn -> done.accept(node == null ? NOT_SERVING : "the source and the target are the same client"));
             return;
         }
         Context own = vertx.getOrCreateContext();
@@ -254,7 +256,7 @@ final class ClientActions {
             public void found(SessionReport report) {
                 own.runOnContext(back -> {
                     if (tries == TRIES_MAX) {
-                        done.accept("it connects again and again; refuse it first, by its user or an access rule");
+                        done.accept("the client keeps reconnecting; revoke its credentials first");
                     } else {
                         vertx.setTimer(TRY_AGAIN_MILLIS, timer -> end(clientId, tries + 1, done));
                     }

@@ -73,7 +73,7 @@ final class ClientDetails {
                 own.runOnContext(back -> Responses.refuse(
                         context,
                         NOT_FOUND,
-                        "no session of this client id; /api/v1/explain?client= tells what became of it"));
+                        "no session for this client id; see /api/v1/explain?client= for its history"));
             }
 
             @Override
@@ -134,11 +134,11 @@ final class ClientDetails {
 
     private void tellQueue(RoutingContext context, @Nullable Result result, int payloadBytes) {
         if (!(result instanceof Result.Queue queue)) {
-            Responses.refuse(context, UNAVAILABLE, "the client's partition does not answer");
+            Responses.refuse(context, UNAVAILABLE, "the client's partition is not responding");
             return;
         }
         if (!queue.present()) {
-            Responses.refuse(context, NOT_FOUND, "no session of this client id");
+            Responses.refuse(context, NOT_FOUND, "no session for this client id");
             return;
         }
         long now = ManagementServer.clusterMillis(health);

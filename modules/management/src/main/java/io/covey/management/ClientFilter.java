@@ -26,7 +26,7 @@ record ClientFilter(SessionFilter sessions, ClientEndpointFilter contact) {
         long awaySeconds = given.number("awaySeconds", -1, 0, SECONDS_MAX);
         String state = given.oneOf("state", "", List.of(Presence.CONNECTED.word(), Presence.AWAY.word()));
         if (awaySeconds >= 0 && state.equals(Presence.CONNECTED.word())) {
-            throw new ApiException("awaySeconds selects clients that are away, so state=connected finds none with it");
+            throw new ApiException("awaySeconds selects offline clients and cannot be combined with state=connected");
         }
         Presence presence = awaySeconds >= 0 || state.equals(Presence.AWAY.word())
                 ? Presence.AWAY

@@ -3,6 +3,7 @@ package io.covey.management;
 import io.covey.observability.ClientEndpoint;
 import io.covey.observability.ClientHistory;
 import io.covey.observability.Health;
+import io.covey.observability.MessageId;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.rpc.ClusterRpc;
 import io.covey.rpc.ClusterRpc.Answers;
@@ -12,6 +13,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -86,12 +88,15 @@ public final class ClientHistories {
 
     private JsonObject json(String clientId, ClientHistory.Event event) {
         ClientEndpoint contact = event.contact();
+        MessageId message = MessageId.of(event.why());
         return new JsonObject()
                 .put(AT, ManagementServer.clusterMillis(health) - event.ageMillis())
                 .put("event", name(event.kind()))
                 .put("reason", event.reason())
                 .put("why", event.why())
                 .put("remedy", event.remedy())
+                .put("messageId", message.id())
+                .put("messageValues", new JsonObject(Map.copyOf(message.values())))
                 .put("clientId", clientId)
                 .put("user", contact.user())
                 .put("address", contact.address())

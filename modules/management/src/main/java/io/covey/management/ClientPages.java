@@ -106,7 +106,7 @@ final class ClientPages {
             Context own = vertx.getOrCreateContext();
             Node node = broker.serving();
             if (node == null) {
-                refuse("this node does not serve at the moment");
+                refuse("this node is not ready");
                 return;
             }
             node.findClients(sessions, from, count, new ClientsCallback() {

@@ -95,12 +95,12 @@ public final class ClientRoutes implements Routes {
     private void actOnAll(RoutingContext context) {
         Parameters given = Parameters.of(context);
         if (!ClientFilter.isGiven(given)) {
-            throw new ApiException("select the clients by a parameter; clientId=* means all");
+            throw new ApiException("a filter parameter is required; clientId=* selects all clients");
         }
         ClientAction action = ClientAction.of(context.body().asJsonObject());
         String after = Objects.requireNonNullElse(given.text("after"), "");
         boolean dryRun = ParameterCheck.isDryRun(context);
-        AuditLog.setWhat(context, action.words() + " of all that are selected");
+        AuditLog.setWhat(context, action.words() + " of all matching clients");
         select(context, ClientFilter.of(given), after, new ArrayList<>(), selection -> {
             act(
                     context,

@@ -111,9 +111,10 @@ public final class ClusterRoutes implements Routes {
                 present.add(name);
                 all.add(new JsonObject().put("name", name).mergeIn(answer));
             });
-            answers.silent().forEach(name -> all.add(absent(name, "notReady", "does not answer")));
+            answers.silent().forEach(name -> all.add(absent(name, "notReady", "not responding")));
             Node node = broker.serving();
-            gone(node, present).forEach(name -> all.add(absent(name, "gone", "is down, and the cluster counts on it")));
+            gone(node, present)
+                    .forEach(name -> all.add(absent(name, "gone", "down, but still counts toward the quorum")));
             all.sort(Comparator.comparing(each -> each.getString("name")));
             Responses.json(
                     context,

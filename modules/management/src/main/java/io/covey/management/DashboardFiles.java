@@ -36,12 +36,11 @@ final class DashboardFiles {
             "api.js",
             "bridges.js",
             "changes.js",
-            "chinese-reasons.js",
-            "chinese-sentences.js",
             "chinese.js",
             "client.js",
             "clients.js",
             "configuration.js",
+            "english.js",
             "explain.js",
             "findings.js",
             "history.js",
@@ -159,7 +158,7 @@ final class DashboardFiles {
     private static byte[] read(String resource) {
         try (InputStream file = DashboardFiles.class.getResourceAsStream(resource)) {
             if (file == null) {
-                throw new IllegalStateException(resource + " is not among the jars");
+                throw new IllegalStateException(resource + " is not on the classpath");
             }
             return file.readAllBytes();
         } catch (IOException e) {

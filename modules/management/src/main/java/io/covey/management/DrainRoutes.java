@@ -27,7 +27,8 @@ final class DrainRoutes {
             Responses.refuse(
                     context,
                     BAD_REQUEST,
-                    "deadline takes seconds from " + DEADLINE_SECONDS_MIN + " to " + DEADLINE_SECONDS_MAX);
+                    "deadline must be a number of seconds from " + DEADLINE_SECONDS_MIN + " to "
+                            + DEADLINE_SECONDS_MAX);
             return;
         }
         Responses.json(context, ACCEPTED, json(drain.drain(seconds)));

@@ -69,7 +69,7 @@ public final class ExplainRoutes implements Routes {
         Parameters given = Parameters.of(context);
         ClientDiagnostics facts = new ClientDiagnostics(given.required("client"), given.text("topic"));
         if (facts.topic != null && !TopicFilters.isValidName(facts.topic)) {
-            throw new ApiException("topic takes a Topic Name without + and #, not '" + facts.topic + "'");
+            throw new ApiException("topic must be a Topic Name without + and #, not '" + facts.topic + "'");
         }
         Node node = broker.demanded();
         Gathering gathering = new Gathering(facts, () -> conclude(context, facts));

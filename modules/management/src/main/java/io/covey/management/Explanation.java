@@ -4,6 +4,8 @@ import io.covey.broker.LiveConnection;
 import io.covey.broker.SendState;
 import io.covey.broker.SessionReport;
 import io.covey.connection.ConnectionEvent;
+import io.covey.observability.ClientMessage;
+import io.covey.observability.MessageId;
 import io.covey.protocol.QoS;
 import io.covey.protocol.TopicFilters;
 import io.covey.routing.Subscription;
@@ -25,6 +27,10 @@ final class Explanation {
     private static final int FIGHT = 4;
 
     private static final Duration LEAVES_WITHIN = Duration.ofSeconds(5);
+
+    private static final String NO_REMEDY = "Fix the cause above";
+    private static final String NO_RULE = "no rule allows it";
+    private static final String NO_NODES = "none";
 
     private final ClientDiagnostics facts;
     private final LongFunction<String> time;
@@ -60,7 +66,7 @@ final class Explanation {
             add(
                     Finding.MISSING,
                     "nodes",
-                    facts.silentNodes.isEmpty() ? "none" : String.join(", ", facts.silentNodes),
+                    facts.silentNodes.isEmpty() ? NO_NODES : String.join(", ", facts.silentNodes),
                     "partitions",
                     Integer.toString(facts.partitionsMissing));
         }
@@ -106,7 +112,7 @@ final class Explanation {
                 first = found;
             }
         }
-        return Objects.requireNonNull(first, "every way ends with a verdict");
+        return Objects.requireNonNull(first, "every diagnosis has a verdict");
     }
 
     /**
@@ -123,7 +129,27 @@ final class Explanation {
         for (int i = 0; i < values.length; i += 2) {
             named.put(values[i], values[i + 1]);
         }
+        addMessageIds(named);
         all.add(new Found(finding, named));
+    }
+
+    /** Adds the ids of those values that are English text, so that the dashboard can translate them. */
+    private static void addMessageIds(Map<String, String> values) {
+        String cause = values.get("why");
+        if (cause != null) {
+            MessageId message = MessageId.of(cause);
+            values.put("messageId", message.id());
+            message.values().forEach((name, value) -> values.put("message." + name, value));
+        }
+        if (NO_REMEDY.equals(values.get("remedy"))) {
+            values.put("remedyId", "no_remedy");
+        }
+        if (NO_RULE.equals(values.get("rule"))) {
+            values.put("ruleId", "no_rule");
+        }
+        if (NO_NODES.equals(values.get("nodes"))) {
+            values.put("nodesId", "no_nodes");
+        }
     }
 
     // Findings about the connection.
@@ -159,7 +185,7 @@ final class Explanation {
                 "why",
                 event.getString("why"),
                 "remedy",
-                remedy.isEmpty() ? "The reason says what to change" : remedy);
+                remedy.isEmpty() ? NO_REMEDY : remedy);
     }
 
     private void explainAbsence() {
@@ -222,7 +248,7 @@ final class Explanation {
                 "at",
                 time.apply(session.session().disconnectedAtMillis()),
                 "why",
-                end == null ? "no node remembers why" : end.getString("why"),
+                end == null ? ClientMessage.UNKNOWN_CAUSE.cause() : end.getString("why"),
                 "waiting",
                 Integer.toString(session.waiting()),
                 "filter",
@@ -314,7 +340,7 @@ final class Explanation {
     }
 
     private static String rule(String told) {
-        return told.isEmpty() ? "no rule allows it" : told;
+        return told.isEmpty() ? NO_RULE : told;
     }
 
     private void explainMismatch(List<Subscription> subscriptions) {

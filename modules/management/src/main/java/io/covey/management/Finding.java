@@ -10,161 +10,176 @@ import java.util.Map;
  */
 enum Finding {
     // Reasons why the client is not connected or keeps being disconnected.
-    REFUSED(Result.PROBLEM, "Node {node} refused {client} at {at}: {why}. Refusals so far: {times}.", "{remedy}"),
+    REFUSED(Result.PROBLEM, "Node {node} refused {client} at {at}: {why}. Occurrences: {times}.", "{remedy}."),
     BROKE_PROTOCOL(
             Result.PROBLEM,
-            "Node {node} closed the connection of {client} at {at}: {why}. So far: {times}.",
-            "{remedy}"),
+            "Node {node} closed the connection of {client} at {at}: {why}. Occurrences: {times}.",
+            "{remedy}."),
     SESSION_UNKNOWN(
             Result.UNKNOWN,
-            "Nobody can tell at the moment whether {client} has a session: {why}.",
-            "Ask again in some seconds, and look at the state of the nodes."),
+            "The session of {client} cannot be looked up right now: {why}.",
+            "Retry in a few seconds, and check the state of the nodes."),
     NEVER_SEEN_ALIKE(
             Result.PROBLEM,
-            "No node remembers a client {client}, but there is {near}.",
-            "Compare the client ids letter by letter: upper and lower case differ."),
+            "No node has a record of {client}, but there is a similar client id: {near}.",
+            "Check the spelling. Client ids are case-sensitive."),
     NEVER_SEEN(
             Result.PROBLEM,
-            "No node remembers a client {client}: it has not got as far as a client id here, or it was long ago.",
-            "Check the host and port that it uses, and look at the refused connections: those without a client id are listed by address."),
+            "No node has a record of {client}. It has not sent a CONNECT to this cluster, or not recently.",
+            "Check the client's host and port, and the refused connections. Connections without a client id"
+                    + " are listed there by address."),
     SESSION_GONE(
             Result.PROBLEM,
-            "{client} is not connected since {at} ({why}), and nothing is kept for it: its session has ended with the connection, or has expired since.",
-            "Messages are kept only for a client that asks for it: with Clean Session 0 in MQTT 3, with a Session Expiry Interval above 0 in MQTT 5."),
+            "{client} has been offline since {at} ({why}) and has no session. The session ended with the"
+                    + " connection or has expired.",
+            "To queue messages while the client is offline, use a persistent session: Clean Session 0 in MQTT"
+                    + " 3, or a Session Expiry Interval above 0 in MQTT 5."),
     TAKEN_OVER(
             Result.PROBLEM,
-            "Connections with the client id {client} throw each other out, the last time at {at}, when the one from {address} had to go. So far: {times}.",
-            "Give each device a client id of its own."),
+            "Several clients use the client id {client} and keep taking over the session. The latest"
+                    + " takeover, at {at}, disconnected {address}. Occurrences: {times}.",
+            "Give each device a unique client id."),
     // Reasons why the client has no effective subscription to the topic.
     SUBSCRIBE_FORBIDDEN(
             Result.PROBLEM,
-            "{client} has no subscription to {topic}, and access rules forbid it one: {rule}.",
-            "Allow it in the access rules, and have the client subscribe again."),
+            "{client} has no subscription to {topic}, and the ACL denies it: {rule}.",
+            "Allow the subscription in the ACL, then make the client subscribe again."),
     SUBSCRIPTION_REFUSED(
-            Result.PROBLEM, "{client} was refused a subscription at {at}: {why}. So far: {times}.", "{remedy}."),
+            Result.PROBLEM,
+            "A subscription of {client} was rejected at {at}: {why}. Occurrences: {times}.",
+            "{remedy}."),
     NOT_SUBSCRIBED(
             Result.PROBLEM,
-            "{client} has no subscription at all.",
-            "Have the client subscribe after each connection that begins without a session (Session Present 0)."),
+            "{client} has no subscriptions.",
+            "Make the client subscribe whenever it connects without an existing session (Session Present 0)."),
     FILTER_CASE(
             Result.PROBLEM,
-            "{client} is subscribed to {filter}, which differs from {topic} in upper and lower case.",
-            "Write both in the same way."),
+            "{client} is subscribed to {filter}, which differs from {topic} in letter case.",
+            "Topics are case-sensitive. Use the same case in both."),
     FILTER_SLASH(
             Result.PROBLEM,
-            "{client} is subscribed to {filter}, which differs from {topic} by a slash at the beginning or end.",
-            "Leave the outer slash out on both sides: with it the topic has one more, empty level."),
+            "{client} is subscribed to {filter}, which differs from {topic} by a leading or trailing slash.",
+            "Remove the slash. A leading or trailing slash adds an empty topic level."),
     FILTER_ONE_LEVEL(
             Result.PROBLEM,
-            "{client} is subscribed to {filter}, where + stands for exactly one level, and {topic} has more.",
-            "Subscribe with # at the end instead."),
+            "{client} is subscribed to {filter}, but + matches exactly one level and {topic} has more.",
+            "End the filter with # instead."),
     FILTER_DOLLAR(
             Result.PROBLEM,
-            "{client} is subscribed to {filter}. A wildcard at the beginning does not match {topic}, since that begins with $.",
-            "Subscribe to a filter that begins with the same $ word."),
+            "{client} is subscribed to {filter}. A leading wildcard does not match {topic}, because that"
+                    + " topic starts with $.",
+            "Subscribe to a filter that starts with the same first level as the topic."),
     FILTER_OTHER(
             Result.PROBLEM,
-            "{client} has no subscription that matches {topic}. The one spelled most like it is {filter}.",
-            "Compare topic and filter level by level, and subscribe to the topic itself if in doubt."),
+            "{client} has no subscription that matches {topic}. The closest is {filter}.",
+            "Compare the topic and the filter level by level, or subscribe to the exact topic."),
     RECEIVE_FORBIDDEN(
             Result.PROBLEM,
-            "{client} is subscribed, but access rules do not let it have messages of {topic}: {rule}.",
-            "Allow it to receive the topic in the access rules."),
+            "{client} is subscribed, but the ACL denies it messages on {topic}: {rule}.",
+            "Allow the client to receive the topic in the ACL."),
     // Reasons why messages are not being delivered now.
     QOS0_AWAY(
             Result.PROBLEM,
-            "{client} is away since {at} ({why}), and subscribed to {filter} at QoS 0: such messages are not kept for it.",
-            "Subscribe at QoS 1, and publish at QoS 1, too."),
+            "{client} has been offline since {at} ({why}). Its subscription to {filter} has QoS 0, so"
+                    + " messages are not queued.",
+            "Subscribe and publish at QoS 1."),
     STUCK(
             Result.PROBLEM,
-            "{waiting} messages wait for {client}, and there is room, but none is sent.",
-            "The broker asks for them again every few seconds. If this stays, disconnect the client once, and report the defect."),
+            "{waiting} messages are queued for {client} and its in-flight window has capacity, but none is"
+                    + " being sent.",
+            "The broker retries every few seconds. If this persists, disconnect the client and report a bug."),
     NOT_READING(
             Result.PROBLEM,
-            "{client} does not read what it is sent; {waiting} messages wait.",
-            "Look at the client: it may be blocked in its own work, or its network is too slow."),
+            "{client} is not reading from its connection. Queued messages: {waiting}.",
+            "Check whether the client is blocked or its network is too slow."),
     WINDOW_FULL(
             Result.PROBLEM,
-            "{client} has not acknowledged {inFlight} messages, and takes no more at a time; {waiting} messages wait.",
-            "Look at the client: it must acknowledge what it has handled. A higher Receive Maximum only helps against a slow network."),
+            "The in-flight window of {client} is full with {inFlight} unacknowledged messages. Queued"
+                    + " messages: {waiting}.",
+            "Check that the client acknowledges each message. A higher Receive Maximum helps only with"
+                    + " network latency."),
     AWAY(
             Result.PROBLEM,
-            "{client} is not connected since {at} ({why}). {waiting} messages wait for it.",
-            "It gets them when it connects again. Look at why it does not."),
+            "{client} has been offline since {at} ({why}). Queued messages: {waiting}.",
+            "The client receives them when it reconnects. Check why it has not."),
     PUBLISHED_ALIKE(
             Result.PROBLEM,
-            "Nothing was published to {topic} lately as far as the nodes remember, but to {near}.",
-            "Publish and subscribe to exactly the same topic: letter case and outer slashes count."),
+            "There is no record of recent publishes to {topic}, but there is for {near}.",
+            "Publish and subscribe to exactly the same topic, including letter case and leading or trailing"
+                    + " slashes."),
     // Messages dropped since the session or connection started. The drops may be old, so current problems rank higher.
     QUEUE_FULL(
             Result.PROBLEM,
-            "So far {dropped} messages for {client} were dropped, because its queue was full.",
-            "Let it connect more often or read faster, or raise mqtt.queue.messages and mqtt.queue.bytes."),
+            "{dropped} messages for {client} were dropped because its queue was full.",
+            "Make the client connect more often or consume faster, or raise mqtt.queue.messages and"
+                    + " mqtt.queue.bytes."),
     EXPIRED(
             Result.PROBLEM,
-            "So far {dropped} messages for {client} expired before they could be sent.",
-            "Publish with a longer Message Expiry Interval, or let the client connect more often."),
+            "{dropped} messages for {client} expired before they could be sent.",
+            "Raise the Message Expiry Interval, mqtt.message-expiry.max or mqtt.queue.expiry (the log names"
+                    + " the one that applied), or make the client connect more often."),
     TOO_LARGE(
             Result.PROBLEM,
-            "So far {dropped} messages for {client} were dropped, because they are larger than it takes.",
-            "Raise the Maximum Packet Size of the client, or publish smaller messages."),
+            "{dropped} messages for {client} were dropped because they exceed its Maximum Packet Size.",
+            "Raise the client's Maximum Packet Size, or publish smaller messages."),
     SLOW_READER(
             Result.PROBLEM,
-            "So far {dropped} messages of QoS 0 for {client} were dropped, because it did not read fast enough.",
-            "Subscribe at QoS 1, or let the client read faster."),
+            "{dropped} QoS 0 messages for {client} were dropped because it read too slowly.",
+            "Subscribe and publish at QoS 1, or make the client read faster."),
     // Findings that are not errors but may explain the behavior.
     SHARED(
             Result.INFO,
-            "{client} shares {filter} with {others} others: each message goes to one of them.",
-            "Subscribe without $share to get all messages."),
+            "{client} shares the subscription {filter} with {others} other clients. Each message goes to only"
+                    + " one member.",
+            "Subscribe without $share to receive all messages."),
     NO_LOCAL(
             Result.INFO,
-            "{client} has subscribed to {filter} with No Local: it does not get what it publishes itself.",
-            "Subscribe without No Local to get these messages, too."),
+            "{client} is subscribed to {filter} with No Local, so it does not receive its own messages.",
+            "Subscribe without No Local to receive them."),
     TAKEN_OVER_ONCE(
             Result.INFO,
-            "At {at} a newer connection with the client id {client} took the place of the one from {address}.",
-            "If these are two devices, give each a client id of its own. If the device itself had connected again, all is well."),
-    CONNECTING(
-            Result.INFO,
-            "The connection of {client} is being opened, or has just ended.",
-            "Ask again in some seconds."),
+            "At {at}, a new connection with the client id {client} took over the session from {address}.",
+            "If these are two devices, give each a unique client id. If one device reconnected, this is" + " normal."),
+    CONNECTING(Result.INFO, "{client} is connecting or has just disconnected.", "Retry in a few seconds."),
     NODE_SILENT(
             Result.UNKNOWN,
-            "The node that has the connection of {client} does not answer.",
-            "Look at the state of the nodes. The others take over when they agree that it is gone."),
+            "The node that holds the connection of {client} is not responding.",
+            "Check the state of the nodes. The cluster fails over once it detects that the node is down."),
     SENDING(
             Result.INFO,
-            "Messages are being sent to {client} at the moment; {waiting} wait.",
-            "If it takes long, look at how fast the client acknowledges."),
+            "Messages are being sent to {client}. Queued messages: {waiting}.",
+            "If the queue does not shrink, check how fast the client acknowledges."),
     UNACKNOWLEDGED(
             Result.INFO,
-            "{inFlight} messages were sent to {client}, and it has not acknowledged them.",
-            "The broker has sent all it has. Look at what the client does with them."),
+            "{client} has not acknowledged {inFlight} messages that were sent to it.",
+            "The broker has sent all messages. Check how the client processes them."),
     NOT_PUBLISHED(
             Result.UNKNOWN,
-            "The nodes remember no publish to {topic} since subscriptions changed last.",
-            "Publish something as a test while you follow the topic with a trace."),
+            "There is no record of a publish to {topic} since subscriptions last changed.",
+            "Trace the topic and publish a test message."),
     FINE(
             Result.OK,
-            "{client} is connected and gets what is published to {topic}.",
-            "If something is missing, follow the topic with a trace: it shows each message and what becomes of it."),
+            "{client} is connected and receives messages published to {topic}.",
+            "If messages are missing, trace the topic to see what happens to each one."),
     FINE_CLIENT(
             Result.OK,
-            "{client} is connected, and nothing waits for it.",
-            "Name a topic to learn whether it gets that."),
+            "{client} is connected and has no queued messages.",
+            "Specify a topic to check whether the client receives it."),
 
     // Supporting findings, which are never the verdict.
-    CONNECTED(Result.OK, "{client} is connected to node {node}, from {address}."),
-    SUBSCRIBED(Result.OK, "It is subscribed to {filter} at QoS {qos}, which matches."),
-    MAY_RECEIVE(Result.OK, "Access rules let it have the topic."),
-    PUBLISHED(Result.OK, "The nodes remember publishes to {topic}."),
-    RETAINED(Result.INFO, "{topic} has a retained message, published at {at}. New subscriptions get it at once."),
+    CONNECTED(Result.OK, "{client} is connected to node {node} from {address}."),
+    SUBSCRIBED(Result.OK, "The subscription to {filter} (QoS {qos}) matches the topic."),
+    MAY_RECEIVE(Result.OK, "The ACL allows the client to receive the topic."),
+    PUBLISHED(Result.OK, "Messages were recently published to {topic}."),
+    RETAINED(
+            Result.INFO,
+            "{topic} has a retained message, published at {at}. New subscriptions receive it immediately."),
     NOT_RETAINED(
-            Result.INFO, "{topic} has no retained message: a new subscription gets nothing before the next publish."),
+            Result.INFO,
+            "{topic} has no retained message, so a new subscription receives nothing until the next publish."),
     MISSING(
             Result.UNKNOWN,
-            "Not everybody answered. Silent nodes: {nodes}. Partitions of sessions that are missing: {partitions}.");
+            "The diagnosis is incomplete. Nodes not responding: {nodes}. Unavailable partitions:" + " {partitions}.");
 
     private final Result result;
     private final String text;

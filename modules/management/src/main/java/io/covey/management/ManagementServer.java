@@ -70,7 +70,7 @@ public final class ManagementServer {
      * still request.
      */
     private static final String OTHER_HEALTH =
-            "no such path; /health/ready tells whether the node serves clients, /health/live whether its process does its work";
+            "no such path; use /health/ready for readiness and /health/live for liveness";
 
     private final List<HttpServer> servers;
 
@@ -165,16 +165,16 @@ public final class ManagementServer {
         if (failure instanceof ApiException refused) {
             Responses.refuse(context, refused.status(), refused.why());
         } else if (failure instanceof DecodeException notJson) {
-            Responses.refuse(context, BAD_REQUEST, "the body is no JSON object: " + notJson.getMessage());
+            Responses.refuse(context, BAD_REQUEST, "the body is not a JSON object: " + notJson.getMessage());
         } else if (context.statusCode() == TOO_LARGE) {
-            Responses.refuse(context, TOO_LARGE, "a body has at most " + BODY_BYTES_MAX + " bytes");
+            Responses.refuse(context, TOO_LARGE, "the body must be at most " + BODY_BYTES_MAX + " bytes");
         } else if (failure instanceof RejectedExecutionException) { // thrown by an event loop that has shut down
-            Responses.refuse(context, UNAVAILABLE, "this node stops; ask another one");
+            Responses.refuse(context, UNAVAILABLE, "this node is shutting down; use another node");
         } else if (failure instanceof HttpClosedException) {
-            LOG.debug("a client has left before its request was complete; path={}", context.normalizedPath());
+            LOG.debug("the client disconnected before completing its request; path={}", context.normalizedPath());
         } else {
-            LOG.error("a request could not be answered; path={}", context.normalizedPath(), failure);
-            Responses.refuse(context, DEFECT, "this node could not answer; its log says more");
+            LOG.error("a request failed with an internal error; path={}", context.normalizedPath(), failure);
+            Responses.refuse(context, DEFECT, "internal error; see the node's log");
         }
     }
 
@@ -235,7 +235,7 @@ public final class ManagementServer {
                                 context,
                                 "live",
                                 silent.stream()
-                                        .map(loop -> "event loop " + loop + " does not answer")
+                                        .map(loop -> "event loop " + loop + " is not responding")
                                         .toList()));
         for (int i = 0; i < loops.size(); i++) {
             int index = i;

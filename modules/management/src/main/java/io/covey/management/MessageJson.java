@@ -100,7 +100,7 @@ final class MessageJson {
     static Publish read(JsonObject json) {
         String topic = text(json, "topic", "");
         if (topic.isEmpty() || !TopicFilters.isValidName(topic) || TopicFilters.hasWildcard(topic)) {
-            throw new ApiException("topic takes a Topic Name without + and #, not '" + topic + "'");
+            throw new ApiException("topic must be a Topic Name without + and #, not '" + topic + "'");
         }
         long qos = number(json, "qos", 1, 2);
         Properties.Builder properties = Properties.builder();
@@ -148,7 +148,7 @@ final class MessageJson {
         return switch (encoding) {
             case "text" -> payload.getBytes(StandardCharsets.UTF_8);
             case "base64" -> decoded(payload, "payload");
-            default -> throw new ApiException("encoding takes text or base64, not '" + encoding + "'");
+            default -> throw new ApiException("encoding must be text or base64, not '" + encoding + "'");
         };
     }
 
@@ -156,7 +156,7 @@ final class MessageJson {
         try {
             return Base64.getDecoder().decode(text);
         } catch (IllegalArgumentException malformed) {
-            throw new ApiException(name + " is no Base64: " + malformed.getMessage());
+            throw new ApiException(name + " is not valid Base64: " + malformed.getMessage());
         }
     }
 
@@ -168,7 +168,7 @@ final class MessageJson {
         if (value instanceof String text) {
             return text;
         }
-        throw new ApiException(name + " takes a text in quotes, not " + value);
+        throw new ApiException(name + " must be a string, not " + value);
     }
 
     static long number(JsonObject json, String name, long otherwise, long max) {
@@ -179,6 +179,6 @@ final class MessageJson {
         if (value instanceof Number number && number.longValue() >= 0 && number.longValue() <= max) {
             return number.longValue();
         }
-        throw new ApiException(name + " takes a number from 0 to " + max + ", not " + value);
+        throw new ApiException(name + " must be a number from 0 to " + max + ", not " + value);
     }
 }

@@ -54,7 +54,7 @@ final class MessageStream implements OperatorClient.Owner {
         String filter = parameters.required("filter");
         if (!TopicFilters.isValid(filter)) {
             throw new ApiException(
-                    "filter takes a Topic Filter such as sensors/+/state or sensors/#, not '" + filter + "'");
+                    "filter must be a Topic Filter such as sensors/+/state or sensors/#, not '" + filter + "'");
         }
         long seconds = parameters.number("seconds", SECONDS_MAX, 1, SECONDS_MAX);
         int payloadBytes = (int) parameters.number("payloadBytes", PAYLOAD_BYTES, 0, PAYLOAD_BYTES_MAX);
@@ -87,7 +87,7 @@ final class MessageStream implements OperatorClient.Owner {
             ReasonCode reason = ack.reasons().get(0);
             own.runOnContext(back -> {
                 if (reason.isError()) {
-                    end("the broker refuses the subscription: " + reason);
+                    end("the broker rejected the subscription: " + reason);
                 } else {
                     events.send("subscribed", new JsonObject());
                 }

@@ -88,7 +88,7 @@ final class NodeTracer implements Tracer {
                         "",
                         TraceStep.NO_QOS,
                         word(reason),
-                        "may not connect: {}",
+                        "connection refused: {}",
                         detail.isEmpty() ? TraceReasons.of(reason) : Redaction.tokens(detail));
             case DISCONNECTED ->
                 step(Kind.DISCONNECTED, client, "", TraceStep.NO_QOS, word(reason), "{}", TraceReasons.ofEnd(reason));
@@ -99,7 +99,7 @@ final class NodeTracer implements Tracer {
                         "",
                         TraceStep.NO_QOS,
                         word(reason),
-                        "breaks the protocol: {}",
+                        "protocol violation: {}",
                         TraceReasons.of(reason));
             default -> {} // traced with the message or the subscription
         }
@@ -117,14 +117,12 @@ final class NodeTracer implements Tracer {
         } else if (packet instanceof Unsubscribe unsubscribe) {
             open.asked(client, unsubscribe.packetId(), unsubscribe.filters());
         } else if (packet instanceof PubAck acknowledged) {
-            acknowledged(
-                    client, acknowledged.packetId(), acknowledged.reason(), true, "the client has acknowledged it");
+            acknowledged(client, acknowledged.packetId(), acknowledged.reason(), true, "acknowledged by the client");
         } else if (packet instanceof PubRec received) {
             boolean refused = received.reason().isError();
-            acknowledged(
-                    client, received.packetId(), received.reason(), refused, "the client has received it (PUBREC)");
+            acknowledged(client, received.packetId(), received.reason(), refused, "received by the client (PUBREC)");
         } else if (packet instanceof PubComp complete) {
-            acknowledged(client, complete.packetId(), complete.reason(), true, "the client has completed it (PUBCOMP)");
+            acknowledged(client, complete.packetId(), complete.reason(), true, "completed by the client (PUBCOMP)");
         }
     }
 
@@ -142,7 +140,7 @@ final class NodeTracer implements Tracer {
                     sent.message(),
                     false,
                     refused ? word(reason) : "",
-                    refused ? "the client does not want it: {}" : words,
+                    refused ? "rejected by the client: {}" : words,
                     refused ? TraceReasons.of(reason) : ""));
         }
     }
@@ -160,7 +158,7 @@ final class NodeTracer implements Tracer {
                             filters.get(i),
                             TraceStep.NO_QOS,
                             word(reason),
-                            "may not subscribe: {}",
+                            "subscription rejected: {}",
                             TraceReasons.of(reason));
                 } else {
                     step(Kind.SUBSCRIBED, client, filters.get(i), reason.value(), "", "subscribed", "");
@@ -203,14 +201,14 @@ final class NodeTracer implements Tracer {
 
     @Override
     public void will(String clientId, Message message) {
-        publishing(Kind.RECEIVED, clientId, "", message, "will", "published as the Will of the client", "");
+        publishing(Kind.RECEIVED, clientId, "", message, "will", "published as the client's Will Message", "");
     }
 
     @Override
     public void refused(ClientName client, String topic, QoS qos, ConnectionEvent event, ReasonCode reason) {
         String words = event == ConnectionEvent.PUBLISH_REFUSED
-                ? "may not publish: {}"
-                : "publishes more than mqtt.client.message-rate or .byte-rate allows";
+                ? "publish rejected: {}"
+                : "publish rate limit exceeded (mqtt.client.message-rate or byte-rate)";
         step(Kind.REFUSED, client, topic, qos.value(), word(reason), words, TraceReasons.of(reason));
     }
 
@@ -219,10 +217,10 @@ final class NodeTracer implements Tracer {
         boolean answered = message.qos() != QoS.AT_MOST_ONCE;
         Kind kind = reason.isError() ? Kind.REFUSED : Kind.ACKNOWLEDGED;
         String words = reason.isError()
-                ? "the broker does not take it: {}"
+                ? "rejected by the broker: {}"
                 : reason == ReasonCode.NO_MATCHING_SUBSCRIBERS
-                        ? "nobody subscribes to its topic"
-                        : "the publisher gets its acknowledgement";
+                        ? "no matching subscribers"
+                        : "acknowledged to the publisher";
         if (answered || reason != ReasonCode.SUCCESS) {
             publishing(
                     answered ? kind : Kind.DROPPED,
@@ -239,8 +237,8 @@ final class NodeTracer implements Tracer {
     public void retained(String publisher, Message message, @Nullable QuotaReason refused) {
         if (refused == null) {
             String words = message.payload().length == 0
-                    ? "the retained message of its topic is deleted"
-                    : "stored as the retained message of its topic";
+                    ? "deleted the topic's retained message"
+                    : "stored as the topic's retained message";
             publishing(Kind.STORED, publisher, "", message, "retained", words, "");
         } else {
             noRoom(publisher, message, refused);
@@ -258,13 +256,14 @@ final class NodeTracer implements Tracer {
                     "",
                     message,
                     "",
-                    receivers == 1 ? "kept for {} session, with all copies" : "kept for {} sessions, with all copies",
+                    receivers == 1 ? "stored and replicated for {} session" : "stored and replicated for {} sessions",
                     Integer.toString(receivers));
         }
     }
 
     private void noRoom(String publisher, Message message, QuotaReason refused) {
-        publishing(Kind.DROPPED, publisher, "", message, word(refused), "no room: the limit is {}", word(refused));
+        publishing(
+                Kind.DROPPED, publisher, "", message, word(refused), "dropped: the {} limit is reached", word(refused));
     }
 
     @Override
@@ -318,8 +317,8 @@ final class NodeTracer implements Tracer {
                 message.qos(),
                 handed ? "" : "waits",
                 handed
-                        ? "in the client's queue, and on its way to the connection"
-                        : "waits in the client's queue: the client is away, or has enough in flight");
+                        ? "queued and handed to the connection"
+                        : "queued until the client is connected and its in-flight window has capacity");
     }
 
     @Override
@@ -344,7 +343,7 @@ final class NodeTracer implements Tracer {
     @Override
     public void sent(ClientName client, Delivery delivery, int packetId, boolean dup) {
         String words = dup
-                ? "sent again to the client"
+                ? "resent to the client"
                 : delivery.retain() ? "sent to the client as a retained message" : "sent to the client";
         TraceStep step = receiving(
                 Kind.SENT,

@@ -34,7 +34,7 @@ final class OperatorClient implements ClientConnection {
     private final EventLoop loop;
     private final Owner owner;
     private @Nullable ClientInput input;
-    private String why = "this node has closed the connection";
+    private String why = "this node closed the connection";
     private boolean over;
 
     /** Receives the client's events. All methods are called on the event loop and, unless noted, may send packets. */
@@ -113,12 +113,12 @@ final class OperatorClient implements ClientConnection {
         }
         if (packet instanceof ConnAck ack) {
             if (ack.reason().isError()) {
-                why = "this node has refused the connection: " + ack.reason();
+                why = "this node refused the connection: " + ack.reason();
             } else {
                 owner.connected(this, (int) ack.properties().number(Property.RECEIVE_MAXIMUM, RECEIVE_MAXIMUM_DEFAULT));
             }
         } else if (packet instanceof Disconnect disconnect) {
-            why = "this node has ended the connection: " + disconnect.reason();
+            why = "this node closed the connection: " + disconnect.reason();
         } else {
             owner.answered(this, packet);
         }

@@ -108,7 +108,7 @@ final class OperatorPublisher implements OperatorClient.Owner {
 
     @Override
     public void received(Delivery delivery) {
-        throw new IllegalStateException("it has subscribed to nothing");
+        throw new IllegalStateException("the publisher has no subscriptions");
     }
 
     @Override

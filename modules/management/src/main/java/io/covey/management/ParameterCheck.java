@@ -124,8 +124,8 @@ final class ParameterCheck {
         }
         for (String name : new JsonObject(text).fieldNames()) {
             if (!fields.contains(name)) {
-                throw new ApiException("no field '" + name + "' in the body; there are " + String.join(", ", fields)
-                        + "; parameters go into the URL");
+                throw new ApiException("unknown field '" + name + "' in the body; valid fields: "
+                        + String.join(", ", fields) + "; parameters go into the URL");
             }
         }
     }
@@ -168,8 +168,8 @@ final class ParameterCheck {
             return new ApiException("this request has no dry run; nothing was changed");
         }
         String near = Spelling.nearest(name, known, CHANGED_LETTERS_MAX);
-        String choices = known.isEmpty() ? "this request takes none" : "there are " + String.join(", ", known);
+        String choices = known.isEmpty() ? "this request takes none" : "valid parameters: " + String.join(", ", known);
         return new ApiException(
-                "no parameter '" + name + "'; " + (near.isEmpty() ? choices : "did you mean " + near + "?"));
+                "unknown parameter '" + name + "'; " + (near.isEmpty() ? choices : "did you mean " + near + "?"));
     }
 }

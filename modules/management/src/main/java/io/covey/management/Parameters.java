@@ -51,7 +51,7 @@ final class Parameters {
         } catch (NumberFormatException notANumber) {
             // reported below, like an out-of-range value
         }
-        throw new ApiException(name + " takes a number from " + min + " to " + max + ", not '" + value + "'");
+        throw new ApiException(name + " must be a number from " + min + " to " + max + ", not '" + value + "'");
     }
 
     /** Returns a boolean parameter, or false if it is missing. */
@@ -73,7 +73,7 @@ final class Parameters {
         }
         String word = value.strip().toLowerCase(Locale.ROOT);
         if (!words.contains(word)) {
-            throw new ApiException(name + " takes " + String.join(", ", words) + ", not '" + value + "'");
+            throw new ApiException(name + " must be one of " + String.join(", ", words) + ", not '" + value + "'");
         }
         return word;
     }

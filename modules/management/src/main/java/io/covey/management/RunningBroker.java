@@ -19,7 +19,7 @@ public interface RunningBroker {
     default Node demanded() {
         Node node = serving();
         if (node == null) {
-            throw new ApiException(UNAVAILABLE, "this node does not serve at the moment; ask another one");
+            throw new ApiException(UNAVAILABLE, "this node is not ready; use another node");
         }
         return node;
     }

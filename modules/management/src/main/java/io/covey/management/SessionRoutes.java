@@ -52,7 +52,7 @@ final class SessionRoutes {
 
             @Override
             public void unknown() {
-                on(NOT_FOUND, error("no session of this client id"));
+                on(NOT_FOUND, error("no session for this client id"));
             }
 
             @Override
@@ -76,12 +76,12 @@ final class SessionRoutes {
         long max = number(request.getParam("limit"), LISTED);
         long absentSeconds = number(request.getParam("absentSeconds"), SessionSelection.ALSO_CONNECTED);
         if (order == null) {
-            Responses.refuse(context, BAD_REQUEST, "order takes absent or queue");
+            Responses.refuse(context, BAD_REQUEST, "order must be absent or queue");
         } else if (max < 1 || max > MaintenanceCommand.ListSessions.MAX) {
             Responses.refuse(
-                    context, BAD_REQUEST, "limit takes a number from 1 to " + MaintenanceCommand.ListSessions.MAX);
+                    context, BAD_REQUEST, "limit must be a number from 1 to " + MaintenanceCommand.ListSessions.MAX);
         } else if (absentSeconds < SessionSelection.ALSO_CONNECTED) {
-            Responses.refuse(context, BAD_REQUEST, "absentSeconds takes a number of seconds");
+            Responses.refuse(context, BAD_REQUEST, "absentSeconds must be a number of seconds");
         } else {
             SessionSelection selection = selection(request.getParam("match"), absentSeconds);
             sessions.list(selection, order, (int) max, new Answer(context, health, "selected"));
@@ -94,9 +94,9 @@ final class SessionRoutes {
         String match = request.getParam("match");
         long absentSeconds = number(request.getParam("absentSeconds"), 0);
         if (match == null && request.getParam("absentSeconds") == null) {
-            Responses.refuse(context, BAD_REQUEST, "give match, absentSeconds or both; match=* means all");
+            Responses.refuse(context, BAD_REQUEST, "match or absentSeconds is required; match=* selects all sessions");
         } else if (absentSeconds < 0) {
-            Responses.refuse(context, BAD_REQUEST, "absentSeconds takes a number of seconds");
+            Responses.refuse(context, BAD_REQUEST, "absentSeconds must be a number of seconds");
         } else {
             end(context, selection(match, absentSeconds), sessions, health);
         }

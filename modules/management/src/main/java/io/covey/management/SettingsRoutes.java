@@ -157,7 +157,9 @@ public final class SettingsRoutes implements Routes {
                 .ifPresentOrElse(
                         answer -> Responses.json(context, answer),
                         () -> Responses.refuse(
-                                context, NOT_FOUND, "no node '" + wanted + "' answers; /api/v1/nodes lists them")));
+                                context,
+                                NOT_FOUND,
+                                "no response from a node named '" + wanted + "'; see /api/v1/nodes")));
     }
 
     private static Map<String, String> texts(JsonObject changes) {
@@ -170,7 +172,7 @@ public final class SettingsRoutes implements Routes {
         JsonObject body = context.body().asJsonObject();
         if (body == null || body.isEmpty()) {
             throw new ApiException(
-                    "the body takes a JSON object of keys and values, such as {\"log.level\": \"debug\"}");
+                    "the body must be a JSON object of keys and values, such as {\"log.level\": \"debug\"}");
         }
         Map<String, String> changes = texts(body);
         AuditLog.setWhat(context, "changes " + String.join(", ", changes.keySet()));
@@ -232,7 +234,7 @@ public final class SettingsRoutes implements Routes {
         JsonObject body = context.body().asJsonObject();
         String password = body == null ? "" : MessageJson.text(body, "password", "");
         if (password.isEmpty()) {
-            throw new ApiException("the body takes a JSON object with the password, such as {\"password\": \"...\"}");
+            throw new ApiException("the body must be a JSON object with the password, such as {\"password\": \"...\"}");
         }
         // Send only the hash to other nodes, since cluster traffic may be unencrypted.
         after(

@@ -99,7 +99,8 @@ final class StepRecorder {
 
     private boolean note(long message, boolean all) {
         if (followed.size() >= FOLLOWED_MAX) {
-            followed.clear(); // old messages are long finished; current ones are added again at their next step on a traced client
+            followed.clear(); // old messages are long finished; current ones are added again at their next step on a
+            // traced client
         }
         return !Boolean.valueOf(all).equals(followed.put(message, all));
     }

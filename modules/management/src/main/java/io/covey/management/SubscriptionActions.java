@@ -64,7 +64,7 @@ final class SubscriptionActions {
 
             @Override
             public void unknown() {
-                own.runOnContext(back -> done.accept("no session of this client id"));
+                own.runOnContext(back -> done.accept("no session for this client id"));
             }
 
             @Override
@@ -105,7 +105,7 @@ final class SubscriptionActions {
         if (reason != null) {
             done.accept(reason.isError() || reason == ReasonCode.NO_SUBSCRIPTION_EXISTED ? words(reason) : null);
         } else if (tries == TRIES_MAX) {
-            done.accept("it connects again and again, or its node or partition does not answer");
+            done.accept("the change was not confirmed after repeated attempts; retry later");
         } else {
             SubscriptionChange change = Objects.requireNonNull(action.change()).again();
             ClientAction again = new ClientAction(action.kind(), change, "");
@@ -115,10 +115,10 @@ final class SubscriptionActions {
 
     private static String words(ReasonCode reason) {
         return switch (reason) {
-            case NO_SUBSCRIPTION_EXISTED -> "it has no such subscription";
-            case QUOTA_EXCEEDED -> "its partition has no room for more subscriptions";
-            case TOPIC_FILTER_INVALID -> "the Topic Filter is longer, or has more levels, than this cluster allows";
-            default -> "refused: " + reason;
+            case NO_SUBSCRIPTION_EXISTED -> "the client has no such subscription";
+            case QUOTA_EXCEEDED -> "the subscription limit is reached";
+            case TOPIC_FILTER_INVALID -> "the Topic Filter exceeds mqtt.topic-length or mqtt.topic-levels";
+            default -> "rejected: " + reason;
         };
     }
 

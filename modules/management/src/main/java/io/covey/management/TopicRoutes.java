@@ -71,7 +71,7 @@ public final class TopicRoutes implements Routes {
         Parameters parameters = Parameters.of(context);
         String topic = parameters.required("topic");
         if (TopicFilters.hasWildcard(topic)) {
-            throw new ApiException("topic takes a Topic Name without + and #, not '" + topic + "'");
+            throw new ApiException("topic must be a Topic Name without + and #, not '" + topic + "'");
         }
         int max = (int) parameters.number("limit", LISTED, 1, LISTED_MAX);
         Context own = context.vertx().getOrCreateContext();
@@ -183,7 +183,7 @@ public final class TopicRoutes implements Routes {
         String filter = given == null ? "#" : given;
         if (!TopicFilters.isValidFilter(filter)) {
             throw new ApiException(
-                    "filter takes a Topic Filter such as sensors/+/state or sensors/#, not '" + filter + "'");
+                    "filter must be a Topic Filter such as sensors/+/state or sensors/#, not '" + filter + "'");
         }
         return filter;
     }
@@ -253,14 +253,14 @@ public final class TopicRoutes implements Routes {
     private void publish(RoutingContext context) {
         JsonObject body = context.body().asJsonObject();
         if (body == null) {
-            throw new ApiException("the body takes a JSON object with topic and payload");
+            throw new ApiException("the body must be a JSON object with topic and payload");
         }
         Publish message = MessageJson.read(body);
         AuditLog.setWhat(context, "publishes to " + message.topic());
         publish(context, List.of(message), outcome -> {
             ReasonCode reason = outcome.reasons().get(0);
             if (reason.isError()) {
-                Responses.refuse(context, CONFLICT, "the broker refuses the message: " + reason);
+                Responses.refuse(context, CONFLICT, "the broker rejected the message: " + reason);
             } else {
                 Responses.json(
                         context,

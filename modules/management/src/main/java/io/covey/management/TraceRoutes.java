@@ -48,11 +48,12 @@ public final class TraceRoutes implements Routes {
         int seconds = (int) given.number("seconds", SECONDS, 1, SECONDS_MAX);
         boolean events = "events".equals(given.oneOf("format", "events", List.of("events", "lines")));
         if (source.nodes().isEmpty()) {
-            throw new ApiException(UNAVAILABLE, "this node does not serve at the moment; ask another one");
+            throw new ApiException(UNAVAILABLE, "this node is not ready; use another node");
         }
         if (readers >= READERS_MAX) {
             throw new ApiException(
-                    UNAVAILABLE, "this node has " + READERS_MAX + " traces at a time; end one, or ask another node");
+                    UNAVAILABLE,
+                    "this node has reached its limit of " + READERS_MAX + " traces; stop one, or use another node");
         }
         readers++;
         new TraceStream(
@@ -71,8 +72,7 @@ public final class TraceRoutes implements Routes {
     private static @Nullable String topic(@Nullable String given) {
         if (given != null && !TopicFilters.isValid(given)) {
             throw new ApiException(
-                    "topic takes a Topic Filter, where + and # stand alone between slashes and # is last, not '" + given
-                            + "'");
+                    "topic must be a Topic Filter, with + and # only as whole levels and # last, not '" + given + "'");
         }
         return given == null ? null : TopicFilters.plainFilter(given);
     }

@@ -110,7 +110,7 @@ final class TraceStream {
         if (now >= endsNanos) {
             waiting.sort(Comparator.comparing(step -> step.getLong("at")));
             waiting.forEach(this::write);
-            tell("ended", "the time of this trace is over");
+            tell("ended", "the trace has reached its time limit");
             events.end();
             end();
             return;
@@ -145,7 +145,7 @@ final class TraceStream {
         String name = clusterRpc.name(node);
         if (answers.all().isEmpty()) {
             if (nodes.containsKey(node) && silent.add(name)) {
-                tell("missing", "node " + name + " does not answer: its steps are missing");
+                tell("missing", "node " + name + " is not responding; its steps are missing");
             }
             return;
         }
@@ -156,7 +156,7 @@ final class TraceStream {
             if (silent.add(from)) {
                 tell(
                         "missing",
-                        "node " + from + " takes part in " + Traces.MAX + " traces already: its steps are missing");
+                        "node " + from + " has reached its limit of " + Traces.MAX + " traces; its steps are missing");
             }
             return;
         }
@@ -197,7 +197,7 @@ final class TraceStream {
     }
 
     private void writeLost(String node, long count) {
-        String text = count + " steps of node " + node + " were left out, because there were too many";
+        String text = count + " steps of node " + node + " were dropped because there were too many";
         send(step("lost", node, text).put("lost", count));
     }
 

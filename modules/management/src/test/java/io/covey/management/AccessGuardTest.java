@@ -90,7 +90,7 @@ class AccessGuardTest {
         assertThat(status(port, "DELETE /api")).isEqualTo(200);
         assertThat(ask(port, "GET /api", ELSEWHERE))
                 .startsWith("HTTP/1.1 401")
-                .contains("www-authenticate: Basic", "need a user or a token");
+                .contains("www-authenticate: Basic", "need a user name and password, or a token");
         assertThat(status(port, "GET /metrics", ELSEWHERE)).isEqualTo(200);
         assertThat(status(listen(named, false), "GET /metrics", ELSEWHERE)).isEqualTo(401);
         assertThat(status(listen(named, false), "GET /metrics", ELSEWHERE, basic("ben:secret")))
@@ -113,7 +113,7 @@ class AccessGuardTest {
         assertThat(status(port, "GET /api", ELSEWHERE, basic("ben:secret"))).isEqualTo(200);
         assertThat(ask(port, "DELETE /api", ELSEWHERE, basic("ben:secret")))
                 .startsWith("HTTP/1.1 403")
-                .contains("may only read");
+                .contains("are read-only");
         assertThat(status(port, "GET /api", ELSEWHERE, "Authorization: Bearer " + TOKEN))
                 .isEqualTo(200);
         assertThat(status(port, "POST /api", ELSEWHERE, "Authorization: bearer " + TOKEN))

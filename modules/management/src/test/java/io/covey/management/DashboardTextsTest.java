@@ -2,25 +2,30 @@ package io.covey.management;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.observability.ClientMessage;
+import io.covey.observability.ExternalCause;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Every text of the dashboard is there in English and in Chinese. */
+/** The dashboard's English and Chinese catalogues agree with each other, with its scripts and with the server. */
 class DashboardTextsTest {
     private static final Path DIRECTORY = Path.of("src/main/resources/io/covey/management/dashboard");
-    private static final String QUOTED = "'((?:[^'\\\\]|\\\\.)*)'";
-    private static final Pattern USED = Pattern.compile("\\bt\\(" + QUOTED);
-    private static final Pattern TRANSLATED = Pattern.compile("(?m)^  " + QUOTED + ":\\s*'(.*)',$");
+    private static final Pattern USED = Pattern.compile("\\bt\\('([^']*)'");
+    private static final Pattern ENTRY = Pattern.compile("(?m)^  '([\\w.]+)': '(.*)',$");
     private static final Pattern PLACE = Pattern.compile("\\{(\\w+)");
 
-    private static final Pattern TEXT_OF_JAVA = Pattern.compile("\"([^\"\n]*)\"");
+    /** The ids that scripts build from values in API responses. */
+    private static final Pattern FROM_SERVER = Pattern.compile("(sending|drop|step|explain|value|cause|remedy)\\.\\w+");
 
     /** Words between tags that no call translates. */
     private static final Pattern BARE = Pattern.compile(">\\s*([A-Za-z][a-z]+(?: [a-z]+)*)[^<>`$(){}=;]*<");
@@ -29,43 +34,55 @@ class DashboardTextsTest {
     private static final Set<String> NAMES = Set.of("Covey", "Language");
 
     @Test
-    void eachTextIsTranslated() throws IOException {
+    void bothCataloguesHaveTheSameIdsAndPlaceholders() throws IOException {
+        Map<String, String> english = catalogue("english.js");
+        Map<String, String> chinese = catalogue("chinese.js");
+
+        assertThat(chinese.keySet()).hasSameElementsAs(english.keySet());
+        english.forEach((id, text) -> {
+            assertThat(text).as(id).isNotBlank();
+            assertThat(chinese.get(id)).as(id).isNotBlank();
+            assertThat(places(chinese.getOrDefault(id, ""))).as(id).isEqualTo(places(text));
+        });
+    }
+
+    @Test
+    void everyIdInUseExistsAndNoneIsUnused() throws IOException {
         Set<String> used = new TreeSet<>();
         for (Path file : scripts()) {
             USED.matcher(Files.readString(file)).results().forEach(each -> used.add(each.group(1)));
         }
+
         assertThat(used).hasSizeGreaterThan(50);
-        List<MatchResult> translations = translations();
-        Set<String> translated = new TreeSet<>();
-        translations.forEach(each -> translated.add(each.group(1)));
-        assertThat(translated).containsAll(used);
-        // Texts of the server have a kind before their code, such as why:not_authorized.
-        assertThat(translated.stream().filter(key -> !key.matches("[a-z]+:\\w+")))
-                .allMatch(used::contains);
-    }
-
-    /** Reasons and advice come from the node's own log. */
-    @Test
-    void eachReasonOfTheServerIsTranslated() throws IOException {
-        String translated = Files.readString(DIRECTORY.resolve("chinese-sentences.js"));
-        List<String> sentences = TEXT_OF_JAVA
-                .matcher(Files.readString(
-                        Path.of("..", "observability", "src/main/java/io/covey/observability/Refusal.java")))
-                .results()
-                .map(each -> each.group(1))
-                .filter(each -> each.matches(".*\\S")) // others go on with a value
-                .toList();
-        assertThat(sentences).hasSizeGreaterThan(30).allSatisfy(each -> assertThat(translated)
-                .contains("'" + each + "': "));
+        assertThat(catalogue("english.js").keySet())
+                .filteredOn(id -> !FROM_SERVER.matcher(id).matches())
+                .hasSameElementsAs(used);
     }
 
     @Test
-    void aTranslationNamesTheSameValues() throws IOException {
-        for (MatchResult each : translations()) {
-            if (!each.group(1).matches("[a-z]+:\\w+")) {
-                assertThat(places(each.group(2))).as(each.group(1)).isSubsetOf(places(each.group(1)));
-            }
-            assertThat(each.group(2)).as(each.group(1)).isNotBlank();
+    void everyConnectionMessageOfTheServerIsInTheCatalogue() throws IOException {
+        Map<String, String> english = catalogue("english.js");
+        for (ClientMessage message : ClientMessage.values()) {
+            assertThat(english).containsEntry("cause." + id(message), message.cause());
+            assertThat(english.getOrDefault("remedy." + id(message), "")).isEqualTo(message.remedy());
+        }
+        for (ExternalCause cause : ExternalCause.values()) {
+            assertThat(english).containsKey("cause." + id(cause));
+            assertThat(places(english.getOrDefault("cause." + id(cause), ""))).isEqualTo(places(cause.template()));
+        }
+    }
+
+    @Test
+    void everyFindingIsInTheCatalogue() throws IOException {
+        Map<String, String> english = catalogue("english.js");
+        Map<String, String> unfilled = new HashMap<>();
+        english.values().forEach(text -> places(text).forEach(name -> unfilled.put(name, "{" + name + "}")));
+        for (Finding finding : Finding.values()) {
+            assertThat(english)
+                    .containsEntry(
+                            "explain." + id(finding), finding.step(unfilled).getString("text"));
+            assertThat(english.getOrDefault("explain.advice_" + id(finding), ""))
+                    .isEqualTo(finding.advice(unfilled).getString("text"));
         }
     }
 
@@ -84,18 +101,23 @@ class DashboardTextsTest {
         return places;
     }
 
-    private static List<MatchResult> translations() throws IOException {
-        return TRANSLATED
-                .matcher(Files.readString(DIRECTORY.resolve("chinese.js"))
-                        + Files.readString(DIRECTORY.resolve("chinese-reasons.js")))
+    private static String id(Enum<?> message) {
+        return message.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Reads a catalogue. Fails on a duplicate id. */
+    private static Map<String, String> catalogue(String file) throws IOException {
+        return ENTRY.matcher(Files.readString(DIRECTORY.resolve(file)))
                 .results()
-                .toList();
+                .collect(Collectors.toMap(
+                        each -> each.group(1), each -> each.group(2).replace("\\'", "'")));
     }
 
     private static List<Path> scripts() throws IOException {
+        Set<String> others = Set.of("english.js", "chinese.js", "htm.js");
         try (var files = Files.list(DIRECTORY)) {
             return files.filter(file -> file.toString().endsWith(".js"))
-                    .filter(file -> !file.getFileName().toString().startsWith("chinese") && !file.endsWith("htm.js"))
+                    .filter(file -> !others.contains(file.getFileName().toString()))
                     .toList();
         }
     }

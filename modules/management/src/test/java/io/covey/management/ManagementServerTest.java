@@ -314,7 +314,7 @@ class ManagementServerTest {
 
         node.loops = List.of(new TestLoop(Loop.RUNS), new TestLoop(Loop.HANGS));
         assertThat(json("/health/live", 503).getJsonArray("reasons"))
-                .isEqualTo(new JsonArray().add("event loop 1 does not answer"));
+                .isEqualTo(new JsonArray().add("event loop 1 is not responding"));
     }
 
     @Test
@@ -324,7 +324,8 @@ class ManagementServerTest {
         node.loops = List.of(new TestLoop(Loop.HAS_ENDED), new TestLoop(Loop.HAS_ENDED));
 
         assertThat(json("/health/live", 200).getBoolean("live")).isTrue();
-        assertThat(json("/api/v1/sessions", 503).getString("error")).isEqualTo("this node stops; ask another one");
+        assertThat(json("/api/v1/sessions", 503).getString("error"))
+                .isEqualTo("this node is shutting down; use another node");
     }
 
     @Test
@@ -371,7 +372,7 @@ class ManagementServerTest {
     @Test
     void aHealthPathOfAnotherBrokerNamesTheOnesHere() throws Exception {
         for (String path : List.of("/health", "/health/", "/health/ping")) {
-            assertThat(json(path, 404).getString("error")).startsWith("no such path; /health/ready tells");
+            assertThat(json(path, 404).getString("error")).startsWith("no such path; use /health/ready");
         }
     }
 

@@ -69,7 +69,7 @@ class ParameterCheckTest {
             for (String query : List.of("?absentSecond=1", "/?absentSecond=1", "?dryrun=true")) {
                 HttpResponse<String> response = port.send(operation.method, operation.path + query, "");
                 assertThat(response.statusCode()).as(operation + query).isEqualTo(400);
-                assertThat(response.body()).contains("no parameter '");
+                assertThat(response.body()).contains("unknown parameter '");
             }
         }
         assertThat(handled).isEmpty();

@@ -69,10 +69,10 @@ class RoutesTest {
         port.open(new NamedOperators(), RoutesTest::echo);
 
         assertThat(port.send("GET", "/api/v1/audit?limt=2", "").body())
-                .contains("no parameter 'limt'; did you mean limit?");
+                .contains("unknown parameter 'limt'; did you mean limit?");
         assertThat(port.send("POST", "/echo?times=x", "{}").body())
-                .contains("times takes a number from 1 to 9, not 'x'");
-        assertThat(port.send("POST", "/echo", "say").body()).contains("the body is no JSON object");
+                .contains("times must be a number from 1 to 9, not 'x'");
+        assertThat(port.send("POST", "/echo", "say").body()).contains("the body is not a JSON object");
         assertThat(port.send("POST", "/defect", "{}").statusCode()).isEqualTo(500);
         assertThat(port.send("GET", "/nowhere", "").body()).contains("no such path");
     }
@@ -84,7 +84,7 @@ class RoutesTest {
         port.open(new NamedOperators().with("ben:secret", Operators.Answer.READ), RoutesTest::echo);
         String large = "x".repeat(10 * ManagementServer.BODY_BYTES_MAX);
 
-        assertThat(port.send("POST", "/echo", large).body()).contains("a body has at most");
+        assertThat(port.send("POST", "/echo", large).body()).contains("the body must be at most");
         assertThat(port.send("POST", "/echo", large, "Authorization", basic("ben:secret"))
                         .statusCode())
                 .isEqualTo(403);

@@ -144,12 +144,12 @@ class SessionRoutesTest {
 
     @Test
     void aWrongParameterIsNamed() throws Exception {
-        assertThat(ask(400, "GET", "?order=size").getString("error")).contains("order takes absent or queue");
-        assertThat(ask(400, "GET", "?limit=0").getString("error")).contains("limit takes");
-        assertThat(ask(400, "GET", "?limit=many").getString("error")).contains("limit takes");
-        assertThat(ask(400, "GET", "?absentSeconds=1d").getString("error")).contains("absentSeconds takes");
+        assertThat(ask(400, "GET", "?order=size").getString("error")).contains("order must be absent or queue");
+        assertThat(ask(400, "GET", "?limit=0").getString("error")).contains("limit must be");
+        assertThat(ask(400, "GET", "?limit=many").getString("error")).contains("limit must be");
+        assertThat(ask(400, "GET", "?absentSeconds=1d").getString("error")).contains("absentSeconds must be");
         assertThat(ask(400, "DELETE", "?absentSeconds=-5&match=*").getString("error"))
-                .contains("absentSeconds takes");
+                .contains("absentSeconds must be");
         assertThat(asked).isEmpty();
     }
 
@@ -168,7 +168,7 @@ class SessionRoutesTest {
 
     @Test
     void nobodyEndsAllSessionsByAccident() throws Exception {
-        assertThat(ask(400, "DELETE", "").getString("error")).contains("match=* means all");
+        assertThat(ask(400, "DELETE", "").getString("error")).contains("match=* selects all sessions");
 
         assertThat(asked).isEmpty();
     }

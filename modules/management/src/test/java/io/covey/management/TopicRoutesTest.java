@@ -42,7 +42,7 @@ class TopicRoutesTest {
         for (String path : List.of("retained", "retained?olderSeconds=5", "subscribe?filter=a")) {
             assertThat(port.get("/api/v1/" + path).getString("error"))
                     .as(path)
-                    .isEqualTo("this node does not serve at the moment; ask another one");
+                    .isEqualTo("this node is not ready; use another node");
         }
     }
 }

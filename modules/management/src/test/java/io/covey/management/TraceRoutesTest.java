@@ -180,7 +180,7 @@ class TraceRoutesTest {
         HttpResponse<String> refused = port.send("GET", "/api/v1/trace", "");
 
         assertThat(refused.statusCode()).isEqualTo(503);
-        assertThat(refused.body()).contains("this node has 8 traces at a time");
+        assertThat(refused.body()).contains("this node has reached its limit of 8 traces");
         readers.forEach(Stream::close);
         await(() -> source.tracer == null);
     }
@@ -189,9 +189,10 @@ class TraceRoutesTest {
     void mistakes() throws Exception {
         open();
 
-        assertThat(port.get("/api/v1/trace?topic=a/b%23").getString("error")).startsWith("topic takes a Topic Filter");
+        assertThat(port.get("/api/v1/trace?topic=a/b%23").getString("error"))
+                .startsWith("topic must be a Topic Filter");
         assertThat(port.get("/api/v1/trace?seconds=3601").getString("error"))
-                .contains("seconds takes a number from 1 to 3600");
+                .contains("seconds must be a number from 1 to 3600");
         source.nodes = List.of();
         assertThat(port.get("/api/v1/trace").getString("error")).contains("does not serve");
     }

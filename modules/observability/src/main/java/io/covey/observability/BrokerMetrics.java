@@ -82,7 +82,9 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
                 Integer.toString(Runtime.version().feature()));
         registry.getPrometheusRegistry().register(meters);
         registry.config().meterFilter(MeterFilter.denyNameStartsWith("process.cpu.time")); // its unit is nanoseconds
-        registry.config().meterFilter(renamed("system.cpu.count", "system.cpus")); // the suffix _count is reserved for histograms
+        registry.config()
+                .meterFilter(
+                        renamed("system.cpu.count", "system.cpus")); // the suffix _count is reserved for histograms
         new JvmMemoryMetrics().bindTo(registry);
         garbageCollection.bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);
@@ -409,7 +411,8 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
      * Counts and logs a connection that was refused before MQTT started, for example in the TLS handshake.
      *
      * @param reason the label value; must have low cardinality
-     * @param refusal the cause and the remedy
+     * @param why the cause, including what the client sent
+     * @param remedy the suggested fix
      */
     public void reportNotReached(String listener, String remoteAddress, String reason, String why, String remedy) {
         countRefusedConnection(listener, reason);
@@ -459,14 +462,14 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
 
     void batchRepeated(String cause) {
         batchRepeats.increment();
-        LOG.debug("a batch is repeated: {}", cause);
+        LOG.debug("retrying a batch; cause={}", cause);
     }
 
     @Override
     public void lease(boolean held) {
         leaseHeld.set(held);
         if (held && !leaseWasHeld.getAndSet(true)) {
-            LOG.debug("lease held"); // the first lease is a normal part of startup
+            LOG.debug("lease acquired"); // the first lease is a normal part of startup
         } else {
             LOG.info("{}", held ? "lease regained" : "lease lost");
         }

@@ -67,7 +67,8 @@ public final class ClientHistory {
      * A client event, or several identical events merged into one.
      *
      * @param reason a stable identifier, usually the name of a reason code
-     * @param explanation the cause and the remedy
+     * @param why the cause
+     * @param remedy the suggested fix, or the empty string
      * @param ageMillis the time since the latest occurrence
      * @param times the number of occurrences
      */

@@ -21,7 +21,7 @@ final class ClientHistoryEntry {
 
     private static final int EVENT_BYTES = 130;
 
-    private static final Refusal CONNECTED = new Refusal("it connected", "");
+    private static final Refusal CONNECTED = ClientMessage.CONNECTED.refusal();
 
     private final List<Happening> events = new ArrayList<>(2); // oldest first
     private @Nullable ClientEndpoint contact;
@@ -83,7 +83,8 @@ final class ClientHistoryEntry {
                 events.remove(0);
             }
         }
-        event.contact = from.equals(contact) ? Objects.requireNonNull(contact) : from; // share the instance to save memory
+        event.contact =
+                from.equals(contact) ? Objects.requireNonNull(contact) : from; // share the instance to save memory
         event.words = kept;
         event.millis = nowMillis;
         event.times++;

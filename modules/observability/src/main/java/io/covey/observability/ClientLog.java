@@ -41,9 +41,9 @@ final class ClientLog {
         if (refusal != null) {
             // Omit the Topic Filter from the grouping key, since it can differ for each client.
             String common = event == ConnectionEvent.SUBSCRIPTION_REFUSED
-                    ? "a subscription is refused; " + refusal.remedy()
+                    ? "rejected a subscription. " + refusal.remedy()
                     : inWords(refusal);
-            log.tell(who(client) + reason, common, text(client, event, refusal), System.nanoTime());
+            log.tell(who(client) + reason, common, text(client, event, reason, refusal), System.nanoTime());
         }
     }
 
@@ -55,40 +55,39 @@ final class ClientLog {
             return; // skip building the text, since every message of the client may be denied
         }
         String user = client.userName() == null
-                ? ", without a user name that was checked"
-                : ", user " + shown(Redaction.userName(client.userName(), userNameHidden));
+                ? ""
+                : " user=" + shown(Redaction.userName(client.userName(), userNameHidden));
         log.tell(
                 who,
-                "the access rules do not let them " + action,
-                "client " + shown(client.clientId()) + user + ", from " + client.address() + ", may not " + action
-                        + " to "
-                        + shown(topic) + ": "
-                        + (rule.isEmpty() ? "no access rule allows it" : "decided by " + printable(rule)),
+                "the ACL denied a " + action,
+                "the ACL denied a " + action + "; clientId=" + shown(client.clientId()) + user + " address="
+                        + client.address() + " topic=" + shown(topic) + " rule="
+                        + (rule.isEmpty() ? "none" : printable(rule)),
                 now);
     }
 
     /** Logs a connection that was closed on accept because a limit was reached. */
     void notAccepted(String listener, String limit) {
-        String text = "connections to listener " + listener + " are refused as they come: the limit of " + limit
-                + " is reached (docs/limits.md)";
+        String text = "refusing connections: a limit is reached; listener=" + listener + " limit=" + limit + ". "
+                + ClientMessage.CONNECTION_LIMIT.remedy();
         log.tell("listener " + listener, text, text, System.nanoTime());
     }
 
     /** Describes a connection that was closed on accept because a limit was reached. */
     static Refusal limitReached(String limit) {
-        return new Refusal(
-                "its connection was closed as it came: the limit of " + limit + " is reached",
-                "docs/limits.md names the settings");
+        return ClientMessage.CONNECTION_LIMIT.refusal(limit);
     }
 
     /** Logs a connection that was refused before MQTT started. */
     void notReached(String listener, String remoteAddress, Refusal refusal) {
         log.tell(
                 (remoteAddress.isEmpty() ? "listener " + listener : "@" + host(remoteAddress))
-                        + refusal.remedy(), // the grouping key omits the cause, which can contain a different path each time
-                "refused at listener " + listener + "; " + refusal.remedy(),
-                "refused a client" + (remoteAddress.isEmpty() ? "" : ", from " + remoteAddress) + " at listener "
-                        + listener + ": " + printable(refusal.why()) + "; " + refusal.remedy(),
+                        + refusal.remedy(), // the grouping key omits the cause, which can contain a different path each
+                // time
+                "refused a connection; listener=" + listener + ". " + refusal.remedy(),
+                "refused a connection: " + printable(refusal.why()) + ";"
+                        + (remoteAddress.isEmpty() ? "" : " address=" + remoteAddress) + " listener=" + listener + ". "
+                        + refusal.remedy(),
                 System.nanoTime());
     }
 
@@ -104,24 +103,28 @@ final class ClientLog {
         return client.clientId().isEmpty() ? client.userName() + "@" + host(client.remoteAddress()) : client.clientId();
     }
 
-    private static String text(ClientName client, ConnectionEvent event, Refusal refusal) {
+    private static String text(ClientName client, ConnectionEvent event, ReasonCode reason, Refusal refusal) {
         StringBuilder text = new StringBuilder(
                 switch (event) {
-                    case CONNECT_REFUSED -> "refused";
-                    case SUBSCRIPTION_REFUSED -> "refused a subscription of";
-                    default -> "disconnected";
+                    case CONNECT_REFUSED -> "refused a connection: ";
+                    case SUBSCRIPTION_REFUSED -> "rejected a subscription: ";
+                    default -> "disconnected a client: ";
                 });
-        text.append(client.clientId().isEmpty() ? " a client" : " client " + shown(client.clientId()));
-        if (!client.userName().isEmpty()) {
-            text.append(", user ").append(shown(client.userName()));
+        text.append(refusal.why()).append(';');
+        if (!client.clientId().isEmpty()) {
+            text.append(" clientId=").append(shown(client.clientId()));
         }
-        text.append(", from ").append(client.remoteAddress());
-        text.append(" at listener ").append(client.listener());
-        return text.append(": ").append(inWords(refusal)).toString();
+        if (!client.userName().isEmpty()) {
+            text.append(" user=").append(shown(client.userName()));
+        }
+        text.append(" address=").append(client.remoteAddress());
+        text.append(" listener=").append(client.listener());
+        text.append(" reason=").append(Refusal.code(reason));
+        return refusal.remedy().isEmpty() ? text.toString() : text + ". " + refusal.remedy();
     }
 
     private static String inWords(Refusal refusal) {
-        return refusal.remedy().isEmpty() ? refusal.why() : refusal.why() + "; " + refusal.remedy();
+        return refusal.remedy().isEmpty() ? refusal.why() : refusal.why() + ". " + refusal.remedy();
     }
 
     static String host(String address) {

@@ -44,7 +44,7 @@ public final class Meters implements MultiCollector {
     /** Registers a counter or gauge. The supplier is called on every scrape and must not block. */
     void show(Metric metric, DoubleSupplier value, String... labels) {
         if (metric.kind() != Metric.Kind.COUNTER && metric.kind() != Metric.Kind.GAUGE) {
-            throw new IllegalArgumentException(metric + " is no single value");
+            throw new IllegalArgumentException(metric + " is not a counter or gauge");
         }
         values.computeIfAbsent(metric, first -> new CopyOnWriteArrayList<>())
                 .add(new Series(checked(metric, labels), value));
@@ -62,7 +62,7 @@ public final class Meters implements MultiCollector {
     /** Registers a histogram. If the metric's unit is seconds, the histogram must record microseconds. */
     void show(Metric metric, Histogram histogram, String... labels) {
         if (metric.kind() != Metric.Kind.HISTOGRAM) {
-            throw new IllegalArgumentException(metric + " is no histogram");
+            throw new IllegalArgumentException(metric + " is not a histogram");
         }
         distributions
                 .computeIfAbsent(metric, first -> new CopyOnWriteArrayList<>())
@@ -117,7 +117,7 @@ public final class Meters implements MultiCollector {
 
     private static List<String> checked(Metric metric, String... labels) {
         if (labels.length != metric.labels().size()) {
-            throw new IllegalArgumentException(metric + " has the labels " + metric.labels());
+            throw new IllegalArgumentException(metric + " requires the labels " + metric.labels());
         }
         return List.of(labels);
     }

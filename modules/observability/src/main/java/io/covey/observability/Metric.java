@@ -10,56 +10,77 @@ public enum Metric {
     CONNECTIONS(
             Kind.GAUGE,
             "mqtt_connections",
-            "clients connected to this node", "If uneven across nodes, check the load balancer."),
+            "clients connected to this node",
+            "If uneven across nodes, check the load balancer."),
     CONNECTIONS_HALF_OPEN(
             Kind.GAUGE,
             "mqtt_connections_half_open",
-            "connections that have not sent CONNECT yet", "Near `mqtt.half-open-connections`: a peer is holding idle connections open. Find its address."),
+            "connections that have not sent CONNECT yet",
+            "Near `mqtt.half-open-connections`: a peer is holding idle connections open. Find its address."),
     CONNECTION_EVENTS(
             Kind.COUNTER,
             "mqtt_connection_events_total",
-            "connection events, such as connected, disconnected, violation and subscription_refused, by MQTT" + " reason code", "Many `violation`: a client library is faulty. Many `session_without_expiry`: clients expect a" + " persistent session but set no Session Expiry Interval.",
+            "connection events, such as connected, disconnected, violation and subscription_refused, by MQTT"
+                    + " reason code",
+            "Many `violation`: a client library is faulty. Many `session_without_expiry`: clients expect a"
+                    + " persistent session but set no Session Expiry Interval.",
             "listener",
             "event",
             "reason"),
     CONNECTIONS_REFUSED(
             Kind.COUNTER,
             "mqtt_connections_refused_total",
-            "refused connections: closed on accept, failed TLS handshakes, rejected WebSocket upgrades and" + " refused CONNECTs", "The reason is a limit (see docs/limits.md), an MQTT reason code, `tls` for a failed handshake," + " or `websocket_*` for a rejected upgrade. The log has the details.",
+            "refused connections: closed on accept, failed TLS handshakes, rejected WebSocket upgrades and"
+                    + " refused CONNECTs",
+            "The reason is a limit (see docs/limits.md), an MQTT reason code, `tls` for a failed handshake,"
+                    + " or `websocket_*` for a rejected upgrade. The log has the details.",
             "listener",
             "reason"),
     CERTIFICATE_EXPIRY(
             Kind.GAUGE,
             "covey_certificate_expiry_seconds",
-            "time until a TLS listener's first certificate expires; negative after expiry", "Below 14 days: renewal is failing or writes to other files. The label `cluster.event-bus` is the" + " inter-node certificate, which needs a rolling restart. `bridges.<name>` is a bridge's client" + " certificate, and `(management)` is the management port's.",
+            "time until a TLS listener's first certificate expires; negative after expiry",
+            "Below 14 days: renewal is failing or writes to other files. The label `cluster.event-bus` is the"
+                    + " inter-node certificate, which needs a rolling restart. `bridges.<name>` is a bridge's client"
+                    + " certificate, and `(management)` is the management port's.",
             "listener"),
     REVOCATION_LIST_EXPIRY(
             Kind.GAUGE,
             "covey_revocation_list_expiry_seconds",
-            "time until the first CRL in a listener's `crl-file` expires; negative after expiry", "Near 0: clients of that CA will be refused soon. Check the job that fetches the CRL.",
+            "time until the first CRL in a listener's `crl-file` expires; negative after expiry",
+            "Near 0: clients of that CA will be refused soon. Check the job that fetches the CRL.",
             "listener"),
     BRIDGE_CONNECTED(
             Kind.GAUGE,
             "covey_bridge_connected",
-            "1 while the bridge is connected to its remote broker from this node", "0 on all nodes: check the log of the node that runs the bridge.",
+            "1 while the bridge is connected to its remote broker from this node",
+            "0 on all nodes: check the log of the node that runs the bridge.",
             "bridge"),
     BRIDGE_MESSAGES(
             Kind.COUNTER,
             "covey_bridge_messages_total",
-            "messages forwarded by a bridge; `out` is toward the remote broker", "Flat while messages are published: the remote broker is not acknowledging.",
+            "messages forwarded by a bridge; `out` is toward the remote broker",
+            "Flat while messages are published: the remote broker is not acknowledging.",
             "bridge",
             "direction"),
     BRIDGE_DROPPED(
             Kind.COUNTER,
             "covey_bridge_dropped_total",
-            "messages that a bridge did not forward", "`refused`: rejected permanently. `too_large`: above the remote broker's limit. `unacknowledged`:" + " the remote broker closed the connection or never responded. `invalid`: the mapped topic is" + " invalid. `no_rule`: queued under earlier rules. Outgoing QoS 1 and 2 messages with these reasons" + " are in the dead-letter queue. `expired`: expired during retries. `slow`: QoS 0 that the remote" + " broker did not read in time. `loop` (returned to this cluster) and `duplicate` (overlapping" + " rules) are not losses.",
+            "messages that a bridge did not forward",
+            "`refused`: rejected permanently. `too_large`: above the remote broker's limit. `unacknowledged`:"
+                    + " the remote broker closed the connection or never responded. `invalid`: the mapped topic is"
+                    + " invalid. `no_rule`: queued under earlier rules. Outgoing QoS 1 and 2 messages with these reasons"
+                    + " are in the dead-letter queue. `expired`: expired during retries. `slow`: QoS 0 that the remote"
+                    + " broker did not read in time. `loop` (returned to this cluster) and `duplicate` (overlapping"
+                    + " rules) are not losses.",
             "bridge",
             "direction",
             "reason"),
     BRIDGE_RETRIES(
             Kind.COUNTER,
             "covey_bridge_retries_total",
-            "temporary rejections by the remote broker, after which the bridge retries", "Rising steadily: the remote broker is throttling or full. Set `bridges.<name>.message-rate`.",
+            "temporary rejections by the remote broker, after which the bridge retries",
+            "Rising steadily: the remote broker is throttling or full. Set `bridges.<name>.message-rate`.",
             "bridge"),
     BRIDGE_DEAD_LETTERS(
             Kind.GAUGE,
@@ -70,34 +91,46 @@ public enum Metric {
     CLIENTS_SLOWED(
             Kind.COUNTER,
             "mqtt_clients_slowed_total",
-            "times that a client was throttled", "`publish_rate`: a client exceeds `mqtt.client.message-rate` or `byte-rate`. `takeovers`: several" + " clients use one client id, which the log names. `large_publishes`: a large packet waits for" + " memory (`mqtt.large-publish-bytes`, `mqtt.input-bytes`).",
+            "times that a client was throttled",
+            "`publish_rate`: a client exceeds `mqtt.client.message-rate` or `byte-rate`. `takeovers`: several"
+                    + " clients use one client id, which the log names. `large_publishes`: a large packet waits for"
+                    + " memory (`mqtt.large-publish-bytes`, `mqtt.input-bytes`).",
             "listener",
             "reason"),
     SLOW_READERS_CLOSED(
             Kind.COUNTER,
             "mqtt_slow_readers_closed_total",
-            "slow consumers that were disconnected", "`timeout`: the client is dead or overloaded. `memory`: the total buffered output exceeded" + " `mqtt.output-bytes`.",
+            "slow consumers that were disconnected",
+            "`timeout`: the client is dead or overloaded. `memory`: the total buffered output exceeded"
+                    + " `mqtt.output-bytes`.",
             "listener",
             "reason"),
     OUTPUT_BYTES(
             Kind.GAUGE,
             "mqtt_output_bytes",
-            "bytes buffered for slow consumers", "Grows while clients read more slowly than messages arrive."),
+            "bytes buffered for slow consumers",
+            "Grows while clients read more slowly than messages arrive."),
     TAKEOVER_SECONDS(
             Kind.HISTOGRAM,
             "mqtt_takeover_seconds",
-            "time that a new connection waited for the previous connection of its client id to close", "Seconds: the node of the previous connection is unresponsive or overloaded."),
+            "time that a new connection waited for the previous connection of its client id to close",
+            "Seconds: the node of the previous connection is unresponsive or overloaded."),
     PACKETS_RECEIVED(Kind.COUNTER, "mqtt_packets_received_total", "control packets of all types received", ""),
     PACKETS_SENT(Kind.COUNTER, "mqtt_packets_sent_total", "control packets of all types sent", ""),
     WIRE_RECEIVED_BYTES(
-            Kind.COUNTER, "mqtt_wire_received_bytes_total", "MQTT bytes received, excluding TLS and WebSocket overhead", ""),
-    WIRE_SENT_BYTES(Kind.COUNTER, "mqtt_wire_sent_bytes_total", "MQTT bytes sent, excluding TLS and WebSocket overhead", ""),
+            Kind.COUNTER,
+            "mqtt_wire_received_bytes_total",
+            "MQTT bytes received, excluding TLS and WebSocket overhead",
+            ""),
+    WIRE_SENT_BYTES(
+            Kind.COUNTER, "mqtt_wire_sent_bytes_total", "MQTT bytes sent, excluding TLS and WebSocket overhead", ""),
 
     MESSAGES_RECEIVED(Kind.COUNTER, "mqtt_messages_received_total", "PUBLISH packets accepted from clients", "", "qos"),
     MESSAGES_SENT(
             Kind.COUNTER,
             "mqtt_messages_sent_total",
-            "PUBLISH packets sent to clients, including redeliveries and excluding the broker's $SYS messages", "",
+            "PUBLISH packets sent to clients, including redeliveries and excluding the broker's $SYS messages",
+            "",
             "qos"),
     PAYLOAD_RECEIVED_BYTES(
             Kind.COUNTER, "mqtt_payload_received_bytes_total", "payload bytes accepted from clients", "", "qos"),
@@ -105,241 +138,328 @@ public enum Metric {
     MESSAGES_DROPPED(
             Kind.COUNTER,
             "mqtt_messages_dropped_total",
-            "messages dropped for a subscriber without notifying the publisher", "The reason names the limit (see docs/limits.md). `queue_full`, `expired`: a subscriber was" + " offline or slow for too long. `absent_session`: evicted from an offline session; `covey" + " sessions` lists those. `slow_reader`, `channel_full`: QoS 0 only. `not_authorized`: the ACL" + " denies the subscriber. `publish_rate`: QoS 0 above the `mqtt.client.*` rate limits, with" + " `too-fast: refuse`. `bridge_loop`: returned through a loop of bridges.",
+            "messages dropped for a subscriber without notifying the publisher",
+            "The reason names the limit (see docs/limits.md). `queue_full`, `expired`: a subscriber was"
+                    + " offline or slow for too long. `absent_session`: evicted from an offline session; `covey"
+                    + " sessions` lists those. `slow_reader`, `channel_full`: QoS 0 only. `not_authorized`: the ACL"
+                    + " denies the subscriber. `publish_rate`: QoS 0 above the `mqtt.client.*` rate limits, with"
+                    + " `too-fast: refuse`. `bridge_loop`: returned through a loop of bridges.",
             "reason"),
     PUBLISHES_REFUSED(
             Kind.COUNTER,
             "mqtt_publishes_refused_total",
-            "rejected publishes; MQTT 5 publishers get a reason code, MQTT 3 publishers get no" + " acknowledgement", "`storage_full`: free disk space. `bucket_full`, `node_full`: subscribers are offline or too" + " slow. `publish_rate`: a client exceeds the `mqtt.client.*` rate limits, with `too-fast: refuse`.",
+            "rejected publishes; MQTT 5 publishers get a reason code, MQTT 3 publishers get no" + " acknowledgement",
+            "`storage_full`: free disk space. `bucket_full`, `node_full`: subscribers are offline or too"
+                    + " slow. `publish_rate`: a client exceeds the `mqtt.client.*` rate limits, with `too-fast: refuse`.",
             "reason"),
     PUBLISH_ACKNOWLEDGE_SECONDS(
             Kind.HISTOGRAM,
             "mqtt_publish_acknowledge_seconds",
-            "latency from receiving a QoS 1 or 2 PUBLISH to sending its PUBACK or PUBREC", "Compare with `covey_batch_seconds` (replication), `covey_event_loop_lag_seconds` and" + " `covey_storage_sync_seconds`."),
+            "latency from receiving a QoS 1 or 2 PUBLISH to sending its PUBACK or PUBREC",
+            "Compare with `covey_batch_seconds` (replication), `covey_event_loop_lag_seconds` and"
+                    + " `covey_storage_sync_seconds`."),
     PUBLISH_DELIVERY_SECONDS(
             Kind.HISTOGRAM,
             "mqtt_publish_delivery_seconds",
-            "latency from receiving a message to sending it to an already connected subscriber; measured in" + " milliseconds across two nodes' clocks, excluding retained and redelivered messages", "High while acknowledgements are fast: the subscribers' in-flight windows are full, or clocks" + " differ."),
+            "latency from receiving a message to sending it to an already connected subscriber; measured in"
+                    + " milliseconds across two nodes' clocks, excluding retained and redelivered messages",
+            "High while acknowledgements are fast: the subscribers' in-flight windows are full, or clocks"
+                    + " differ."),
 
     SESSIONS(
             Kind.GAUGE,
             "mqtt_sessions",
-            "sessions in the partitions that this node owns, including transient ones; sum over nodes for the" + " cluster total", ""),
+            "sessions in the partitions that this node owns, including transient ones; sum over nodes for the"
+                    + " cluster total",
+            ""),
     SESSIONS_CONNECTED(
             Kind.GAUGE,
             "mqtt_sessions_connected",
-            "sessions in mqtt_sessions whose client is connected to any node", "Falling while mqtt_sessions is constant: clients are offline and their queues grow."),
+            "sessions in mqtt_sessions whose client is connected to any node",
+            "Falling while mqtt_sessions is constant: clients are offline and their queues grow."),
     SESSIONS_EXPIRED(
             Kind.COUNTER,
             "mqtt_sessions_expired_total",
-            "sessions in owned partitions that reached their Session Expiry Interval", "Their queued messages are deleted too. Clients choose the interval, up to" + " `mqtt.session.expiry.max`."),
+            "sessions in owned partitions that reached their Session Expiry Interval",
+            "Their queued messages are deleted too. Clients choose the interval, up to"
+                    + " `mqtt.session.expiry.max`."),
     SUBSCRIPTIONS(
             Kind.GAUGE,
             "mqtt_subscriptions",
-            "subscriptions of persistent sessions in owned partitions, excluding Shared Subscriptions", ""),
+            "subscriptions of persistent sessions in owned partitions, excluding Shared Subscriptions",
+            ""),
     SUBSCRIPTIONS_SHARED(
             Kind.GAUGE,
             "mqtt_subscriptions_shared",
-            "Shared Subscriptions of persistent sessions in owned partitions and of transient sessions on" + " this node", ""),
+            "Shared Subscriptions of persistent sessions in owned partitions and of transient sessions on"
+                    + " this node",
+            ""),
     SUBSCRIPTIONS_TRANSIENT(
             Kind.GAUGE,
             "mqtt_subscriptions_transient",
-            "subscriptions of transient sessions (which end with the connection) on this node, excluding" + " Shared Subscriptions", ""),
+            "subscriptions of transient sessions (which end with the connection) on this node, excluding"
+                    + " Shared Subscriptions",
+            ""),
     ROUTES(
             Kind.GAUGE,
             "covey_routes",
-            "distinct Topic Filters in this node's route table", "Different between nodes for more than a few seconds: route updates are not propagating."),
+            "distinct Topic Filters in this node's route table",
+            "Different between nodes for more than a few seconds: route updates are not propagating."),
     QUEUE_MESSAGES(
             Kind.GAUGE,
             "mqtt_queue_messages",
-            "messages queued for sessions in owned partitions, including those in flight", "Growing steadily: subscribers are offline or too slow. Use `covey explain` on one of them."),
+            "messages queued for sessions in owned partitions, including those in flight",
+            "Growing steadily: subscribers are offline or too slow. Use `covey explain` on one of them."),
     QUEUE_BYTES(
-            Kind.GAUGE, "mqtt_queue_bytes", "size of the messages in mqtt_queue_messages; a message counts in full in each queue", ""),
+            Kind.GAUGE,
+            "mqtt_queue_bytes",
+            "size of the messages in mqtt_queue_messages; a message counts in full in each queue",
+            ""),
     QUEUE_OLDEST_AGE_SECONDS(
             Kind.GAUGE,
             "mqtt_queue_oldest_age_seconds",
-            "age of the oldest queued message in owned partitions; sampled every few seconds", "This is the lag of the slowest or longest-offline subscriber."),
+            "age of the oldest queued message in owned partitions; sampled every few seconds",
+            "This is the lag of the slowest or longest-offline subscriber."),
     RETAINED_MESSAGES(Kind.GAUGE, "mqtt_retained_messages", "retained messages in owned partitions", ""),
     RETAINED_BYTES(Kind.GAUGE, "mqtt_retained_bytes", "size of the messages in mqtt_retained_messages", ""),
     ORIGINS_FORGOTTEN(
             Kind.GAUGE,
             "mqtt_qos2_publishers_forgotten",
-            "times that an owned partition evicted a publisher's QoS 2 deduplication state because the table" + " was full", "Growing: too many publishers leave QoS 2 flows unfinished, and their retries may be delivered" + " twice. See docs/limits.md."),
+            "times that an owned partition evicted a publisher's QoS 2 deduplication state because the table"
+                    + " was full",
+            "Growing: too many publishers leave QoS 2 flows unfinished, and their retries may be delivered"
+                    + " twice. See docs/limits.md."),
     STUCK_SESSIONS(
             Kind.GAUGE,
             "mqtt_stuck_sessions",
-            "sessions on this node that have queued messages and a free window, but were sent nothing for" + " `mqtt.session.stuck-after`", "Above 0 for minutes indicates a bug. Save /api/v1/sessions/{client-id} for a report, and" + " reconnect the client."),
+            "sessions on this node that have queued messages and a free window, but were sent nothing for"
+                    + " `mqtt.session.stuck-after`",
+            "Above 0 for minutes indicates a bug. Save /api/v1/sessions/{client-id} for a report, and"
+                    + " reconnect the client."),
     SESSIONS_KICKED(
             Kind.COUNTER,
             "mqtt_sessions_kicked_total",
-            "times that a stuck session's queue was fetched again", "A few after a node failure are harmless. A steady rate means that delivery hints are lost; see" + " covey_link_messages_dropped_total."),
+            "times that a stuck session's queue was fetched again",
+            "A few after a node failure are harmless. A steady rate means that delivery hints are lost; see"
+                    + " covey_link_messages_dropped_total."),
     WILLS_PENDING(
             Kind.GAUGE,
             "covey_wills_pending",
-            "Will Messages and Shared Subscription messages that are due but not yet confirmed by all target" + " partitions", "Constantly above 0: a partition is not responding."),
+            "Will Messages and Shared Subscription messages that are due but not yet confirmed by all target"
+                    + " partitions",
+            "Constantly above 0: a partition is not responding."),
 
     READY(
             Kind.GAUGE,
             "covey_ready",
-            "1 while this node is ready to serve clients, as reported by /health/ready", "0: covey_condition and /health/ready name the unmet condition."),
+            "1 while this node is ready to serve clients, as reported by /health/ready",
+            "0: covey_condition and /health/ready name the unmet condition."),
     CONDITION(
             Kind.GAUGE,
             "covey_condition",
-            "1 if the readiness condition is met", "/health/ready describes each condition.",
+            "1 if the readiness condition is met",
+            "/health/ready describes each condition.",
             "condition"),
     UNANSWERED_SECONDS(
             Kind.GAUGE,
             "covey_unanswered_seconds",
-            "time for which this node's self-test (a CONNECT and a publish to itself) has had no response; 0" + " while it passes", "A few seconds are normal during failover or overload. At 30 the node becomes not ready;" + " /health/ready and the log name the stalled step."),
+            "time for which this node's self-test (a CONNECT and a publish to itself) has had no response; 0"
+                    + " while it passes",
+            "A few seconds are normal during failover or overload. At 30 the node becomes not ready;"
+                    + " /health/ready and the log name the stalled step."),
     CLOCK_OFFSET_SECONDS(
             Kind.GAUGE,
             "covey_clock_offset_seconds",
-            "offset of the system clock from cluster time, which is used for expiry; negative if the system" + " clock is behind", "Differing by seconds between nodes: a clock is wrong. Clients are not affected. Synchronize the" + " clocks with NTP."),
+            "offset of the system clock from cluster time, which is used for expiry; negative if the system"
+                    + " clock is behind",
+            "Differing by seconds between nodes: a clock is wrong. Clients are not affected. Synchronize the"
+                    + " clocks with NTP."),
     LEASE_HELD(
             Kind.GAUGE,
             "covey_lease_held",
-            "1 while this node holds its lease, which a majority of members grants and which it needs to" + " serve clients", "0: the node is isolated, or the cluster has no quorum."),
+            "1 while this node holds its lease, which a majority of members grants and which it needs to"
+                    + " serve clients",
+            "0: the node is isolated, or the cluster has no quorum."),
     CLUSTER_MEMBERS(
             Kind.GAUGE,
             "covey_cluster_members",
-            "members that this node sees, including itself", "Different between nodes: there is a network partition."),
+            "members that this node sees, including itself",
+            "Different between nodes: there is a network partition."),
     CLUSTER_MEMBERS_NEEDED(
             Kind.GAUGE,
             "covey_cluster_members_needed",
-            "the quorum: a majority of the agreed cluster size, and at least `cluster.minimum-members`", "Above covey_cluster_members: there is no quorum, and clients are refused."),
+            "the quorum: a majority of the agreed cluster size, and at least `cluster.minimum-members`",
+            "Above covey_cluster_members: there is no quorum, and clients are refused."),
     PARTITIONS(Kind.GAUGE, "covey_partitions", "partitions of the cluster", ""),
     PARTITIONS_OWNED(
             Kind.GAUGE,
             "covey_partitions_owned",
-            "partitions that this node owns", "If the sum over nodes is below covey_partitions, some partitions have no owner."),
+            "partitions that this node owns",
+            "If the sum over nodes is below covey_partitions, some partitions have no owner."),
     PARTITIONS_UNDER_REPLICATED(
             Kind.GAUGE,
             "covey_partitions_under_replicated",
-            "owned partitions with fewer than `cluster.backup-count` confirmed in-sync backups; rechecked" + " within seconds after a migration", "Above 0 for long: there are too few members or replication is failing. Publishes to these" + " partitions may not be acknowledged."),
+            "owned partitions with fewer than `cluster.backup-count` confirmed in-sync backups; rechecked"
+                    + " within seconds after a migration",
+            "Above 0 for long: there are too few members or replication is failing. Publishes to these"
+                    + " partitions may not be acknowledged."),
     RESTARTS(
             Kind.COUNTER,
             "covey_node_restarts_total",
-            "times that this process lost its lease, closed all connections and rejoined the cluster", "One is expected after a network partition or a process pause. Otherwise check the log."),
+            "times that this process lost its lease, closed all connections and rejoined the cluster",
+            "One is expected after a network partition or a process pause. Otherwise check the log."),
     BATCH_SECONDS(
             Kind.HISTOGRAM,
             "covey_batch_seconds",
-            "latency from sending a batch of changes to its confirmation by the owner and all backups", "High: the cluster network, the partition threads or the disk are slow."),
+            "latency from sending a batch of changes to its confirmation by the owner and all backups",
+            "High: the cluster network, the partition threads or the disk are slow."),
     BATCH_COMMANDS(
             Kind.HISTOGRAM,
             "covey_batch_commands",
-            "changes per confirmed batch", "Always near 64: the partitions are saturated, and more partitions may help."),
+            "changes per confirmed batch",
+            "Always near 64: the partitions are saturated, and more partitions may help."),
     BATCH_REPEATS(
             Kind.COUNTER,
             "covey_batch_repeats_total",
-            "batches retried because they were rejected or not confirmed", "Some are normal during membership changes. For a steady rate, check the log at DEBUG level."),
+            "batches retried because they were rejected or not confirmed",
+            "Some are normal during membership changes. For a steady rate, check the log at DEBUG level."),
     HINTS_LOST(
             Kind.COUNTER,
             "covey_hints_lost_total",
-            "times that a connection missed a delivery hint and fetched from its queue instead, including" + " retries", "This adds latency but loses no message. If frequent, see covey_hints_reconciled_total."),
+            "times that a connection missed a delivery hint and fetched from its queue instead, including" + " retries",
+            "This adds latency but loses no message. If frequent, see covey_hints_reconciled_total."),
     HINTS_RECONCILED(
             Kind.COUNTER,
             "covey_hints_reconciled_total",
-            "messages fetched from a queue because their delivery hint was lost or late", "This adds latency but loses no message. If frequent, the cluster network drops packets or nodes" + " are overloaded."),
+            "messages fetched from a queue because their delivery hint was lost or late",
+            "This adds latency but loses no message. If frequent, the cluster network drops packets or nodes"
+                    + " are overloaded."),
     NODES_REFUSED(
             Kind.COUNTER,
             "covey_nodes_refused_total",
-            "connections from other nodes that this node refused; a refused node retries every second", "`other_secret`, `no_secret`: the peer has a wrong `cluster.secret` or none; the log has its" + " address. `too_much`: the peer sent too much data before authenticating. `forbidden_class` counts" + " packets that named a class outside the deserialization allow-list.",
+            "connections from other nodes that this node refused; a refused node retries every second",
+            "`other_secret`, `no_secret`: the peer has a wrong `cluster.secret` or none; the log has its"
+                    + " address. `too_much`: the peer sent too much data before authenticating. `forbidden_class` counts"
+                    + " packets that named a class outside the deserialization allow-list.",
             "reason"),
     LINK_DROPPED(
             Kind.COUNTER,
             "covey_link_messages_dropped_total",
-            "dropped inter-node messages; they are resent or fetched later", "The event bus is overloaded, or a node is slow or down."),
+            "dropped inter-node messages; they are resent or fetched later",
+            "The event bus is overloaded, or a node is slow or down."),
     BUCKETS_BYTES(
             Kind.GAUGE,
             "covey_buckets_bytes",
-            "estimated memory of all replicas on this node", "Near covey_buckets_limit_bytes: publishes will be rejected. Add nodes or increase the heap."),
+            "estimated memory of all replicas on this node",
+            "Near covey_buckets_limit_bytes: publishes will be rejected. Add nodes or increase the heap."),
     BUCKETS_LIMIT_BYTES(
             Kind.GAUGE,
             "covey_buckets_limit_bytes",
-            "replica memory above which publishes are rejected (`mqtt.memory-limit`)", ""),
+            "replica memory above which publishes are rejected (`mqtt.memory-limit`)",
+            ""),
     EVENT_LOOP_LAG_SECONDS(
             Kind.HISTOGRAM,
             "covey_event_loop_lag_seconds",
-            "delay of an event loop's timers; sampled once a second", "Above 0.1: CPU saturation, long GC pauses or a frozen process.",
+            "delay of an event loop's timers; sampled once a second",
+            "Above 0.1: CPU saturation, long GC pauses or a frozen process.",
             "loop"),
 
     STORAGE_LOG_BYTES(
             Kind.GAUGE,
             "covey_storage_log_bytes",
-            "size of the write-ahead log on disk", "With a constant backlog, at most three times the live data."),
+            "size of the write-ahead log on disk",
+            "With a constant backlog, at most three times the live data."),
     STORAGE_SNAPSHOT_BYTES(
             Kind.GAUGE, "covey_storage_snapshot_bytes", "total size of the latest snapshot of each bucket", ""),
     STORAGE_SNAPSHOT_AGE_SECONDS(
             Kind.GAUGE,
             "covey_storage_snapshot_age_seconds",
-            "age of the oldest snapshot in use", "An old snapshot is harmless: its bucket has changed little."),
+            "age of the oldest snapshot in use",
+            "An old snapshot is harmless: its bucket has changed little."),
     STORAGE_USABLE_BYTES(
             Kind.GAUGE,
             "covey_storage_usable_bytes",
-            "free space on the disk of storage.directory", "At `storage.reserve`, publishes are rejected. Free disk space, and the node resumes" + " automatically."),
+            "free space on the disk of storage.directory",
+            "At `storage.reserve`, publishes are rejected. Free disk space, and the node resumes" + " automatically."),
     STORAGE_RESERVE_BYTES(
             Kind.GAUGE,
             "covey_storage_reserve_bytes",
-            "disk space reserved for the write-ahead log in case the disk fills up", "0 on a full disk: the reserve has been released. Free disk space."),
+            "disk space reserved for the write-ahead log in case the disk fills up",
+            "0 on a full disk: the reserve has been released. Free disk space."),
     STORAGE_FULL(
             Kind.GAUGE,
             "covey_storage_full",
-            "1 while messages are rejected because the disk is full", "Free disk space, and the node resumes automatically."),
-    STORAGE_WRITTEN_BYTES(Kind.COUNTER, "covey_storage_written_bytes_total", "bytes written to the write-ahead log", ""),
+            "1 while messages are rejected because the disk is full",
+            "Free disk space, and the node resumes automatically."),
+    STORAGE_WRITTEN_BYTES(
+            Kind.COUNTER, "covey_storage_written_bytes_total", "bytes written to the write-ahead log", ""),
     STORAGE_WRITE_SECONDS(
             Kind.HISTOGRAM,
             "covey_storage_write_seconds",
-            "duration of one write of the write-ahead log to the page cache", "Milliseconds: the kernel is throttling writes because the disk is too slow."),
+            "duration of one write of the write-ahead log to the page cache",
+            "Milliseconds: the kernel is throttling writes because the disk is too slow."),
     STORAGE_SYNC_SECONDS(
             Kind.HISTOGRAM,
             "covey_storage_sync_seconds",
-            "duration of one fsync of the write-ahead log", "With `storage.durability=fsync`, every acknowledgement waits for it."),
-    STORAGE_SNAPSHOT_SECONDS(Kind.HISTOGRAM, "covey_storage_snapshot_seconds", "time to write and sync one bucket's snapshot", ""),
+            "duration of one fsync of the write-ahead log",
+            "With `storage.durability=fsync`, every acknowledgement waits for it."),
+    STORAGE_SNAPSHOT_SECONDS(
+            Kind.HISTOGRAM, "covey_storage_snapshot_seconds", "time to write and sync one bucket's snapshot", ""),
     STORAGE_RENEWING(
             Kind.GAUGE,
             "covey_storage_renewing",
-            "1 while acknowledgements are suspended after a failed fsync, until all buckets are rewritten", "Either this is brief or the node exits. Check the disk."),
+            "1 while acknowledgements are suspended after a failed fsync, until all buckets are rewritten",
+            "Either this is brief or the node exits. Check the disk."),
     STORAGE_FAILURES(
             Kind.COUNTER,
             "covey_storage_failures_total",
-            "failed writes, syncs and snapshots; the affected data is rewritten", "Check the log and the disk.",
+            "failed writes, syncs and snapshots; the affected data is rewritten",
+            "Check the log and the disk.",
             "operation"),
     RECOVERY_PARTITIONS(
             Kind.GAUGE,
             "covey_recovery_partitions",
-            "partitions found on disk at startup, by state: sound (intact), damaged or absent", "`damaged`: the log names the file. Another node's replica is used.",
+            "partitions found on disk at startup, by state: sound (intact), damaged or absent",
+            "`damaged`: the log names the file. Another node's replica is used.",
             "state"),
     RECOVERY_WAITING(
             Kind.GAUGE,
             "covey_recovery_waiting",
-            "1 while recovery is waiting for buckets from other nodes", "/health/ready names the missing nodes."),
+            "1 while recovery is waiting for buckets from other nodes",
+            "/health/ready names the missing nodes."),
     RECOVERY_LOST_PARTITIONS(
             Kind.GAUGE,
             "covey_recovery_lost_partitions",
-            "partitions that this node knows to be unavailable because all nodes with a replica were down", "Start the nodes that are down; the log says how many are missing. Aggregate with max() over" + " nodes."),
+            "partitions that this node knows to be unavailable because all nodes with a replica were down",
+            "Start the nodes that are down; the log says how many are missing. Aggregate with max() over" + " nodes."),
     MANAGEMENT_CONNECTIONS_CLOSED(
             Kind.COUNTER,
             "covey_management_connections_closed_total",
-            "management port connections closed to stay within the limit of 256", "A client is holding many connections open. Find its address.",
+            "management port connections closed to stay within the limit of 256",
+            "A client is holding many connections open. Find its address.",
             "reason"),
     MANAGEMENT_REFUSED(
             Kind.COUNTER,
             "covey_management_refused_total",
-            "denied requests to the management port", "`wrong_credentials`: a client has an outdated password or is guessing. The log has its address.",
+            "denied requests to the management port",
+            "`wrong_credentials`: a client has an outdated password or is guessing. The log has its address.",
             "reason"),
-    BUILD_INFO(Kind.GAUGE, "covey_build_info", "always 1; the labels identify the build", "", "version", "commit", "java"),
+    BUILD_INFO(
+            Kind.GAUGE, "covey_build_info", "always 1; the labels identify the build", "", "version", "commit", "java"),
 
     JVM_MEMORY_USED(
             Kind.JVM,
             "jvm_memory_used_bytes",
-            "used memory by area", "If the heap after GC is near jvm_memory_max_bytes, increase the heap."),
+            "used memory by area",
+            "If the heap after GC is near jvm_memory_max_bytes, increase the heap."),
     JVM_MEMORY_COMMITTED(Kind.JVM, "jvm_memory_committed_bytes", "committed memory by area", ""),
     JVM_MEMORY_MAX(Kind.JVM, "jvm_memory_max_bytes", "maximum memory by area; -1 if unlimited", ""),
     JVM_BUFFER_MEMORY(Kind.JVM, "jvm_buffer_memory_used_bytes", "memory in off-heap buffers", ""),
     JVM_GC_PAUSE(
             Kind.JVM,
             "jvm_gc_pause_seconds",
-            "GC pauses by collector and cause", "Above a second: the node may lose its lease."),
+            "GC pauses by collector and cause",
+            "Above a second: the node may lose its lease."),
     JVM_GC_ALLOCATED(Kind.JVM, "jvm_gc_memory_allocated_bytes_total", "bytes allocated on the heap", ""),
     JVM_GC_LIVE(Kind.JVM, "jvm_gc_live_data_size_bytes", "live heap data after the last major GC", ""),
     JVM_THREADS(Kind.JVM, "jvm_threads_live_threads", "live threads", ""),
@@ -351,9 +471,13 @@ public enum Metric {
     PROCESS_FILES_MAX(
             Kind.JVM,
             "process_files_max_files",
-            "the file descriptor limit", "If it is below the expected number of connections, raise `ulimit -n`."),
+            "the file descriptor limit",
+            "If it is below the expected number of connections, raise `ulimit -n`."),
     PROCESS_UPTIME(
-            Kind.JVM, "process_uptime_seconds", "time since the process started", "A drop means that the node restarted.");
+            Kind.JVM,
+            "process_uptime_seconds",
+            "time since the process started",
+            "A drop means that the node restarted.");
 
     /** The kind of a metric. */
     enum Kind {

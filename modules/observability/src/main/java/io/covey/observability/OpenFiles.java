@@ -32,7 +32,7 @@ public final class OpenFiles {
                     .baseUnit(BaseUnits.FILES)
                     .register(registry);
             Gauge.builder("process.files.max", unix::getMaxFileDescriptorCount)
-                    .description("File descriptors that the process may have open")
+                    .description("The file descriptor limit")
                     .baseUnit(BaseUnits.FILES)
                     .register(registry);
         }

@@ -109,14 +109,14 @@ public final class RefusalLog {
         periodFromNanos = nowNanos;
         known.values().removeIf(repeated -> repeated.again == 0);
         known.values().forEach(repeated -> {
-            line.accept(repeated.last + " (" + repeated.again + " more times within a minute)");
+            line.accept(repeated.last + " (" + repeated.again + " more times in the last minute)");
             repeated.again = 0;
         });
-        others.forEach((reason, times) -> line.accept("other clients, " + times + " times within a minute: " + reason));
+        others.forEach((reason, times) ->
+                line.accept("suppressed " + times + " similar lines for other clients in the last minute: " + reason));
         others.clear();
         if (uncounted > 0) {
-            line.accept("further clients were refused or thrown out " + uncounted + " times within a minute, for other"
-                    + " reasons: see " + counters);
+            line.accept("suppressed " + uncounted + " refusals with other reasons in the last minute. See " + counters);
             uncounted = 0;
         }
     }

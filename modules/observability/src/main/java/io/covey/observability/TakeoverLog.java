@@ -18,8 +18,8 @@ final class TakeoverLog {
     static final int FIGHT = 4;
 
     static final String REASON =
-            "two clients use the same client id, and each CONNECT ends the other's connection; where this holds for"
-                    + " many client ids, a copy of their devices runs somewhere";
+            "duplicate client id: two clients keep taking over one session. If many ids are affected,"
+                    + " check for a cloned fleet";
 
     private static final int CLIENTS_MAX = 10_000;
 
@@ -68,8 +68,7 @@ final class TakeoverLog {
                 // The new connection is gone too. Below the threshold, the takeover may be a single device that
                 // reconnected.
                 if (count >= FIGHT) {
-                    log.tell(
-                            who, REASON, text(clientId, formerAddress, "an address that the other has left"), nowNanos);
+                    log.tell(who, REASON, text(clientId, formerAddress, "unknown"), nowNanos);
                 }
             }
 
@@ -94,7 +93,7 @@ final class TakeoverLog {
     }
 
     private static String text(String clientId, String former, String now) {
-        return "client id " + ClientLog.shown(clientId) + " is used by two clients, at " + former + " and " + now
-                + ": each CONNECT ends the other's connection; give each device a client id of its own";
+        return "duplicate client id: two clients take over one session; clientId=" + ClientLog.shown(clientId)
+                + " oldAddress=" + former + " newAddress=" + now + ". Give each device a unique client id";
     }
 }

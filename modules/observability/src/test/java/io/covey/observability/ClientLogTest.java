@@ -32,9 +32,9 @@ class ClientLogTest {
         log.turnedAway(lamp("lamp"), ConnectionEvent.CONNECT_REFUSED, ReasonCode.BAD_USER_NAME_OR_PASSWORD, "");
 
         assertThat(lines)
-                .containsExactly(
-                        "refused client 'lamp', user 'anna', from 10.0.0.7:4711 at listener tcp: wrong user name or"
-                                + " password; `covey passwd` sets a password; users are case-sensitive");
+                .containsExactly("refused a connection: wrong user name or password; clientId='lamp' user='anna'"
+                        + " address=10.0.0.7:4711 listener=tcp reason=bad_user_name_or_password."
+                        + " User names are case-sensitive. Set a password with `covey passwd`");
     }
 
     @Test
@@ -47,7 +47,7 @@ class ClientLogTest {
         assertThat(lines).hasSize(1);
         assertThat(lines.get(0))
                 .startsWith(
-                        "disconnected a client, from 10.0.0.7:4711 at listener ws: it broke the protocol: reserved flags;");
+                        "disconnected a client: protocol violation: reserved flags; address=10.0.0.7:4711 listener=ws");
     }
 
     @Test
@@ -81,15 +81,15 @@ class ClientLogTest {
         Client nobody = new Client("", "", "10.0.0.7:4711", "tcp");
 
         log.turnedAway(nobody, ConnectionEvent.VIOLATION, ReasonCode.PROTOCOL_ERROR, ProtocolViolation.TLS);
-        assertThat(lines.get(0)).contains("it speaks TLS, and this listener does not; turn TLS off at the client");
+        assertThat(lines.get(0)).contains("the client sent TLS to a plaintext listener", "Disable TLS in the client");
 
         Client browser = new Client("", "", "10.0.0.8:4711", "tcp");
         log.turnedAway(browser, ConnectionEvent.VIOLATION, ReasonCode.PROTOCOL_ERROR, ProtocolViolation.HTTP);
-        assertThat(lines.get(1)).contains("it speaks HTTP", "a listener of type websocket");
+        assertThat(lines.get(1)).contains("the client sent HTTP", "a listener of type websocket");
 
         Client slow = new Client("", "", "10.0.0.9:4711", "tcp");
         log.turnedAway(slow, ConnectionEvent.VIOLATION, ReasonCode.QUOTA_EXCEEDED, ProtocolViolation.SLOW_PACKET);
-        assertThat(lines.get(2)).contains("its large packet came too slowly", "mqtt.input-bytes is the limit");
+        assertThat(lines.get(2)).contains("a large packet arrived too slowly", "Raise mqtt.input-bytes");
     }
 
     @Test
@@ -101,7 +101,7 @@ class ClientLogTest {
         }
 
         assertThat(lines)
-                .containsExactly("refused a client, from [::1]:1 at listener web: it asked for the path '/a?';"
+                .containsExactly("refused a connection: it asked for the path '/a?'; address=[::1]:1 listener=web."
                         + " /mqtt is served");
         assertThat(metrics.scrape())
                 .contains("mqtt_connections_refused_total{listener=\"web\",reason=\"websocket_path\"} 3");
@@ -129,7 +129,8 @@ class ClientLogTest {
                 "");
 
         assertThat(lines.get(0))
-                .startsWith("disconnected client 'a?2026 INFO b?[2Jxxx")
+                .startsWith("disconnected a client: no packet arrived within 1.5 times the Keep Alive;"
+                        + " clientId='a?2026 INFO b?[2Jxxx")
                 .hasSizeLessThan(400);
     }
 }

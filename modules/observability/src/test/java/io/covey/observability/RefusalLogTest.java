@@ -19,8 +19,8 @@ class RefusalLogTest {
         assertThat(lines)
                 .containsExactly(
                         "refused lamp 0",
-                        "refused lamp 59 (59 more times within a minute)",
-                        "refused lamp 119 (60 more times within a minute)");
+                        "refused lamp 59 (59 more times in the last minute)",
+                        "refused lamp 119 (60 more times in the last minute)");
         log.tick(300 * 1_000_000_000L);
         log.tick(400 * 1_000_000_000L);
         assertThat(lines).hasSize(4);
@@ -39,7 +39,9 @@ class RefusalLogTest {
         lines.clear();
         log.tick(RefusalLog.PERIOD_NANOS);
 
-        assertThat(lines).containsExactly("other clients, 980 times within a minute: silent for too long");
+        assertThat(lines)
+                .containsExactly(
+                        "suppressed 980 similar lines for other clients in the last minute: silent for too long");
     }
 
     @Test
@@ -53,6 +55,6 @@ class RefusalLogTest {
         log.tick(RefusalLog.PERIOD_NANOS);
 
         assertThat(lines).hasSize(RefusalLog.LINES_OF_REASON_MAX + 1);
-        assertThat(lines.get(RefusalLog.LINES_OF_REASON_MAX)).contains("880 times within a minute", "see some_total");
+        assertThat(lines.get(RefusalLog.LINES_OF_REASON_MAX)).contains("suppressed 880 refusals", "See some_total");
     }
 }

@@ -66,9 +66,8 @@ class TakeoverLogTest {
         log.takenOver("lamp", "10.0.0.7:4711", 1);
 
         assertThat(lines)
-                .containsExactly(
-                        "client id 'lamp' is used by two clients, at 10.0.0.7:4711 and 10.0.0.8:99: each CONNECT ends"
-                                + " the other's connection; give each device a client id of its own");
+                .containsExactly("duplicate client id: two clients take over one session; clientId='lamp'"
+                        + " oldAddress=10.0.0.7:4711 newAddress=10.0.0.8:99. Give each device a unique client id");
         for (int i = 0; i < 10; i++) {
             log.takenOver("lamp", "10.0.0.8:99", 2);
         }
@@ -98,10 +97,7 @@ class TakeoverLogTest {
 
         log.takenOver("lamp", "10.0.0.7:4711", 1);
 
-        assertThat(lines)
-                .singleElement()
-                .asString()
-                .contains("two clients, at 10.0.0.7:4711 and an address that the other has left: each CONNECT");
+        assertThat(lines).singleElement().asString().contains("oldAddress=10.0.0.7:4711 newAddress=unknown.");
     }
 
     @Test
@@ -118,6 +114,8 @@ class TakeoverLogTest {
         lines.clear();
         log.takenOver("lamp", "10.0.0.7:4711", 1 + RefusalLog.PERIOD_NANOS);
 
-        assertThat(lines).containsExactly("other clients, 980 times within a minute: " + TakeoverLog.REASON);
+        assertThat(lines)
+                .containsExactly(
+                        "suppressed 980 similar lines for other clients in the last minute: " + TakeoverLog.REASON);
     }
 }

@@ -118,7 +118,8 @@ final class ChannelTakeover {
 
     /** Sets up a connection. Runs on its event loop before any byte is read. */
     private void take(Channel channel) {
-        VertxEventLoop loop = Objects.requireNonNull(loops.get(channel.eventLoop()), "the loop is of no shard");
+        VertxEventLoop loop =
+                Objects.requireNonNull(loops.get(channel.eventLoop()), "the event loop belongs to no shard");
         ChannelPipeline pipeline = channel.pipeline();
         sockets.taken(loop, channel);
         if (!isTaken(channel)) {

@@ -60,12 +60,12 @@ final class ConnectInspector {
                 mqtt.remoteAddress(),
                 "certificate_identity",
                 byProxy
-                        ? "its proxy tells of no certificate that has a common name"
-                        : "its certificate has no " + identity.field(),
+                        ? "the PROXY header has no certificate common name"
+                        : "the client certificate has no " + identity.field(),
                 byProxy
-                        ? "have the proxy send the name (send-proxy-v2-ssl-cn in HAProxy), or set " + key
+                        ? "Configure the proxy to send it (send-proxy-v2-ssl-cn in HAProxy), or set " + key
                                 + ".client-certificates to optional"
-                        : key + ".certificate-identity-field says which part of it names the client");
+                        : "Set " + key + ".certificate-identity-field to a field that it has");
         mqtt.send(identity.refusal());
         mqtt.close();
     }

@@ -120,7 +120,8 @@ public final class ConnectionGate {
                     || inputBytesMax < 1
                     || sendTimeoutSeconds < 1
                     || publishBytesMax < 1) {
-                throw new IllegalArgumentException("a limit is too small: " + connectionsMax + ", " + perSecondMax
+                throw new IllegalArgumentException("all limits must be at least 1: " + connectionsMax + ", "
+                        + perSecondMax
                         + ", " + halfOpenMax + ", " + outputBytesMax + ", " + inputBytesMax + ", " + sendTimeoutSeconds
                         + ", " + publishBytesMax);
             }
@@ -215,8 +216,7 @@ public final class ConnectionGate {
 
     private @Nullable Refusal refusal() {
         if (sockets.get() > affordable) {
-            return Refusal
-                    .DESCRIPTORS; // the first connections can arrive before AcceptedSockets is installed
+            return Refusal.DESCRIPTORS; // the first connections can arrive before AcceptedSockets is installed
         }
         if (connections.incrementAndGet() > limits.connectionsMax) {
             connections.decrementAndGet();
@@ -284,14 +284,14 @@ public final class ConnectionGate {
                 MqttChannel.text(client),
                 refusal.name().toLowerCase(Locale.ROOT),
                 switch (refusal) {
-                    case ADDRESS_CONNECTIONS -> "its address has as many connections as one may have";
-                    case ADDRESS_RATE -> "too many connections come from its address";
-                    default -> "wrong passwords came from its address, which has to wait now";
+                    case ADDRESS_CONNECTIONS -> "the client's address has reached its connection limit";
+                    case ADDRESS_RATE -> "the client's address has exceeded its connection rate limit";
+                    default -> "the client's address is blocked after authentication failures";
                 },
                 switch (refusal) {
-                    case ADDRESS_CONNECTIONS -> "mqtt.address.connections is the limit";
-                    case ADDRESS_RATE -> "mqtt.address.connection-rate is the limit";
-                    default -> "mqtt.address.failed-log-ins is the limit, and mqtt.address.wait the longest wait";
+                    case ADDRESS_CONNECTIONS -> "Raise mqtt.address.connections";
+                    case ADDRESS_RATE -> "Raise mqtt.address.connection-rate";
+                    default -> "Fix the credentials, or adjust mqtt.address.failed-log-ins and mqtt.address.wait";
                 });
         return false;
     }

@@ -41,9 +41,7 @@ final class DescriptorTable<V> extends AbstractMap<Integer, V> implements IntObj
                 field.set(handler, table);
             }
         } catch (ReflectiveOperationException | RuntimeException otherNetty) {
-            LOG.warn(
-                    "this release of Netty keeps its own table of connections: many that end together hold up others",
-                    otherNetty);
+            LOG.warn("cannot replace Netty's descriptor map; mass disconnects may stall the event loop", otherNetty);
         }
     }
 

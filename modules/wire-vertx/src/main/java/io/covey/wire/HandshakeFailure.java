@@ -26,8 +26,8 @@ record HandshakeFailure(String why, String remedy) {
         }
         if (cause instanceof NotSslRecordException) {
             return new HandshakeFailure(
-                    "it does not speak TLS, and this listener does",
-                    "turn TLS on at the client, or connect to a listener of type tcp or websocket");
+                    "the client sent plaintext to a TLS listener",
+                    "Enable TLS in the client, or connect to a listener of type tcp or websocket");
         }
         String told = messages(cause).toLowerCase(Locale.ROOT);
         // A TLS 1.3 client may send its alert unencrypted. Java and BoringSSL then report the two bytes as an encrypted
@@ -38,62 +38,62 @@ record HandshakeFailure(String why, String remedy) {
                 || told.contains("certificate_unknown")
                 || told.contains("bad_certificate")) {
             return new HandshakeFailure(
-                    "it does not trust the listener's certificate",
-                    "give the client the certificate of the authority that signed it, connect by a name that the certificate has, and look"
-                            + " whether it has expired");
+                    "the client does not trust the listener's certificate",
+                    "Give the client the CA certificate, connect with a host name in the certificate, and"
+                            + " check its expiry date");
         }
         if (told.contains("certificate revoked")) {
             return new HandshakeFailure(
-                    "its certificate has been revoked", "the revocation lists are in listeners.*.crl-file");
+                    "the client certificate has been revoked",
+                    "Issue a new certificate, or check the CRLs in listeners.*.crl-file");
         }
         if (told.contains("pinned certificate has expired")) {
             return new HandshakeFailure(
-                    "its CA or pinned certificate has expired", "renew that certificate in listeners.*.client-ca-file");
+                    "the client's CA or pinned certificate has expired",
+                    "Renew that certificate in listeners.*.client-ca-file");
         }
         if (told.contains("revocation list of")) {
             return new HandshakeFailure(
-                    "its certificate cannot be checked, since " + messageWith("revocation list of", cause),
-                    "put the authority's newest list into the file in listeners.*.crl-file");
+                    "the client certificate cannot be verified because " + messageWith("revocation list of", cause),
+                    "Put the CA's latest CRL into listeners.*.crl-file");
         }
         if (told.contains("handshake timed out")) {
             return new HandshakeFailure(
-                    "it did not finish the TLS handshake in time",
-                    "look at its network, and at the load of both sides");
+                    "the TLS handshake timed out", "Check the client's network and the load on both sides");
         }
         if (told.contains("peer_did_not_return_a_certificate")
                 || told.contains("empty client certificate")
                 || told.contains("null cert chain")) {
             return new HandshakeFailure(
-                    "it shows no certificate, and this listener asks for one",
-                    "give the client a certificate that an authority in listeners.*.client-ca-file has signed;"
-                            + " if its key is Ed25519 or P-521, set listeners.*.tls-library to java");
+                    "the client sent no certificate, but the listener requires one",
+                    "Give the client a certificate signed by a CA in listeners.*.client-ca-file; if its key is Ed25519 or P-521, set listeners.*.tls-library to java");
         }
         if (told.contains("is not a ca certificate")) {
             return new HandshakeFailure(
-                    "the certificate in listeners.*.client-ca-file that has signed its own is not one of an authority",
-                    "make that certificate with the extension basicConstraints CA:TRUE");
+                    "the client certificate's issuer in listeners.*.client-ca-file is not a CA certificate",
+                    "Reissue that certificate with the extension basicConstraints CA:TRUE");
         }
         if (told.contains("pkix path") || told.contains("certification path")) {
             return new HandshakeFailure(
                     told.contains("validity check")
-                            ? "its certificate has expired, or is not valid yet"
-                            : "its certificate comes from no authority that this listener knows",
-                    "the authorities are in listeners.*.client-ca-file");
+                            ? "the client certificate is outside its validity period"
+                            : "the client certificate is not signed by a trusted CA",
+                    "Use a valid certificate from a CA in listeners.*.client-ca-file");
         }
         if (told.contains("certificate_expired")) {
             return new HandshakeFailure(
-                    "it says that the listener's certificate has expired",
-                    "renew the certificate, or set the client's clock");
+                    "the client reports that the listener's certificate has expired",
+                    "Renew the certificate, or correct the client's clock");
         }
         if (told.contains("protocol")
                 || told.contains("cipher suites in common")
                 || told.contains("no_shared_cipher")) {
             return new HandshakeFailure(
-                    "it speaks no version of TLS that this listener does", "the listener takes TLS 1.2 and 1.3");
+                    "the client offers no supported TLS version and cipher suite", "Use TLS 1.2 or 1.3");
         }
         return new HandshakeFailure(
-                "no TLS connection came about: " + cause.getMessage(),
-                "openssl s_client shows the same from the client's side");
+                "the TLS handshake failed: " + cause.getMessage(),
+                "Debug it from the client's side with openssl s_client");
     }
 
     /**

@@ -31,7 +31,7 @@ public final class ListenerFailure extends RuntimeException {
     /** Describes why binding to an address failed. */
     public static String reason(Throwable cause) {
         if (cause instanceof UnsupportedAddressTypeException) {
-            return "this machine has no IPv6";
+            return "IPv6 is not available on this machine";
         }
         String message = cause.getMessage();
         return message == null ? cause.getClass().getSimpleName() : message;

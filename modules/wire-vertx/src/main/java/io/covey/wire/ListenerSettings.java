@@ -94,7 +94,7 @@ public record ListenerSettings(
         allowedOrigins = List.copyOf(allowedOrigins);
         proxies = List.copyOf(proxies);
         if (hosts.isEmpty() || webSocketPaths.isEmpty()) {
-            throw new IllegalArgumentException("listener " + name + ": it takes an address and a path at least");
+            throw new IllegalArgumentException("listener " + name + ": at least one address and one path are required");
         }
         for (String path : webSocketPaths) {
             if (!path.startsWith("/")) {

@@ -135,7 +135,9 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
             ConnectionAcceptor acceptor,
             ConnectionGate gate) {
         this.channel = channel;
-        channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true); // so that CloseThrottle closes the channel, not Netty
+        channel.config()
+                .setOption(
+                        ChannelOption.ALLOW_HALF_CLOSURE, true); // so that CloseThrottle closes the channel, not Netty
         this.loop = loop;
         this.settings = settings;
         this.acceptor = acceptor;
@@ -591,7 +593,11 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
             LOG.debug(
                     "connection failed; listener={} remote={} cause={}", listener(), remoteAddress(), cause.toString());
         } else {
-            LOG.error("connection closed for a defect; listener={} remote={}", listener(), remoteAddress(), cause);
+            LOG.error(
+                    "closed a connection after an internal error; listener={} remote={}",
+                    listener(),
+                    remoteAddress(),
+                    cause);
         }
         if (maySend()) {
             phase = Phase.CLOSING;

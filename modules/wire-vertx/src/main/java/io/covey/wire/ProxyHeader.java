@@ -122,13 +122,14 @@ final class ProxyHeader extends HAProxyMessageDecoder {
         if (!(context.channel().remoteAddress() instanceof InetSocketAddress peer) || !isProxy(peer.getAddress())) {
             refuse(
                     context,
-                    "it comes past the proxies from which this listener takes clients",
-                    "connect to the proxy, or add the address to " + key + ".proxy-addresses if it is one");
+                    "the peer is not a trusted proxy of this listener",
+                    "Connect through the proxy, or add the address to " + key + ".proxy-addresses");
         } else if (first != 'P' && first != '\r') {
             refuse(
                     context,
-                    "no PROXY protocol header came before its first packet",
-                    "have the proxy send one (send-proxy-v2 in HAProxy), or turn off " + key + ".proxy-protocol");
+                    "the PROXY protocol header is missing",
+                    "Configure the proxy to send it (send-proxy-v2 in HAProxy), or turn off " + key
+                            + ".proxy-protocol");
         }
     }
 
@@ -160,10 +161,7 @@ final class ProxyHeader extends HAProxyMessageDecoder {
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             if (!refused && cause instanceof DecoderException) {
-                refuse(
-                        context,
-                        "its PROXY protocol header cannot be read",
-                        "versions 1 and 2 are understood; look at the proxy at this address");
+                refuse(context, "the PROXY protocol header is malformed", "Check that the proxy sends version 1 or 2");
             } else {
                 context.fireExceptionCaught(cause);
             }

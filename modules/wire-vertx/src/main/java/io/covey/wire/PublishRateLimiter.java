@@ -49,6 +49,6 @@ final class PublishRateLimiter {
 
     static ProtocolViolation exceeded() {
         return new ProtocolViolation(
-                ReasonCode.MESSAGE_RATE_TOO_HIGH, "MQTT 5.0, 3.14.2.1", "it publishes more in a second than it may");
+                ReasonCode.MESSAGE_RATE_TOO_HIGH, "MQTT 5.0, 3.14.2.1", "publish rate limit exceeded");
     }
 }

@@ -62,7 +62,7 @@ public final class RemoteBrokers {
         if (channel.isActive()) {
             input.connected(remote);
         } else {
-            input.lost("it has closed the connection at once");
+            input.lost("the remote broker closed the connection immediately");
         }
     }
 

@@ -78,7 +78,7 @@ final class RemoteChannel extends ChannelInboundHandlerAdapter implements Remote
                 packet = reads && !closed ? receiveBuffer.next() : null;
             }
         } catch (ProtocolViolation violation) {
-            end("it sent what no broker may send: " + violation.getMessage());
+            end("protocol violation by the remote broker: " + violation.getMessage());
         } finally {
             decoding = false;
         }
@@ -168,7 +168,7 @@ final class RemoteChannel extends ChannelInboundHandlerAdapter implements Remote
 
     @Override
     public void close() {
-        end("this node has closed the connection");
+        end("this node closed the connection");
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // channelInactive follows in any case
@@ -194,7 +194,7 @@ final class RemoteChannel extends ChannelInboundHandlerAdapter implements Remote
             receiveBuffer.release();
         }
         sendBuffer.release();
-        input.lost(why == null ? "it has closed the connection" : why);
+        input.lost(why == null ? "the remote broker closed the connection" : why);
     }
 
     @Override
@@ -208,7 +208,7 @@ final class RemoteChannel extends ChannelInboundHandlerAdapter implements Remote
             why = RemoteFailure.broken(cause);
         }
         if (cause instanceof RuntimeException || cause instanceof AssertionError) {
-            LOG.error("connection to a remote broker closed for a defect; remote={}", channel.remoteAddress(), cause);
+            LOG.error("closed a bridge connection after an internal error; remote={}", channel.remoteAddress(), cause);
         }
         MqttChannel.closeNow(channel);
     }

@@ -15,20 +15,20 @@ final class RemoteFailure {
     static String words(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof UnknownHostException) {
-                return "its name cannot be looked up: " + cause.getMessage();
+                return "cannot resolve the host name: " + cause.getMessage();
             } else if (cause instanceof ConnectTimeoutException) {
-                return "it does not answer: look whether a firewall drops the packets, or the address is wrong";
+                return "the connection attempt timed out; check the address and any firewall";
             } else if (cause instanceof NoRouteToHostException) {
-                return "there is no way to it in the network: " + cause.getMessage();
+                return "the host is unreachable: " + cause.getMessage();
             } else if (cause instanceof NotSslRecordException) {
-                return "it does not speak TLS on this port";
+                return "the remote broker does not use TLS on this port";
             } else if (cause instanceof SSLException) {
                 return tls(String.valueOf(failure.getMessage()), cause);
             } else if (cause instanceof ConnectException) {
-                return "nobody listens there: " + cause.getMessage();
+                return "cannot connect to the port: " + cause.getMessage();
             }
         }
-        return "no connection came about: " + failure;
+        return "cannot connect: " + failure;
     }
 
     /**
@@ -41,7 +41,7 @@ final class RemoteFailure {
                 return tls(String.valueOf(failure.getMessage()), cause);
             }
         }
-        return "the connection broke: " + (failure.getMessage() == null ? failure : failure.getMessage());
+        return "the connection was lost: " + (failure.getMessage() == null ? failure : failure.getMessage());
     }
 
     private static String tls(String message, Throwable failure) {
@@ -53,20 +53,20 @@ final class RemoteFailure {
         }
         String told = all.toString().toLowerCase(Locale.ROOT);
         if (told.contains("no subject alternative") || told.contains("no name matching") || told.contains("hostname")) {
-            return "its certificate is for another name: " + last.getMessage();
+            return "the remote certificate does not match the host name: " + last.getMessage();
         } else if (told.contains("pinned certificate has expired")) {
-            return "its CA or pinned certificate in the bridge's ca-file has expired";
+            return "the CA or pinned certificate in the bridge's ca-file has expired";
         } else if (told.contains("validity check")) {
-            return "its certificate has expired, or is not valid yet: " + last.getMessage();
+            return "the remote certificate is outside its validity period: " + last.getMessage();
         } else if (told.contains("pkix path") || told.contains("certification path") || told.contains("trust anchor")) {
-            return "its certificate comes from no authority that this node knows";
+            return "the remote certificate is not signed by a trusted CA";
         } else if (told.contains("certificate_required")) {
-            return "it asks this node for a certificate, and there is none";
+            return "the remote broker requires a client certificate, but none is configured";
         } else if (told.contains("bad_certificate") || told.contains("unknown_ca")) {
-            return "it refuses this node's certificate, or asks for one: " + last.getMessage();
+            return "the remote broker did not accept client certificate authentication: " + last.getMessage();
         }
         return last.getMessage() == null
-                ? "it has closed the connection while TLS began: look whether it speaks TLS on this port"
+                ? "the remote broker closed the connection during the TLS handshake; check that this port" + " uses TLS"
                 : "TLS failed: " + last.getMessage();
     }
 }

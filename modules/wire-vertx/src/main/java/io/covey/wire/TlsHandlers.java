@@ -67,7 +67,7 @@ final class TlsHandlers {
         this.type = listener.type();
         current = begin();
         LOG.info(
-                "listener {} speaks TLS; library={}",
+                "TLS enabled; listener={} library={}",
                 listener.name(),
                 current.provider == SslProvider.JDK ? "Java" : "BoringSSL");
     }
@@ -110,7 +110,7 @@ final class TlsHandlers {
             }
             return new Current(context, provider, revision, System.nanoTime());
         } catch (SSLException noTls) {
-            throw new IllegalStateException("this machine has no TLS 1.2 and 1.3", noTls);
+            throw new IllegalStateException("cannot create a TLS 1.2 and 1.3 context", noTls);
         }
     }
 

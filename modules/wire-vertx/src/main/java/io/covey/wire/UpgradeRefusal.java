@@ -17,8 +17,8 @@ record UpgradeRefusal(HttpResponseStatus status, String reason, String why, Stri
         return new UpgradeRefusal(
                 HttpResponseStatus.BAD_REQUEST,
                 "websocket_request",
-                "it sent no HTTP request that can be read",
-                "this listener takes MQTT over WebSocket; clients of MQTT over TCP connect to a listener of type tcp",
+                "the client sent no valid HTTP request",
+                "This listener serves MQTT over WebSocket. For MQTT over TCP, connect to a listener of" + " type tcp",
                 "");
     }
 
@@ -26,9 +26,8 @@ record UpgradeRefusal(HttpResponseStatus status, String reason, String why, Stri
         return new UpgradeRefusal(
                 status,
                 "websocket_request",
-                "it sent an HTTP request that is no upgrade to WebSocket",
-                "connect with a client of MQTT over WebSocket; a proxy before the broker has to pass on the headers"
-                        + " Upgrade and Connection",
+                "the HTTP request is not a WebSocket upgrade",
+                "Use a client for MQTT over WebSocket. A proxy must forward the headers Upgrade and" + " Connection",
                 "");
     }
 
@@ -36,7 +35,7 @@ record UpgradeRefusal(HttpResponseStatus status, String reason, String why, Stri
         return new UpgradeRefusal(
                 HttpResponseStatus.NOT_FOUND,
                 "websocket_path",
-                "it asked for the path '" + shown(path) + "'",
+                "unknown WebSocket path '" + shown(path) + "'",
                 "MQTT over WebSocket is served at " + String.join(", ", settings.webSocketPaths()),
                 "listeners." + settings.name() + ".paths");
     }
@@ -45,8 +44,8 @@ record UpgradeRefusal(HttpResponseStatus status, String reason, String why, Stri
         return new UpgradeRefusal(
                 HttpResponseStatus.FORBIDDEN,
                 "websocket_origin",
-                "it is a web page of " + shown(origin),
-                "this listener serves web pages of other origins only",
+                "the origin " + shown(origin) + " is not allowed",
+                "Connect from an origin that this listener allows",
                 "listeners." + settings.name() + ".allowed-origins");
     }
 
@@ -58,8 +57,8 @@ record UpgradeRefusal(HttpResponseStatus status, String reason, String why, Stri
         return new UpgradeRefusal(
                 HttpResponseStatus.BAD_REQUEST,
                 "websocket_protocol",
-                "it offered no WebSocket sub-protocol of MQTT",
-                "the client has to offer the sub-protocol mqtt, or mqttv3.1 for MQTT 3.1",
+                "the client offered no MQTT sub-protocol for WebSocket",
+                "Offer the sub-protocol mqtt, or mqttv3.1 for MQTT 3.1",
                 "");
     }
 }

@@ -179,7 +179,7 @@ final class VertxEventLoop implements EventLoop {
                 tasks.get(i).run();
             } catch (RuntimeException | AssertionError defect) {
                 // One failing task must not prevent the others from running. Netty treats submitted tasks the same way.
-                LOG.error("a task at the end of a turn failed; shard={}", shard, defect);
+                LOG.error("an end-of-iteration task failed; shard={}", shard, defect);
             }
         }
         tasks.clear();
@@ -248,7 +248,7 @@ final class VertxEventLoop implements EventLoop {
         try {
             task.run();
         } catch (RuntimeException | AssertionError defect) {
-            LOG.error("a timed task failed; shard={}", shard, defect);
+            LOG.error("a scheduled task failed; shard={}", shard, defect);
         }
     }
 

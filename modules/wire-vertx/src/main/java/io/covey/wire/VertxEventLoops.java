@@ -69,7 +69,7 @@ public final class VertxEventLoops {
             return;
         }
         if (triesLeft < 0) {
-            done.fail(new IllegalStateException("Vert.x did not deal " + shards + " different event loops"));
+            done.fail(new IllegalStateException("Vert.x did not provide " + shards + " different event loops"));
             return;
         }
         ShardVerticle verticle = new ShardVerticle();

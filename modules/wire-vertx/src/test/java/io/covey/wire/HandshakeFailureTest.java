@@ -15,21 +15,21 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HandshakeFailureTest {
     @ParameterizedTest
     @CsvSource({
-        "Received fatal alert: unknown_ca, it does not trust",
-        "Received fatal alert: certificate_unknown, it does not trust",
-        "Insufficient buffer remaining for AEAD cipher fragment (2). Needs to be more than tag size (16), it does not trust",
+        "Received fatal alert: unknown_ca, the client does not trust",
+        "Received fatal alert: certificate_unknown, the client does not trust",
+        "Insufficient buffer remaining for AEAD cipher fragment (2). Needs to be more than tag size (16), the client does not trust",
         "Received fatal alert: certificate_expired, has expired",
-        "Empty client certificate chain, shows no certificate",
-        "PKIX path building failed: unable to find valid certification path to requested target, no authority that this listener knows",
-        "PKIX path validation failed: validity check failed, its certificate has expired",
-        "PKIX path validation failed: TrustAnchor with subject x is not a CA certificate, is not one of an authority",
-        "Client requested protocol TLSv1.1 is not enabled or supported in server context, no version of TLS",
-        "no cipher suites in common, no version of TLS",
-        "error:100000c0:SSL routines:OPENSSL_internal:PEER_DID_NOT_RETURN_A_CERTIFICATE, shows no certificate",
-        "error:10000070:SSL routines:OPENSSL_internal:BAD_PACKET_LENGTH, it does not trust",
-        "error:10000418:SSL routines:OPENSSL_internal:TLSV1_ALERT_UNKNOWN_CA, it does not trust",
-        "error:100000b8:SSL routines:OPENSSL_internal:NO_SHARED_CIPHER, no version of TLS",
-        "error:100000f0:SSL routines:OPENSSL_internal:UNSUPPORTED_PROTOCOL, no version of TLS",
+        "Empty client certificate chain, sent no certificate",
+        "PKIX path building failed: unable to find valid certification path to requested target, not signed by a trusted CA",
+        "PKIX path validation failed: validity check failed, outside its validity period",
+        "PKIX path validation failed: TrustAnchor with subject x is not a CA certificate, client-ca-file is not a CA certificate",
+        "Client requested protocol TLSv1.1 is not enabled or supported in server context, no supported TLS version",
+        "no cipher suites in common, no supported TLS version",
+        "error:100000c0:SSL routines:OPENSSL_internal:PEER_DID_NOT_RETURN_A_CERTIFICATE, sent no certificate",
+        "error:10000070:SSL routines:OPENSSL_internal:BAD_PACKET_LENGTH, the client does not trust",
+        "error:10000418:SSL routines:OPENSSL_internal:TLSV1_ALERT_UNKNOWN_CA, the client does not trust",
+        "error:100000b8:SSL routines:OPENSSL_internal:NO_SHARED_CIPHER, no supported TLS version",
+        "error:100000f0:SSL routines:OPENSSL_internal:UNSUPPORTED_PROTOCOL, no supported TLS version",
         "certificate revoked, has been revoked"
     })
     void whatTheClientDidIsToldInWords(String message, String words) {
@@ -47,14 +47,14 @@ class HandshakeFailureTest {
 
         assertThat(HandshakeFailure.of(error))
                 .extracting(HandshakeFailure::why)
-                .isEqualTo("its certificate cannot be checked, since the revocation list of CN=A has expired");
+                .isEqualTo("the client certificate cannot be verified because the revocation list of CN=A has expired");
     }
 
     @Test
     void plainMqttAtAPortWithTlsIsRecognised() {
         assertThat(HandshakeFailure.of(new NotSslRecordException("not an SSL/TLS record: 10")))
                 .extracting(HandshakeFailure::why)
-                .isEqualTo("it does not speak TLS, and this listener does");
+                .isEqualTo("the client sent plaintext to a TLS listener");
     }
 
     @Test

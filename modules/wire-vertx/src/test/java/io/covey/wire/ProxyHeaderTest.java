@@ -167,7 +167,7 @@ class ProxyHeaderTest {
 
             assertThat(client.receiveAll()).isEmpty();
             assertThat(refused.poll(30, TimeUnit.SECONDS))
-                    .isEqualTo("proxy_protocol: no PROXY protocol header came before its first packet");
+                    .isEqualTo("proxy_protocol: the PROXY protocol header is missing");
             assertThat(fixture.broker.hasAccepted()).isFalse();
         }
     }
@@ -181,7 +181,7 @@ class ProxyHeaderTest {
 
             assertThat(client.receiveAll()).isEmpty();
             assertThat(refused.poll(30, TimeUnit.SECONDS))
-                    .isEqualTo("proxy_protocol: its PROXY protocol header cannot be read");
+                    .isEqualTo("proxy_protocol: the PROXY protocol header is malformed");
             assertThat(refused).isEmpty();
         }
     }
@@ -194,7 +194,7 @@ class ProxyHeaderTest {
 
             assertThat(client.receiveAll()).isEmpty();
             assertThat(refused.poll(30, TimeUnit.SECONDS))
-                    .isEqualTo("proxy_protocol: it comes past the proxies from which this listener takes clients");
+                    .isEqualTo("proxy_protocol: the peer is not a trusted proxy of this listener");
             assertThat(fixture.broker.hasAccepted()).isFalse();
         }
     }
@@ -240,7 +240,7 @@ class ProxyHeaderTest {
             client.send(connectPacket(ProtocolVersion.V5));
 
             assertThat(refused.poll(30, TimeUnit.SECONDS))
-                    .isEqualTo("certificate_identity: its proxy tells of no certificate that has a common name");
+                    .isEqualTo("certificate_identity: the PROXY header has no certificate common name");
             assertThat(client.receiveAll()).isNotEmpty();
         }
     }

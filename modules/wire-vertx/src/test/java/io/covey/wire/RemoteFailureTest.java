@@ -19,14 +19,14 @@ class RemoteFailureTest {
 
         assertThat(RemoteFailure.broken(new DecoderException(alert)))
                 .isEqualTo(RemoteFailure.words(alert))
-                .isEqualTo("it asks this node for a certificate, and there is none");
+                .isEqualTo("the remote broker requires a client certificate, but none is configured");
         assertThat(RemoteFailure.broken(new SocketException("Connection reset")))
-                .isEqualTo("the connection broke: Connection reset");
+                .isEqualTo("the connection was lost: Connection reset");
     }
 
     @Test
     void aPortWithoutTlsIsSuspectedWhereItCloses() {
         assertThat(RemoteFailure.words(handshake(new ClosedChannelException())))
-                .contains("look whether it speaks TLS on this port");
+                .contains("check that this port uses TLS");
     }
 }

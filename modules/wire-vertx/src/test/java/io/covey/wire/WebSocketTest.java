@@ -196,7 +196,7 @@ class WebSocketTest {
         assertThat(upgradeOfPage("https://evil.example", List.of())).startsWith("HTTP/1.1 101 ");
         for (String other : List.of("https://evil.example", "http://app.example", "null", "https://app.example.evil")) {
             assertThat(upgradeOfPage(other, allowed)).as(other).startsWith("HTTP/1.1 403 ");
-            assertThat(rest()).isEqualTo("this listener serves web pages of other origins only\n");
+            assertThat(rest()).isEqualTo("Connect from an origin that this listener allows\n");
         }
     }
 
@@ -211,7 +211,7 @@ class WebSocketTest {
         assertThat(rest()).isEqualTo("MQTT over WebSocket is served at /mqtt, /ws, /\n");
         assertThat(fixture.broker.hasAccepted()).isFalse();
         assertThat(refusals)
-                .containsExactly("ws 127.0.0.1:" + socket.getLocalPort() + " websocket_path: it asked for the path '"
+                .containsExactly("ws 127.0.0.1:" + socket.getLocalPort() + " websocket_path: unknown WebSocket path '"
                         + target.replaceFirst("\\?.*", "") + "'");
     }
 
@@ -225,7 +225,7 @@ class WebSocketTest {
     @Test
     void aPlainRequestIsToldToUpgrade() throws Exception {
         assertThat(request("/mqtt", "")).startsWith("HTTP/1.1 426 ").containsIgnoringCase("\r\nupgrade: websocket\r\n");
-        assertThat(rest()).contains("a proxy before the broker has to pass on the headers Upgrade and Connection");
+        assertThat(rest()).contains("A proxy must forward the headers Upgrade and Connection");
         assertThat(refusals).hasSize(1);
     }
 

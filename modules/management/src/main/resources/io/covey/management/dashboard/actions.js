@@ -6,19 +6,19 @@ import {t} from './text.js';
 import {Dialog, Failure, Field, Missing, Notice, Said, useWork} from './parts.js';
 
 const ACTIONS = {
-  disconnect: [t('Disconnect'), t('Closes the connection. Most clients connect again at once; their sessions stay.')],
-  end: [t('End the session'), t('Closes the connection and deletes subscriptions and waiting messages.')],
-  purge: [t('Empty the queue'), t('Deletes the messages that wait. Subscriptions stay.')],
-  move: [t('Move the queue'), t('Gives the messages that wait to another client, which must have a session.')],
-  subscribe: [t('Subscribe'), t('Does it in place of the client, also while it is away. Its access rules do not stop that.')],
-  unsubscribe: [t('Unsubscribe'), t('Does it in place of the client, which may subscribe again.')],
+  disconnect: [t('actions.disconnect'), t('actions.closesConnectionKeeps')],
+  end: [t('actions.deleteSession'), t('actions.closesConnectionDeletes')],
+  purge: [t('actions.purgeQueue'), t('actions.deletesQueuedMessages')],
+  move: [t('actions.moveQueue'), t('actions.movesQueuedMessages')],
+  subscribe: [t('common.subscribe'), t('actions.subscribesClientBehalf')],
+  unsubscribe: [t('common.unsubscribe'), t('actions.unsubscribesClientBehalf')],
 };
 
 const FAILED_MAX = 100;
 const DANGEROUS = ['end', 'purge'];
 
 export function Result({result}) {
-  return html`<${Notice} live kind=${result.failed.length > 0 ? 'warning' : 'good'} title=${t('Done for {n} {n|client|clients}', {n: result.done})}>
+  return html`<${Notice} live kind=${result.failed.length > 0 ? 'warning' : 'good'} title=${t('actions.doneClients', {n: result.done})}>
       ${result.failed.map((one) => html`<div><${Said} text=${one.clientId} />: ${one.error}</div>`)}<//>
     <${Missing} missing=${result.missing} />`;
 }
@@ -28,8 +28,8 @@ function Details({action, given, body, set}) {
   const text = (name, label, hint) => given[name] ? html`<p><b><${Said} text=${given[name]} /></b></p>`
     : html`<${Field} label=${label}><input required value=${body[name] ?? ''} placeholder=${hint} spellcheck=${false} onInput=${(event) => set({[name]: event.target.value})} /><//>`;
   return html`
-    ${action === 'move' && text('to', t('Client id that gets the messages'), '')}
-    ${['subscribe', 'unsubscribe'].includes(action) && text('filter', t('Topic filter'), 'home/#')}
+    ${action === 'move' && text('to', t('actions.targetClientId'), '')}
+    ${['subscribe', 'unsubscribe'].includes(action) && text('filter', t('common.topicFilter'), 'home/#')}
     ${action === 'subscribe' && html`<${Field} label="QoS"><select value=${body.qos ?? 1} onChange=${(event) => set({qos: Number(event.target.value)})}>${[0, 1, 2].map((qos) => html`<option value=${qos}>${qos}</option>`)}</select><//>`}`;
 }
 
@@ -60,7 +60,7 @@ export function Confirm({action, client, selection = {}, given = {}, close, done
   }, []);
   const [title, meaning] = ACTIONS[action];
   return html`<${Dialog} title=${title} close=${close}>
-    ${work.result ? html`<${Result} result=${work.result} /><button class="main" onClick=${close}>${t('Close')}</button>` : html`
+    ${work.result ? html`<${Result} result=${work.result} /><button class="main" onClick=${close}>${t('common.close')}</button>` : html`
       <form class="stack" onSubmit=${(event) => {
         event.preventDefault();
         work.run();
@@ -68,16 +68,16 @@ export function Confirm({action, client, selection = {}, given = {}, close, done
         <p>${meaning}</p>
         ${client !== undefined && html`<p><b><${Said} text=${client} /></b></p>`}
         <${Details} action=${action} given=${given} body=${details} set=${(change) => setDetails({...details, ...change})} />
-        ${client === undefined && !reach.result && !reach.failure && html`<p class="waiting">${t('Looking whom this reaches…')}</p>`}
+        ${client === undefined && !reach.result && !reach.failure && html`<p class="waiting">${t('actions.countingMatchingClients')}</p>`}
         ${reach.failure && html`<${Failure} failure=${reach.failure} again=${reach.run} />`}
-        ${reach.result && html`<div><b>${reach.result.more && t('There are more than {n}.', {n: reach.result.selected})} ${t('This reaches {n} {n|client|clients}:', {n: reach.result.selected})}</b>
-          <pre>${reach.result.clients.slice(0, 20).map((id) => html`<div><${Said} text=${id} max=${60} /></div>`)}${reach.result.selected > 20 && html`<div>${t('and {n} more', {n: reach.result.selected - 20})}</div>`}</pre></div>
+        ${reach.result && html`<div><b>${reach.result.more && t('common.moreThanMatch', {n: reach.result.selected})} ${t('actions.affectsClients', {n: reach.result.selected})}</b>
+          <pre>${reach.result.clients.slice(0, 20).map((id) => html`<div><${Said} text=${id} max=${60} /></div>`)}${reach.result.selected > 20 && html`<div>${t('common.more', {n: reach.result.selected - 20})}</div>`}</pre></div>
           <${Missing} missing=${reach.result.missing} />`}
         ${work.failure && html`<${Failure} failure=${work.failure} />`}
         <div class="actions">
           <button class=${`main ${DANGEROUS.includes(action) ? 'danger' : ''}`} disabled=${work.busy || client === undefined && !reach.result}>
-            ${reach.result ? t('{action}: {n} {n|client|clients}', {action: title, n: reach.result.selected}) : title}</button>
-          <button type="button" onClick=${close}>${t('Cancel')}</button>
+            ${reach.result ? t('actions.confirm', {action: title, n: reach.result.selected}) : title}</button>
+          <button type="button" onClick=${close}>${t('common.cancel')}</button>
         </div>
       </form>`}
   <//>`;
@@ -89,8 +89,8 @@ export function Confirm({action, client, selection = {}, given = {}, close, done
  */
 export function Actions({client, names = ['disconnect', 'subscribe', 'unsubscribe', 'move', 'purge', 'end'], ...more}) {
   const [open, setOpen] = useState(null);
-  return html`<div class="actions" role="group" aria-label=${client === undefined ? t('With all that are found') : t('With this client')}>
-    ${client === undefined && html`<span class="faint">${t('With all that are found')}:</span>`}
+  return html`<div class="actions" role="group" aria-label=${client === undefined ? t('actions.actionsAllMatching') : t('actions.actionsClient')}>
+    ${client === undefined && html`<span class="faint">${t('actions.actionsAllMatching')}:</span>`}
     ${names.map((name) => html`<button key=${name} class=${`small ${DANGEROUS.includes(name) ? 'danger' : ''}`} onClick=${() => setOpen(name)}>${ACTIONS[name][0]}</button>`)}
     ${open && html`<${Confirm} key=${open} action=${open} client=${client} close=${() => setOpen(null)} ...${more} />`}
   </div>`;

@@ -38,17 +38,17 @@ export async function ask(path, {method = 'GET', body, signal} = {}) {
     if (signal?.aborted) {
       throw failure;
     }
-    throw new Refused(0, t('The node does not answer. It may be stopping, or the network between is broken.'));
+    throw new Refused(0, t('api.nodeNotResponding'));
   }
   const text = await response.text();
   let answer;
   try {
     answer = JSON.parse(text);
   } catch {
-    throw new Refused(response.status, t('The node gave an answer that this page does not understand (status {status}).', {status: String(response.status)}));
+    throw new Refused(response.status, t('api.nodeReturnedUnexpected', {status: String(response.status)}));
   }
   if (response.status === NOT_FOUND && answer.error === NO_SUCH_PATH) {
-    throw new Refused(NOT_FOUND, t('Its release of Covey has no answer to this. Another node may have a later one.'), true);
+    throw new Refused(NOT_FOUND, t('api.nodeCoveyRelease'), true);
   }
   if (!response.ok) {
     throw new Refused(response.status, answer.error ?? String(response.status));

@@ -6,17 +6,17 @@ import {Answered, Badge, Card, Said, Table, Title, address} from './parts.js';
 
 export function Bridges() {
   const found = useAnswer('bridges', 5);
-  return html`<${Title} text=${t('Bridges')} />
+  return html`<${Title} text=${t('common.bridges')} />
     <${Card}><${Answered} from=${found}>${(answer) => html`
-      <${Table} label=${t('Bridges')} rows=${answer.bridges} keyOf=${(bridge) => `${bridge.name}\n${bridge.node}`} empty=${t('There is no bridge. bridges.<name> in the configuration copies topics to and from other brokers.')} columns=${[
-        [t('Name'), (bridge) => html`<b><${Said} text=${bridge.name} /></b>`],
-        [t('State'), (bridge) => html`<${Badge} kind=${!bridge.connected ? 'bad' : bridge.problem ? 'warning' : 'good'}>${bridge.connected ? t('connected') : t('not connected')}<//><div>${bridge.connected ? bridge.problem : bridge.state}</div>`],
-        [t('Remote broker'), (bridge) => html`<${Said} text=${bridge.remote} />`],
-        [t('Node'), (bridge) => bridge.node ?? '–'],
-        [t('Copied out'), (bridge) => number(bridge.copiedOut), 'number'],
-        [t('Copied in'), (bridge) => number(bridge.copiedIn), 'number'],
-        [t('Queue'), (bridge) => html`<a href=${address('client', {id: `$bridge/${bridge.name}`})}>${number(bridge.queued ?? 0)}</a>`, 'number'],
-        [t('Dropped'), (bridge) => number(bridge.dropped), 'number'],
-        [t('Dead letters'), (bridge) => bridge.deadLetters > 0 ? html`<a href=${address('client', {id: `$bridge/${bridge.name}/dead-letters`})}>${number(bridge.deadLetters)}</a>` : 0, 'number'],
+      <${Table} label=${t('common.bridges')} rows=${answer.bridges} keyOf=${(bridge) => `${bridge.name}\n${bridge.node}`} empty=${t('bridges.noBridgesConfigured')} columns=${[
+        [t('bridges.name'), (bridge) => html`<b><${Said} text=${bridge.name} /></b>`],
+        [t('common.state'), (bridge) => html`<${Badge} kind=${!bridge.connected ? 'bad' : bridge.problem ? 'warning' : 'good'}>${bridge.connected ? t('common.connected') : t('bridges.notConnected')}<//><div>${bridge.connected ? bridge.problem : bridge.state}</div>`],
+        [t('bridges.remoteBroker'), (bridge) => html`<${Said} text=${bridge.remote} />`],
+        [t('common.node'), (bridge) => bridge.node ?? '–'],
+        [t('bridges.forwardedOut'), (bridge) => number(bridge.copiedOut), 'number'],
+        [t('bridges.forwardedIn'), (bridge) => number(bridge.copiedIn), 'number'],
+        [t('common.queue'), (bridge) => html`<a href=${address('client', {id: `$bridge/${bridge.name}`})}>${number(bridge.queued ?? 0)}</a>`, 'number'],
+        [t('common.dropped'), (bridge) => number(bridge.dropped), 'number'],
+        [t('common.deadLetters'), (bridge) => bridge.deadLetters > 0 ? html`<a href=${address('client', {id: `$bridge/${bridge.name}/dead-letters`})}>${number(bridge.deadLetters)}</a>` : 0, 'number'],
       ]} />`}<//><//>`;
 }

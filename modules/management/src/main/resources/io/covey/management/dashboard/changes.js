@@ -6,13 +6,13 @@ import {Answered, Badge, Card, Said, Table, Time, Title} from './parts.js';
 
 export function Changes() {
   const found = useAnswer('audit?limit=200', 5);
-  return html`<${Title} text=${t('Changes')} />
+  return html`<${Title} text=${t('common.auditLog')} />
     <${Card}><${Answered} from=${found}>${(answer) => html`
-      <${Table} label=${t('Changes')} rows=${answer.changes} empty=${t('Nobody has changed anything since the nodes started.')} columns=${[
-        [t('When'), (change) => html`<${Time} at=${change.at} />`],
-        [t('Who'), (change) => html`<${Said} text=${change.who} /><div class="faint small">${change.address}</div>`],
-        [t('What'), (change) => html`${change.what && html`<div><${Said} text=${change.what} /></div>`}<code class="faint"><${Said} text=${change.request} /></code>`],
-        [t('Result'), (change) => html`<${Badge} kind=${change.status < 400 ? 'good' : 'bad'}>${change.status < 400 ? t('done') : t('refused')}<//>`],
-        [t('Node'), (change) => change.node],
+      <${Table} label=${t('common.auditLog')} rows=${answer.changes} empty=${t('changes.noChangesSince')} columns=${[
+        [t('common.when'), (change) => html`<${Time} at=${change.at} />`],
+        [t('changes.who'), (change) => html`<${Said} text=${change.who} /><div class="faint small">${change.address}</div>`],
+        [t('common.what'), (change) => html`${change.what && html`<div><${Said} text=${change.what} /></div>`}<code class="faint"><${Said} text=${change.request} /></code>`],
+        [t('changes.result'), (change) => html`<${Badge} kind=${change.status < 400 ? 'good' : 'bad'}>${change.status < 400 ? t('changes.succeeded') : t('common.refused')}<//>`],
+        [t('common.node'), (change) => change.node],
       ]} />`}<//><//>`;
 }

@@ -20,36 +20,36 @@ function Facts({facts}) {
 
 function Connection({client}) {
   const connection = client.connection ?? {};
-  return html`<${Card} title=${t('Connection')}>
+  return html`<${Card} title=${t('client.connection')}>
     <${Facts} facts=${[
-      [t('State'), html`<${State} state=${client.state} />`],
-      [t('Sending'), told('sending', client.sending.state, client.sending.reason)],
-      [client.state === 'away' ? t('Away since') : t('Connected since'), html`<${Time} at=${client.disconnectedAt ?? client.connectedAt} />`],
-      [t('User'), client.user && html`<${Said} text=${client.user} />`],
-      [t('Address'), client.contactKnown ? client.address : html`<span class="faint">${t('no node remembers it')}</span>`],
-      [t('Listener'), client.listener],
-      [t('Version of MQTT'), client.protocol],
-      [t('Node'), client.node],
-      [t('Keep alive'), connection.keepAliveSeconds ? duration(connection.keepAliveSeconds) : null],
-      [t('Session kept for'), client.expirySeconds === null ? t('ever') : client.expirySeconds === 0 ? t('as long as the connection') : duration(client.expirySeconds)],
+      [t('common.state'), html`<${State} state=${client.state} />`],
+      [t('client.delivery'), told('sending', client.sending.state, client.sending.reason)],
+      [client.state === 'away' ? t('client.offlineSince') : t('client.connectedSince'), html`<${Time} at=${client.disconnectedAt ?? client.connectedAt} />`],
+      [t('common.user'), client.user && html`<${Said} text=${client.user} />`],
+      [t('common.address'), client.contactKnown ? client.address : html`<span class="faint">${t('client.unknown')}</span>`],
+      [t('common.listener'), client.listener],
+      [t('common.mqttVersion'), client.protocol],
+      [t('common.node'), client.node],
+      [t('client.keepAlive'), connection.keepAliveSeconds ? duration(connection.keepAliveSeconds) : null],
+      [t('client.sessionExpiry'), client.expirySeconds === null ? t('client.neverExpires') : client.expirySeconds === 0 ? t('client.expiresOnDisconnect') : duration(client.expirySeconds)],
     ]} /><//>`;
 }
 
 function Queue({client}) {
   const queue = useAnswer(client.queueMessages > 0 ? `clients/${encodeURIComponent(client.clientId)}/queue?limit=20&payloadBytes=200` : null, ALIVE_SECONDS);
   const drops = Object.entries(client.drops).filter(([, count]) => count > 0);
-  return html`<${Card} title=${t('Queue')}>
-    <p>${client.queue.messages === 0 ? t('No message waits.') : t('{n} {n|message|messages} ({size}); {sent} sent and not acknowledged.', {n: client.queue.messages, size: bytes(client.queue.bytes), sent: client.queue.inFlight})}
-      ${client.queue.oldestAgeSeconds !== null && html` ${t('The oldest has waited {time}.', {time: duration(client.queue.oldestAgeSeconds)})}`}</p>
-    ${drops.length > 0 && html`<${Notice} kind="warning" title=${t('This client has lost messages')}>
+  return html`<${Card} title=${t('common.queue')}>
+    <p>${client.queue.messages === 0 ? t('client.queueEmpty') : t('client.messagesFlight', {n: client.queue.messages, size: bytes(client.queue.bytes), sent: client.queue.inFlight})}
+      ${client.queue.oldestAgeSeconds !== null && html` ${t('client.oldestBeenQueued', {time: duration(client.queue.oldestAgeSeconds)})}`}</p>
+    ${drops.length > 0 && html`<${Notice} kind="warning" title=${t('client.messagesDroppedClient')}>
       ${drops.map(([reason, count]) => html`<div>${number(count)}: ${told('drop', reason, reason.replaceAll('_', ' '))}</div>`)}<//>`}
-    ${queue.answer && html`<${Table} label=${t('First messages of the queue')} rows=${queue.answer.messages} keyOf=${(message) => message.sequence} columns=${[
-      [t('Topic'), (message) => html`<${Said} text=${message.topic} max=${100} />`],
-      [t('Payload'), (message) => html`<${Payload} message=${message} />`],
+    ${queue.answer && html`<${Table} label=${t('client.firstMessagesQueue')} rows=${queue.answer.messages} keyOf=${(message) => message.sequence} columns=${[
+      [t('common.topic'), (message) => html`<${Said} text=${message.topic} max=${100} />`],
+      [t('common.payload'), (message) => html`<${Payload} message=${message} />`],
       ['QoS', (message) => message.qos],
-      [t('Published'), (message) => html`<${Time} at=${message.publishedAt} />`],
-      [t('State'), (message) => message.state === 'sent' ? t('sent, not acknowledged') : t('waits')],
-    ]} empty=${t('No message waits.')} />`}
+      [t('common.published'), (message) => html`<${Time} at=${message.publishedAt} />`],
+      [t('common.state'), (message) => message.state === 'sent' ? t('client.inFlight') : t('client.queued')],
+    ]} empty=${t('client.queueEmpty')} />`}
     ${queue.failure && html`<${Failure} failure=${queue.failure} />`}
   <//>`;
 }
@@ -57,21 +57,21 @@ function Queue({client}) {
 function Subscriptions({client, mayChange, done}) {
   const [ending, setEnding] = useState(null);
   const columns = [
-    [t('Topic filter'), (one) => html`<${Said} text=${one.filter} />`],
+    [t('common.topicFilter'), (one) => html`<${Said} text=${one.filter} />`],
     ['QoS', (one) => one.qos],
-    [t('Options'), (one) => [one.noLocal && t('no own messages'), one.retainAsPublished && t('retain flag kept'), one.subscriptionIdentifier && `#${one.subscriptionIdentifier}`].filter(Boolean).join(', ') || '–'],
-    ...(mayChange ? [['', (one) => html`<div class="actions tight"><button class="small" onClick=${() => setEnding(one.filter)}>${t('Unsubscribe')}</button></div>`]] : []),
+    [t('client.options'), (one) => [one.noLocal && t('client.noLocal'), one.retainAsPublished && t('client.retainAsPublished'), one.subscriptionIdentifier && `#${one.subscriptionIdentifier}`].filter(Boolean).join(', ') || '–'],
+    ...(mayChange ? [['', (one) => html`<div class="actions tight"><button class="small" onClick=${() => setEnding(one.filter)}>${t('common.unsubscribe')}</button></div>`]] : []),
   ];
-  return html`<${Card} title=${t('Subscriptions')} actions=${mayChange && html`<${Actions} names=${['subscribe']} client=${client.clientId} done=${done} />`}>
-    <${Table} label=${t('Subscriptions')} rows=${client.subscriptionList} keyOf=${(one) => one.filter} columns=${columns} empty=${t('None: it gets no message.')} />
-    ${client.subscriptions > client.subscriptionList.length && html`<p class="faint">${t('and {n} more', {n: client.subscriptions - client.subscriptionList.length})}</p>`}
+  return html`<${Card} title=${t('common.subscriptions')} actions=${mayChange && html`<${Actions} names=${['subscribe']} client=${client.clientId} done=${done} />`}>
+    <${Table} label=${t('common.subscriptions')} rows=${client.subscriptionList} keyOf=${(one) => one.filter} columns=${columns} empty=${t('client.clientNoSubscriptions')} />
+    ${client.subscriptions > client.subscriptionList.length && html`<p class="faint">${t('common.more', {n: client.subscriptions - client.subscriptionList.length})}</p>`}
     ${ending !== null && html`<${Confirm} action="unsubscribe" client=${client.clientId} given=${{filter: ending}} close=${() => setEnding(null)} done=${done} />`}<//>`;
 }
 
 const ENDS = {
-  refused: t('It tried to connect and was refused.'),
-  violation: t('It broke the protocol, and the broker closed its connection.'),
-  takenOver: t('Another connection with its client id threw it out, and has ended since.'),
+  refused: t('client.clientLastConnection'),
+  violation: t('client.brokerClosedConnection'),
+  takenOver: t('client.anotherConnectionSame'),
 };
 
 /**
@@ -82,9 +82,9 @@ function Unknown({id, failure}) {
   const refused = useAnswer(`refusals?${new URLSearchParams({clientId: id, limit: 20})}`, ALIVE_SECONDS);
   const events = refused.answer?.refusals.filter((event) => event.clientId === id) ?? [];
   return html`${failure ? html`<${Failure} failure=${failure} />`
-    : html`<${Notice} kind="warning" title=${t('There is no session of this client id')}>${ENDS[events[0]?.event] ?? t('It is not connected, and has left nothing behind.')}<//>`}
+    : html`<${Notice} kind="warning" title=${t('client.noSession')}>${ENDS[events[0]?.event] ?? t('client.offlineWithoutSession')}<//>`}
     <${Sharing} events=${events} />
-    ${events.length > 0 && html`<${Card} title=${t('What became of its connections')}><${Timeline} events=${events} /><//>`}`;
+    ${events.length > 0 && html`<${Card} title=${t('client.connectionHistory')}><${Timeline} events=${events} /><//>`}`;
 }
 
 /** Actions by the client's state. Without a session there are none, but what has become of the last one is still shown. */
@@ -98,14 +98,14 @@ export function Client({parameters, mayChange}) {
   const found = useAnswer(`clients/${encodeURIComponent(id)}`, ALIVE_SECONDS);
   const unknown = found.failure?.status === 404;
   const lacking = found.failure?.lacking ? found.failure : null;
-  return html`<${Title} text=${html`<${Said} text=${id} />`}><a class="button" href=${address('clients')}>${t('All clients')}</a><//>
+  return html`<${Title} text=${html`<${Said} text=${id} />`}><a class="button" href=${address('clients')}>${t('client.allClients')}</a><//>
     <${Explain} key=${id} client=${id} />
     ${mayChange && html`<${Actions} key=${`act on ${id}`} client=${id} names=${unknown ? [] : possible(found.answer)} done=${found.reload} />`}
     ${unknown ? html`<${Unknown} id=${id} failure=${lacking} />` : html`<${Answered} from=${found}>${(client) => html`
       <${Sharing} events=${client.history} />
-      <div class="cards"><${Connection} client=${client} /><${Card} title=${t('What became of its connections')}><${Timeline} events=${client.history} /><//></div>
+      <div class="cards"><${Connection} client=${client} /><${Card} title=${t('client.connectionHistory')}><${Timeline} events=${client.history} /><//></div>
       <${Subscriptions} client=${client} mayChange=${mayChange} done=${found.reload} />
       <${Queue} client=${client} />`}<//>`}
-    <${Card} title=${t('Live trace')} actions=${html`<button class="small" aria-pressed=${tracing} onClick=${() => setTracing(!tracing)}>${tracing ? t('Stop') : t('Start')}</button>`}>
-      ${tracing ? html`<${Trace} client=${id} ended=${() => setTracing(false)} />` : html`<p class="faint">${t('Shows each step of the messages that it sends and gets, as they happen.')}</p>`}<//>`;
+    <${Card} title=${t('client.liveTrace')} actions=${html`<button class="small" aria-pressed=${tracing} onClick=${() => setTracing(!tracing)}>${tracing ? t('common.stop') : t('client.start')}</button>`}>
+      ${tracing ? html`<${Trace} client=${id} ended=${() => setTracing(false)} />` : html`<p class="faint">${t('client.showsEachStep')}</p>`}<//>`;
 }

@@ -11,7 +11,7 @@ const ALIVE_SECONDS = 5;
 const FILTERS = ['clientId', 'user', 'address', 'listener', 'protocol', 'state', 'queued', 'dropped'];
 
 export function State({state}) {
-  return state === 'connected' ? html`<${Badge} kind="good">${t('connected')}<//>` : html`<${Badge}>${t('away')}<//>`;
+  return state === 'connected' ? html`<${Badge} kind="good">${t('common.connected')}<//>` : html`<${Badge}>${t('clients.offline')}<//>`;
 }
 
 /** A search field that asks when typing pauses. */
@@ -33,30 +33,30 @@ function Filters({chosen, set}) {
     </select><//>`;
   const search = (name, label, hint) => html`<${Field} label=${label}><${Search} value=${chosen[name] ?? ''} set=${(value) => set({[name]: value})} placeholder=${hint} /><//>`;
   return html`<form class="filters" role="search" onSubmit=${(event) => event.preventDefault()}>
-    ${search('clientId', t('Client id'), t('a part, or * as a wildcard'))}
-    ${choice('state', t('State'), [['', t('all')], ['connected', t('connected')], ['away', t('away')]])}
-    <label class="check"><input type="checkbox" checked=${chosen.queued === 'true'} onChange=${(event) => set({queued: event.target.checked ? 'true' : ''})} />${t('messages wait')}</label>
-    <label class="check"><input type="checkbox" checked=${chosen.dropped === 'true'} onChange=${(event) => set({dropped: event.target.checked ? 'true' : ''})} />${t('lost messages')}</label>
+    ${search('clientId', t('common.clientId'), t('clients.substringOrPattern'))}
+    ${choice('state', t('common.state'), [['', t('clients.all')], ['connected', t('common.connected')], ['away', t('clients.offline')]])}
+    <label class="check"><input type="checkbox" checked=${chosen.queued === 'true'} onChange=${(event) => set({queued: event.target.checked ? 'true' : ''})} />${t('clients.queuedMessages')}</label>
+    <label class="check"><input type="checkbox" checked=${chosen.dropped === 'true'} onChange=${(event) => set({dropped: event.target.checked ? 'true' : ''})} />${t('clients.droppedMessages')}</label>
     ${more ? html`
-      ${search('user', t('User'), t('a part of the name'))}
-      ${search('address', t('Address begins with'), '10.1.')}
-      ${search('listener', t('Listener'), 'tcp')}
-      ${choice('protocol', t('Version of MQTT'), [['', t('all')], ['5.0', '5.0'], ['3.1.1', '3.1.1'], ['3.1', '3.1']])}`
-    : html`<button type="button" class="quiet" onClick=${() => setMore(true)}>${t('More filters')}</button>`}
-    ${FILTERS.slice(1, 5).some((name) => chosen[name]) && html`<small class="faint">${t('Finds no client that has been away since its node started: nobody remembers its user and address.')}</small>`}
+      ${search('user', t('common.user'), t('clients.partUserName'))}
+      ${search('address', t('clients.addressPrefix'), '10.1.')}
+      ${search('listener', t('common.listener'), 'tcp')}
+      ${choice('protocol', t('common.mqttVersion'), [['', t('clients.all')], ['5.0', '5.0'], ['3.1.1', '3.1.1'], ['3.1', '3.1']])}`
+    : html`<button type="button" class="quiet" onClick=${() => setMore(true)}>${t('clients.moreFilters')}</button>`}
+    ${FILTERS.slice(1, 5).some((name) => chosen[name]) && html`<small class="faint">${t('clients.filterLimitation')}</small>`}
   </form>`;
 }
 
 function Found({clients}) {
-  return html`<${Table} label=${t('Clients')} rows=${clients} keyOf=${(client) => client.clientId} empty=${t('No client matches.')} columns=${[
-    [t('Client id'), (client) => html`<${ClientLink} id=${client.clientId} />`],
-    [t('State'), (client) => html`<${State} state=${client.state} />`],
-    [t('Since'), (client) => html`<${Time} at=${client.disconnectedAt ?? client.connectedAt} />`],
-    [t('User'), (client) => client.user ? html`<${Said} text=${client.user} max=${24} />` : '–', 'short'],
-    [t('Address'), (client) => client.address ?? '–', 'short'],
-    [t('Subscriptions'), (client) => number(client.subscriptions), 'number'],
-    [t('Queue'), (client) => client.queueMessages > 0 ? t('{n} ({size})', {n: client.queueMessages, size: bytes(client.queueBytes)}) : '–', 'number'],
-    [t('Dropped'), (client) => client.dropped > 0 ? number(client.dropped) : '–', 'number'],
+  return html`<${Table} label=${t('common.clients')} rows=${clients} keyOf=${(client) => client.clientId} empty=${t('clients.noClientMatches')} columns=${[
+    [t('common.clientId'), (client) => html`<${ClientLink} id=${client.clientId} />`],
+    [t('common.state'), (client) => html`<${State} state=${client.state} />`],
+    [t('clients.since'), (client) => html`<${Time} at=${client.disconnectedAt ?? client.connectedAt} />`],
+    [t('common.user'), (client) => client.user ? html`<${Said} text=${client.user} max=${24} />` : '–', 'short'],
+    [t('common.address'), (client) => client.address ?? '–', 'short'],
+    [t('common.subscriptions'), (client) => number(client.subscriptions), 'number'],
+    [t('common.queue'), (client) => client.queueMessages > 0 ? t('clients.countAndSize', {n: client.queueMessages, size: bytes(client.queueBytes)}) : '–', 'number'],
+    [t('common.dropped'), (client) => client.dropped > 0 ? number(client.dropped) : '–', 'number'],
   ]} />`;
 }
 
@@ -70,7 +70,7 @@ export function Clients({parameters, mayChange}) {
     setFurther((before) => ({query, clients: [...(before.query === query ? before.clients : []), ...answer.clients], next: answer.next}));
   });
   const set = (change) => location.replace(address('clients', {...chosen, ...change}));
-  return html`<${Title} text=${t('Clients')} />
+  return html`<${Title} text=${t('common.clients')} />
     <${Card}><${Filters} chosen=${chosen} set=${set} /><//>
     <${Card}>
       <${Answered} from=${first}>${(answer) => {
@@ -82,7 +82,7 @@ export function Clients({parameters, mayChange}) {
           ${mayChange && clients.length > 0 && html`<${Actions} selection=${chosen} done=${first.reload} />`}
           <${Found} clients=${clients} />
           ${more.failure && html`<${Failure} failure=${more.failure} />`}
-          ${next && html`<div><button onClick=${() => more.run(next)} disabled=${more.busy}>${t('Show more')}</button></div>`}`;
+          ${next && html`<div><button onClick=${() => more.run(next)} disabled=${more.busy}>${t('clients.showMore')}</button></div>`}`;
       }}<//>
     <//>`;
 }

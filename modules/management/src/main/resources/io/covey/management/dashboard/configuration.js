@@ -6,10 +6,10 @@ import {t} from './text.js';
 import {Answered, Applied, Badge, Card, Dialog, Failure, Field, Table, Title, useWork} from './parts.js';
 
 const SOURCES = {
-  default: t('default'),
-  file: t('file'),
-  environment: t('environment'),
-  operator: t('changed here'),
+  default: t('configuration.default'),
+  file: t('configuration.file'),
+  environment: t('configuration.environment'),
+  operator: t('configuration.runtimeOverride'),
 };
 
 function Change({setting, close, done}) {
@@ -19,19 +19,19 @@ function Change({setting, close, done}) {
     done();
     return result;
   });
-  return html`<${Dialog} title=${t('Change a setting')} close=${close}>
-    ${work.result ? html`<${Applied} result=${work.result} title=${t('Changed at all nodes')} />
-      <p>${t('It holds until they start again. To keep it, write it into the configuration file as well:')}</p>
+  return html`<${Dialog} title=${t('configuration.changeSetting')} close=${close}>
+    ${work.result ? html`<${Applied} result=${work.result} title=${t('configuration.appliedAllNodes')} />
+      <p>${t('configuration.changeLostRestart')}</p>
       <pre>${setting.key}: ${value}</pre>
-      <button class="main" onClick=${close}>${t('Close')}</button>` : html`
+      <button class="main" onClick=${close}>${t('common.close')}</button>` : html`
       <form class="stack" onSubmit=${(event) => {
         event.preventDefault();
         work.run();
       }}>
         <p>${setting.meaning}</p>
-        <${Field} label=${setting.key} hint=${t('Default: {value}', {value: setting.default || t('(empty)')})}><input value=${value} spellcheck=${false} onInput=${(event) => setValue(event.target.value)} /><//>
+        <${Field} label=${setting.key} hint=${t('configuration.defaultLabel', {value: setting.default || t('common.empty')})}><input value=${value} spellcheck=${false} onInput=${(event) => setValue(event.target.value)} /><//>
         ${work.failure && html`<${Failure} failure=${work.failure} />`}
-        <div class="actions"><button class="main" disabled=${work.busy}>${t('Save')}</button><button type="button" onClick=${close}>${t('Cancel')}</button></div>
+        <div class="actions"><button class="main" disabled=${work.busy}>${t('common.save')}</button><button type="button" onClick=${close}>${t('common.cancel')}</button></div>
       </form>`}
   <//>`;
 }
@@ -46,19 +46,19 @@ export function Configuration({me, mayChange}) {
   const names = nodes.answer?.nodes.map((one) => one.name) ?? [me.node];
   const wanted = (setting) => (!only || setting.source !== 'default')
     && `${setting.key} ${setting.meaning}`.toLowerCase().includes(part.toLowerCase());
-  return html`<${Title} text=${t('Configuration')} />
+  return html`<${Title} text=${t('common.configuration')} />
     <${Card}>
       <form class="filters" role="search" onSubmit=${(event) => event.preventDefault()}>
-        <${Field} label=${t('Search')}><input type="search" value=${part} placeholder="mqtt.queue" onInput=${(event) => setPart(event.target.value)} /><//>
-        ${names.length > 1 && html`<${Field} label=${t('Node')}><select value=${node} onChange=${(event) => setNode(event.target.value)}>${names.map((name) => html`<option value=${name}>${name}</option>`)}</select><//>`}
-        <label class="check"><input type="checkbox" checked=${only} onChange=${(event) => setOnly(event.target.checked)} />${t('only what was set')}</label>
+        <${Field} label=${t('configuration.search')}><input type="search" value=${part} placeholder="mqtt.queue" onInput=${(event) => setPart(event.target.value)} /><//>
+        ${names.length > 1 && html`<${Field} label=${t('common.node')}><select value=${node} onChange=${(event) => setNode(event.target.value)}>${names.map((name) => html`<option value=${name}>${name}</option>`)}</select><//>`}
+        <label class="check"><input type="checkbox" checked=${only} onChange=${(event) => setOnly(event.target.checked)} />${t('configuration.onlyNonDefault')}</label>
       </form>
       <${Answered} from=${found}>${(answer) => html`
-        <${Table} label=${t('Settings')} rows=${answer.settings.filter(wanted)} keyOf=${(setting) => setting.key} empty=${t('No setting matches.')} columns=${[
-          [t('Setting'), (setting) => html`<code>${setting.key}</code><div class="faint small">${setting.meaning}</div>`],
-          [t('Value'), (setting) => html`<code>${setting.value || t('(empty)')}</code>`],
-          [t('Source'), (setting) => html`<${Badge} kind=${setting.source === 'default' ? '' : 'info'}>${SOURCES[setting.source] ?? setting.source}<//>`],
-          ['', (setting) => mayChange && setting.changeable && html`<button class="small" onClick=${() => change(setting)} aria-label=${t('Change {key}', {key: setting.key})}>${t('Change')}</button>`],
+        <${Table} label=${t('configuration.settings')} rows=${answer.settings.filter(wanted)} keyOf=${(setting) => setting.key} empty=${t('configuration.noSettingMatches')} columns=${[
+          [t('configuration.setting'), (setting) => html`<code>${setting.key}</code><div class="faint small">${setting.meaning}</div>`],
+          [t('configuration.value'), (setting) => html`<code>${setting.value || t('common.empty')}</code>`],
+          [t('configuration.source'), (setting) => html`<${Badge} kind=${setting.source === 'default' ? '' : 'info'}>${SOURCES[setting.source] ?? setting.source}<//>`],
+          ['', (setting) => mayChange && setting.changeable && html`<button class="small" onClick=${() => change(setting)} aria-label=${t('configuration.change', {key: setting.key})}>${t('configuration.changeLabel')}</button>`],
         ]} />`}<//>
     <//>
     ${changing && html`<${Change} setting=${changing} close=${() => change(null)} done=${found.reload} />`}`;

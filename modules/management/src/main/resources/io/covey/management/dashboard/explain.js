@@ -3,20 +3,23 @@ import {html} from './page.js';
 import {useState} from './hooks.js';
 import {ask, withQuery} from './api.js';
 import {clock, t, told} from './text.js';
-import {said} from './reasons.js';
 import {Failure, Field, Missing, Notice, Said, useWork} from './parts.js';
 
 const KINDS = {ok: 'good', problem: 'bad', unknown: 'warning', info: 'info'};
 const MARKS = {ok: '✓', problem: '✗', unknown: '?', info: '·'};
 
 /** Values that are the server's own words. */
-const SENTENCES = ['why', 'remedy', 'rule', 'nodes'];
+const SENTENCES = ['remedy', 'rule', 'nodes'];
+const MESSAGE_VALUE = 'message.';
 
 /** One sentence. It may quote client ids and topics. */
 function Step({step}) {
   const values = {...step.values};
-  for (const name of SENTENCES.filter((each) => values[each])) {
-    values[name] = said(values[name]);
+  const ofCause = Object.entries(values).filter(([name]) => name.startsWith(MESSAGE_VALUE));
+  values.why = told('cause', values.messageId, values.why, Object.fromEntries(ofCause.map(([name, value]) => [name.slice(MESSAGE_VALUE.length), value])));
+  values.remedy = told('remedy', values.messageId, values.remedy);
+  for (const name of SENTENCES) {
+    values[name] = told('value', values[`${name}Id`], values[name]);
   }
   if (values.at) {
     values.at = clock(values.at);
@@ -33,13 +36,13 @@ export function Explain({client}) {
       event.preventDefault();
       work.run();
     }}>
-      <${Field} label=${t('Topic that it should get (if you know it)')}><input value=${topic} placeholder="home/kitchen" onInput=${(event) => setTopic(event.target.value)} /><//>
-      <button class="main" disabled=${work.busy}>${t('Why does it get nothing?')}</button>
+      <${Field} label=${t('diagnosis.expectedTopicOptional')}><input value=${topic} placeholder="home/kitchen" onInput=${(event) => setTopic(event.target.value)} /><//>
+      <button class="main" disabled=${work.busy}>${t('diagnosis.diagnose')}</button>
     </form>
     ${work.failure && html`<${Failure} failure=${work.failure} />`}
     ${found && html`<${Notice} live kind=${KINDS[found.verdict.result] ?? 'info'} title=${html`<${Step} step=${found.verdict} />`}>${found.advice.text && html`<${Step} step=${found.advice} />`}<//>
       <${Missing} missing=${found.missing} />
-      <details><summary>${t('What was looked at')}</summary>
+      <details><summary>${t('diagnosis.checksPerformed')}</summary>
         <ul class="steps">${found.steps.map((one) => html`<li class=${one.result}><span aria-hidden="true">${MARKS[one.result]}</span><${Step} step=${one} /></li>`)}</ul></details>`}
   </section>`;
 }

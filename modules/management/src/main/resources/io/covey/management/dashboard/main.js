@@ -18,17 +18,17 @@ import {Users} from './users.js';
 
 /** The name in the address, the title, the page, and the icon in the menu; what is not in the menu marks another page there. */
 const PAGES = [
-  ['overview', t('Overview'), Overview, 'M3 13h7V3H3zm11 8h7V11h-7zM3 21h7v-4H3zM14 3v4h7V3z'],
-  ['clients', t('Clients'), Clients, 'M4 4h16v11H4zm-2 13h20v3H2zM6 6v7h12V6z'],
-  ['client', t('Client'), Client, '', 'clients'],
-  ['refusals', t('Refused connections'), Refusals, 'M12 2a10 10 0 1 0 0 20 10 10 0 0 0 0-20zm0 2a8 8 0 0 1 4.900 1.700L5.700 16.900A8 8 0 0 1 12 4zm0 16a8 8 0 0 1-4.900-1.700L18.300 7.100A8 8 0 0 1 12 20z'],
-  ['retained', t('Retained messages'), Retained, 'M6 2h12v20l-6-4-6 4zm2 2v14.300l4-2.700 4 2.700V4z'],
-  ['receivers', t('Who receives?'), Receivers, 'M4 5h9v2H4zm0 6h7v2H4zm0 6h9v2H4zm11-9 5 4-5 4v-3h-2v-2h2z'],
-  ['messages', t('MQTT client'), Messages, 'M3 4h18v13H8l-5 4zm2 2v10.800L7.300 15H19V6z'],
-  ['bridges', t('Bridges'), Bridges, 'M2 6h20v2h-2v10h-2v-2a6 6 0 0 0-12 0v2H4V8H2z'],
-  ['users', t('Users'), Users, 'M12 3a4.500 4.500 0 1 1 0 9 4.500 4.500 0 0 1 0-9zM3 21c0-4 4-7 9-7s9 3 9 7z'],
-  ['configuration', t('Configuration'), Configuration, 'M3 6h9v2H3zm13 0h5v2h-5zm-3-2h2v6h-2zM3 16h4v2H3zm8 0h10v2H11zm-3-2h2v6H8z'],
-  ['changes', t('Changes'), Changes, 'M12 3a9 9 0 1 1-9 9h2a7 7 0 1 0 2-4.900L9.500 9.500H3V3l2.600 2.600A9 9 0 0 1 12 3zm-1 4h2v5l3.500 2-1 1.700L11 13z'],
+  ['overview', t('common.overview'), Overview, 'M3 13h7V3H3zm11 8h7V11h-7zM3 21h7v-4H3zM14 3v4h7V3z'],
+  ['clients', t('common.clients'), Clients, 'M4 4h16v11H4zm-2 13h20v3H2zM6 6v7h12V6z'],
+  ['client', t('frame.client'), Client, '', 'clients'],
+  ['refusals', t('common.refusedConnections'), Refusals, 'M12 2a10 10 0 1 0 0 20 10 10 0 0 0 0-20zm0 2a8 8 0 0 1 4.900 1.700L5.700 16.900A8 8 0 0 1 12 4zm0 16a8 8 0 0 1-4.900-1.700L18.300 7.100A8 8 0 0 1 12 20z'],
+  ['retained', t('common.retainedMessages'), Retained, 'M6 2h12v20l-6-4-6 4zm2 2v14.300l4-2.700 4 2.700V4z'],
+  ['receivers', t('frame.subscribers'), Receivers, 'M4 5h9v2H4zm0 6h7v2H4zm0 6h9v2H4zm11-9 5 4-5 4v-3h-2v-2h2z'],
+  ['messages', t('common.mqttClient'), Messages, 'M3 4h18v13H8l-5 4zm2 2v10.800L7.300 15H19V6z'],
+  ['bridges', t('common.bridges'), Bridges, 'M2 6h20v2h-2v10h-2v-2a6 6 0 0 0-12 0v2H4V8H2z'],
+  ['users', t('common.users'), Users, 'M12 3a4.500 4.500 0 1 1 0 9 4.500 4.500 0 0 1 0-9zM3 21c0-4 4-7 9-7s9 3 9 7z'],
+  ['configuration', t('common.configuration'), Configuration, 'M3 6h9v2H3zm13 0h5v2h-5zm-3-2h2v6h-2zM3 16h4v2H3zm8 0h10v2H11zm-3-2h2v6H8z'],
+  ['changes', t('common.auditLog'), Changes, 'M12 3a9 9 0 1 1-9 9h2a7 7 0 1 0 2-4.900L9.500 9.500H3V3l2.600 2.600A9 9 0 0 1 12 3zm-1 4h2v5l3.500 2-1 1.700L11 13z'],
 ];
 
 function route() {
@@ -74,23 +74,23 @@ function Frame() {
     <a class="skip" href="#main" onClick=${(event) => {
       event.preventDefault();
       document.getElementById('main').focus();
-    }}>${t('Skip to the page')}</a>
+    }}>${t('frame.skipContent')}</a>
     <div class="bar"><button class="quiet menu" aria-expanded=${open} aria-controls="menu" onClick=${() => setOpen(!open)}>
-      <${Icon} path="M3 6h18v2H3zm0 5h18v2H3zm0 5h18v2H3z" /><span class="hidden">${t('Menu')}</span></button><b>Covey</b>
+      <${Icon} path="M3 6h18v2H3zm0 5h18v2H3zm0 5h18v2H3z" /><span class="hidden">${t('frame.menu')}</span></button><b>Covey</b>
       <span class="faint">${shown[1]}</span></div>
-    <nav id="menu" class=${open ? 'open' : ''} aria-label=${t('Pages')}>
+    <nav id="menu" class=${open ? 'open' : ''} aria-label=${t('frame.pages')}>
       <div class="brand">Covey<small>${me.answer?.cluster}</small></div>
       ${PAGES.filter((page) => page[3]).map(([name, title, , icon]) => html`
         <a href=${address(name)} aria-current=${name === marked ? 'page' : undefined}><${Icon} path=${icon} />${title}</a>`)}
       <div class="foot">
-        ${me.answer && html`<div class="who">${me.answer.user ?? t('This machine')} · ${me.answer.role === 'operate' ? t('may change') : t('may only look')}</div>`}
+        ${me.answer && html`<div class="who">${me.answer.user ?? t('frame.localUser')} · ${me.answer.role === 'operate' ? t('frame.readWrite') : t('frame.readOnly')}</div>`}
         <${Language} />
       </div>
     </nav>
     <main id="main" tabindex="-1">
       ${me.failure && !me.answer && html`<${Failure} failure=${me.failure} again=${me.reload} />`}
-      ${me.answer?.localTrustWarning && html`<${Notice} kind="warning" title=${t('Local requests need no credentials')}>
-        ${t('Requests from the same host skip authentication, including those that a reverse proxy or sidecar forwards. Set management.trust-local to false, or to true to accept this.')}<//>`}
+      ${me.answer?.localTrustWarning && html`<${Notice} kind="warning" title=${t('frame.localTrustTitle')}>
+        ${t('frame.localTrustDetail')}<//>`}
       ${me.answer && html`<${Page} key=${shown[0] + (at.parameters.id ?? '')} me=${me.answer} mayChange=${me.answer.role === 'operate'} ...${at} />`}
     </main>`;
 }

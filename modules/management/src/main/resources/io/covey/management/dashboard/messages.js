@@ -10,7 +10,7 @@ import {useStream} from './trace.js';
 
 function Message({message}) {
   return html`<li>
-    <div class="row"><b><${Said} text=${message.topic} /></b><span class="faint small">QoS ${message.qos}</span>${message.retain && html`<${Badge} kind="info">${t('retained')}<//>`}</div>
+    <div class="row"><b><${Said} text=${message.topic} /></b><span class="faint small">QoS ${message.qos}</span>${message.retain && html`<${Badge} kind="info">${t('messages.retained')}<//>`}</div>
     <${Payload} message=${message} /></li>`;
 }
 
@@ -18,23 +18,23 @@ function Subscribe() {
   const [filter, setFilter] = useState('#');
   const [running, run] = useState(null);
   const stream = useStream(running && withQuery('subscribe', {filter: running, payloadBytes: 4096}));
-  return html`<${Card} title=${t('Subscribe')}>
+  return html`<${Card} title=${t('common.subscribe')}>
     <form class="row" onSubmit=${(event) => {
       event.preventDefault();
       run(running === null ? filter : null);
     }}>
-      <${Field} className="wide" label=${t('Topic filter')}><input required value=${filter} spellcheck=${false} disabled=${running !== null} onInput=${(event) => setFilter(event.target.value)} /><//>
-      <button class=${running === null ? 'main' : ''}>${running === null ? t('Subscribe') : t('Stop')}</button>
+      <${Field} className="wide" label=${t('common.topicFilter')}><input required value=${filter} spellcheck=${false} disabled=${running !== null} onInput=${(event) => setFilter(event.target.value)} /><//>
+      <button class=${running === null ? 'main' : ''}>${running === null ? t('common.subscribe') : t('common.stop')}</button>
     </form>
-    ${stream.failed && html`<${Notice} kind="bad" live title=${t('The subscription could not be made')}>${t('A topic filter is like home/+/lamp or home/#.')}<//>`}
-    ${stream.lost > 0 && html`<${Notice} kind="warning" title=${t('{n} messages came too fast and are left out', {n: stream.lost})} />`}
-    ${running !== null && !stream.failed && stream.events.length === 0 && html`<p class="waiting" role="status">${t('Waiting for messages…')}</p>`}
-    <ol class="messages" aria-label=${t('Messages, the newest first')}>${stream.events.map((message) => html`<${Message} key=${message.key} message=${message} />`)}</ol>
+    ${stream.failed && html`<${Notice} kind="bad" live title=${t('messages.subscriptionFailed')}>${t('messages.exampleTopicFilters')}<//>`}
+    ${stream.lost > 0 && html`<${Notice} kind="warning" title=${t('messages.messagesSkippedBecause', {n: stream.lost})} />`}
+    ${running !== null && !stream.failed && stream.events.length === 0 && html`<p class="waiting" role="status">${t('messages.waitingMessages')}</p>`}
+    <ol class="messages" aria-label=${t('messages.messagesNewestFirst')}>${stream.events.map((message) => html`<${Message} key=${message.key} message=${message} />`)}</ol>
   <//>`;
 }
 
 export function Messages({mayChange}) {
-  return html`<${Title} text=${t('MQTT client')} />
+  return html`<${Title} text=${t('common.mqttClient')} />
     <div class="cards"><${Subscribe} />
-      ${mayChange && html`<${Card} title=${t('Publish')}><${PublishForm} /><//>`}</div>`;
+      ${mayChange && html`<${Card} title=${t('common.publish')}><${PublishForm} /><//>`}</div>`;
 }

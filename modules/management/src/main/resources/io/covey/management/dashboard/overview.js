@@ -12,10 +12,10 @@ const NODES_SECONDS = 5;
 const REFUSALS_SECONDS = 15;
 
 const STATES = {
-  ready: ['good', t('ready')],
-  notReady: ['bad', t('not ready')],
-  draining: ['warning', t('draining')],
-  gone: ['bad', t('gone')],
+  ready: ['good', t('overview.ready')],
+  notReady: ['bad', t('overview.notReady')],
+  draining: ['warning', t('overview.draining')],
+  gone: ['bad', t('overview.down')],
 };
 
 function sum(nodes, name) {
@@ -29,10 +29,10 @@ function Figure({name, value, href}) {
 function Findings({nodes, refusals, bridges}) {
   const found = findings(nodes, refusals, bridges);
   if (found.length === 0) {
-    return html`<${Notice} kind="good" title=${t('All is well')}>
-      ${t('{n} of {all} {all|node|nodes} serve clients, and no connection was refused lately.', {n: nodes.nodes.filter((node) => node.state === 'ready').length, all: nodes.nodes.length})}<//>`;
+    return html`<${Notice} kind="good" title=${t('overview.clusterHealthy')}>
+      ${t('overview.healthyDetail', {n: nodes.nodes.filter((node) => node.state === 'ready').length, all: nodes.nodes.length})}<//>`;
   }
-  return html`<section aria-label=${t('What needs attention')} class="findings">${found.map((one) => html`
+  return html`<section aria-label=${t('overview.alerts')} class="findings">${found.map((one) => html`
     <${Notice} key=${one.key} kind=${one.kind} title=${one.title}>${one.text && html`<div>${one.text}</div>`}${one.href && html`<a href=${one.href}>${one.link}</a>`}<//>`)}</section>`;
 }
 
@@ -46,19 +46,19 @@ function Plots({history}) {
   });
   const each = (name) => shown.map((node) => ({label: node, values: history.nodes[node][name] ?? []}));
   const plots = useMemo(() => [
-    [t('Messages per second'), [
-      {label: t('received'), values: total('receivedPerSecond')},
-      {label: t('sent'), values: total('sentPerSecond')},
-      {label: t('dropped'), values: total('droppedPerSecond')},
+    [t('overview.messagesPerSecond'), [
+      {label: t('overview.received'), values: total('receivedPerSecond')},
+      {label: t('overview.sent'), values: total('sentPerSecond')},
+      {label: t('overview.dropped'), values: total('droppedPerSecond')},
     ], number],
-    [t('Connections'), each('connections'), number],
-    [t('Time until a publish is acknowledged (99 %)'), each('acknowledgeMillisP99'), (value) => `${number(value)} ms`],
-    [t('Messages that wait in queues'), each('queueMessages'), number],
+    [t('overview.connections'), each('connections'), number],
+    [t('overview.publishAcknowledgementLatency'), each('acknowledgeMillisP99'), (value) => `${number(value)} ms`],
+    [t('overview.queuedMessages'), each('queueMessages'), number],
   ], [history, chosen]);
   return html`
-    ${names.length > 1 && html`<div class="row"><${Field} label=${t('Plots of')}>
+    ${names.length > 1 && html`<div class="row"><${Field} label=${t('overview.charts')}>
       <select value=${chosen} onChange=${(event) => choose(event.target.value)}>
-        <option value="">${t('all nodes')}</option>${names.map((name) => html`<option value=${name}>${name}</option>`)}
+        <option value="">${t('overview.allNodes')}</option>${names.map((name) => html`<option value=${name}>${name}</option>`)}
       </select><//></div>`}
     <div class="cards">${plots.map(([title, series, show]) => html`
       <${Card} key=${title} title=${title}><${Plot} label=${title} times=${history.times} series=${series} show=${show} /><//>`)}</div>`;
@@ -66,16 +66,16 @@ function Plots({history}) {
 
 function Nodes({nodes}) {
   const columns = [
-    [t('Node'), (node) => html`<b><${Said} text=${node.name} /></b>`],
-    [t('State'), (node) => html`<${Badge} kind=${(STATES[node.state] ?? ['', ''])[0]}>${(STATES[node.state] ?? ['', node.state])[1]}<//>`],
-    [t('Version'), (node) => node.version ?? '–'],
-    [t('Running for'), (node) => node.uptimeSeconds === undefined ? '–' : duration(node.uptimeSeconds)],
-    [t('Connections'), (node) => node.connections === undefined ? '–' : number(node.connections), 'number'],
-    [t('Processor'), (node) => node.processorLoad === undefined ? '–' : percent(node.processorLoad), 'number'],
-    [t('Heap'), (node) => node.heapBytes === undefined ? '–' : t('{used} of {max}', {used: bytes(node.heapBytes), max: bytes(node.heapBytesMax)}), 'number'],
-    [t('Queues and sessions'), (node) => node.memoryBytes === undefined ? '–' : t('{used} of {max}', {used: bytes(node.memoryBytes), max: bytes(node.memoryBytesMax)}), 'number'],
+    [t('common.node'), (node) => html`<b><${Said} text=${node.name} /></b>`],
+    [t('common.state'), (node) => html`<${Badge} kind=${(STATES[node.state] ?? ['', ''])[0]}>${(STATES[node.state] ?? ['', node.state])[1]}<//>`],
+    [t('overview.version'), (node) => node.version ?? '–'],
+    [t('overview.uptime'), (node) => node.uptimeSeconds === undefined ? '–' : duration(node.uptimeSeconds)],
+    [t('overview.connections'), (node) => node.connections === undefined ? '–' : number(node.connections), 'number'],
+    [t('overview.cpu'), (node) => node.processorLoad === undefined ? '–' : percent(node.processorLoad), 'number'],
+    [t('overview.heap'), (node) => node.heapBytes === undefined ? '–' : t('overview.usedOfMax', {used: bytes(node.heapBytes), max: bytes(node.heapBytesMax)}), 'number'],
+    [t('overview.sessionMemory'), (node) => node.memoryBytes === undefined ? '–' : t('overview.usedOfMax', {used: bytes(node.memoryBytes), max: bytes(node.memoryBytesMax)}), 'number'],
   ];
-  return html`<${Card} title=${t('Nodes')}><${Table} label=${t('Nodes')} columns=${columns} rows=${nodes} keyOf=${(node) => node.name} /><//>`;
+  return html`<${Card} title=${t('overview.nodes')}><${Table} label=${t('overview.nodes')} columns=${columns} rows=${nodes} keyOf=${(node) => node.name} /><//>`;
 }
 
 export function Overview() {
@@ -83,16 +83,16 @@ export function Overview() {
   const refusals = useAnswer('refusals?limit=100', REFUSALS_SECONDS);
   const bridges = useAnswer('bridges', NODES_SECONDS);
   const history = useHistory(nodes);
-  return html`<${Title} text=${t('Overview')} />
+  return html`<${Title} text=${t('common.overview')} />
     <${Answered} from=${nodes}>${(answer) => html`
       <${Findings} nodes=${answer} refusals=${refusals.answer?.refusals ?? []} bridges=${bridges.answer?.bridges ?? []} />
       <div class="figures">
-        <${Figure} name=${t('Connections')} value=${number(sum(answer.nodes, 'connections'))} href=${address('clients', {state: 'connected'})} />
-        <${Figure} name=${t('Received per second')} value=${number(sum(answer.nodes, 'receivedPerSecond'))} />
-        <${Figure} name=${t('Sent per second')} value=${number(sum(answer.nodes, 'sentPerSecond'))} />
-        <${Figure} name=${t('Messages that wait')} value=${number(sum(answer.nodes, 'queueMessages'))} href=${address('clients', {queued: 'true'})} />
-        <${Figure} name=${t('Retained messages')} value=${number(sum(answer.nodes, 'retainedMessages'))} href=${address('retained')} />
-        <${Figure} name=${t('Subscriptions')} value=${number(sum(answer.nodes, 'subscriptions'))} />
+        <${Figure} name=${t('overview.connections')} value=${number(sum(answer.nodes, 'connections'))} href=${address('clients', {state: 'connected'})} />
+        <${Figure} name=${t('overview.incomingRate')} value=${number(sum(answer.nodes, 'receivedPerSecond'))} />
+        <${Figure} name=${t('overview.outgoingRate')} value=${number(sum(answer.nodes, 'sentPerSecond'))} />
+        <${Figure} name=${t('overview.queued')} value=${number(sum(answer.nodes, 'queueMessages'))} href=${address('clients', {queued: 'true'})} />
+        <${Figure} name=${t('common.retainedMessages')} value=${number(sum(answer.nodes, 'retainedMessages'))} href=${address('retained')} />
+        <${Figure} name=${t('common.subscriptions')} value=${number(sum(answer.nodes, 'subscriptions'))} />
       </div>
       ${history && html`<${Plots} history=${history} />`}
       <${Nodes} nodes=${answer.nodes} />`}<//>`;

@@ -11,13 +11,13 @@ const INVISIBLE = /([\u0000-\u001f\u007f-\u009f\u00ad\u061c\u200b-\u200f\u2028-\
 /** A text that a client has chosen, such as a client id or a topic: invisible characters are named, a long one is cut. */
 export function Said({text, whole = false, max = SHOWN_MAX}) {
   if (text === '') {
-    return html`<span class="faint">${t('(empty)')}</span>`;
+    return html`<span class="faint">${t('common.empty')}</span>`;
   }
   const shown = whole || text.length <= max ? text : text.slice(0, max);
   const pieces = shown.split(INVISIBLE).map((piece, i) => i % 2 === 0
     ? piece
     : html`<span class="unseen">${[...piece].map((c) => `U+${c.codePointAt(0).toString(16).toUpperCase().padStart(4, '0')}`).join(' ')}</span>`);
-  return html`<bdi class="said">${pieces}${shown.length < text.length && html`<span class="faint"> ${t('… {length} characters', {length: text.length})}</span>`}</bdi>`;
+  return html`<bdi class="said">${pieces}${shown.length < text.length && html`<span class="faint"> ${t('common.characters', {length: text.length})}</span>`}</bdi>`;
 }
 
 export function ClientLink({id}) {
@@ -51,9 +51,9 @@ export function Missing({missing}) {
   if (!missing || missing.nodes.length === 0 && missing.partitions === 0) {
     return null;
   }
-  return html`<${Notice} kind="warning" title=${t('This is not everything')}>
-    ${missing.nodes.length > 0 && html`<div>${t('{n|This node has|These nodes have} not answered: {nodes}', {n: missing.nodes.length, nodes: missing.nodes.join(', ')})}</div>`}
-    ${missing.partitions > 0 && html`<div>${t('{n} {n|part|parts} of the stored sessions cannot be read now.', {n: missing.partitions})}</div>`}
+  return html`<${Notice} kind="warning" title=${t('common.incompleteResults')}>
+    ${missing.nodes.length > 0 && html`<div>${t('common.nodesNotResponding', {n: missing.nodes.length, nodes: missing.nodes.join(', ')})}</div>`}
+    ${missing.partitions > 0 && html`<div>${t('common.partitionsUnavailable', {n: missing.partitions})}</div>`}
   <//>`;
 }
 
@@ -63,17 +63,17 @@ export function Applied({result, title, children}) {
   if (result.failed.length === 0 && missing.length === 0) {
     return html`<${Notice} kind="good" live title=${title}>${children}<//>`;
   }
-  return html`<${Notice} kind="warning" live title=${t('Not applied on all nodes')}>
-    ${missing.length > 0 && html`<div>${t('Down or not responding: {nodes}', {nodes: missing.join(', ')})}</div>`}
+  return html`<${Notice} kind="warning" live title=${t('common.notAppliedAll')}>
+    ${missing.length > 0 && html`<div>${t('common.nodesDown', {nodes: missing.join(', ')})}</div>`}
     ${result.failed.map((one) => html`<div>${one.node}: ${one.error}</div>`)}
-    <div>${t('Repeat the change when these nodes are ready.')}</div>
+    <div>${t('common.retryChangeWhen')}</div>
   <//>`;
 }
 
 /** What an answer is shown by, or why there is none. */
 export function Answered({from, children}) {
   if (!from.answer) {
-    return from.failure ? html`<${Failure} failure=${from.failure} again=${from.reload} />` : html`<p class="waiting" role="status">${t('Loading…')}</p>`;
+    return from.failure ? html`<${Failure} failure=${from.failure} again=${from.reload} />` : html`<p class="waiting" role="status">${t('common.loading')}</p>`;
   }
   return html`${from.failure && html`<${Failure} failure=${from.failure} again=${from.reload} />`}
     <${Missing} missing=${from.answer.missing} />
@@ -82,10 +82,10 @@ export function Answered({from, children}) {
 
 export function Failure({failure, again}) {
   if (failure.lacking) {
-    return html`<${Notice} title=${t('This node cannot tell')} live>${failure.message}<//>`;
+    return html`<${Notice} title=${t('common.notSupported')} live>${failure.message}<//>`;
   }
-  return html`<${Notice} kind="bad" title=${t('That did not work')} live>
-    <div>${failure.message}</div>${again && html`<button class="small" onClick=${again}>${t('Try again')}</button>`}
+  return html`<${Notice} kind="bad" title=${t('common.requestFailed')} live>
+    <div>${failure.message}</div>${again && html`<button class="small" onClick=${again}>${t('common.tryAgain')}</button>`}
   <//>`;
 }
 
@@ -137,7 +137,7 @@ export function Dialog({title, close, children}) {
     return () => before?.focus?.();
   }, []);
   return html`<dialog ref=${dialog} onClose=${close} aria-label=${typeof title === 'string' ? title : undefined}>
-    <div class="card-head"><h2>${title}</h2><button class="quiet" type="button" aria-label=${t('Close')} onClick=${close}>✕</button></div>
+    <div class="card-head"><h2>${title}</h2><button class="quiet" type="button" aria-label=${t('common.close')} onClick=${close}>✕</button></div>
     ${children}
   </dialog>`;
 }

@@ -13,24 +13,24 @@ export function PasswordDialog({user, close, done}) {
     done?.();
     return result;
   });
-  return html`<${Dialog} title=${user === undefined ? t('Add a user') : t('Set a password')} close=${close}>
-    ${work.result ? html`<${Applied} result=${work.result} title=${t('The password is set')}>${t('The client gets in with it from now on.')}<//>
-      <button class="main" onClick=${close}>${t('Close')}</button>` : html`
+  return html`<${Dialog} title=${user === undefined ? t('common.addUser') : t('password.setPassword')} close=${close}>
+    ${work.result ? html`<${Applied} result=${work.result} title=${t('password.passwordSet')}>${t('password.clientsNowAuthenticate')}<//>
+      <button class="main" onClick=${close}>${t('common.close')}</button>` : html`
       <form class="stack" onSubmit=${(event) => {
         event.preventDefault();
         work.run();
       }}>
-        ${user === undefined ? html`<${Field} label=${t('User')}><input required value=${name} autocomplete="off" onInput=${(event) => setName(event.target.value)} /><//>`
-        : html`<p>${t('A user who is not known yet is added:')} <b><${Said} text=${user} /></b></p>`}
-        <${Field} label=${t('New password')}><input type="password" required value=${password} autocomplete="new-password" onInput=${(event) => setPassword(event.target.value)} /><//>
+        ${user === undefined ? html`<${Field} label=${t('common.user')}><input required value=${name} autocomplete="off" onInput=${(event) => setName(event.target.value)} /><//>`
+        : html`<p>${t('password.createsUser')} <b><${Said} text=${user} /></b></p>`}
+        <${Field} label=${t('password.newPassword')}><input type="password" required value=${password} autocomplete="new-password" onInput=${(event) => setPassword(event.target.value)} /><//>
         ${work.failure && html`<${Failure} failure=${work.failure} />`}
-        <div class="actions"><button class="main" disabled=${work.busy}>${t('Save')}</button><button type="button" onClick=${close}>${t('Cancel')}</button></div>
+        <div class="actions"><button class="main" disabled=${work.busy}>${t('common.save')}</button><button type="button" onClick=${close}>${t('common.cancel')}</button></div>
       </form>`}
   <//>`;
 }
 
 export function SetPassword({user, text, done}) {
   const [open, setOpen] = useState(false);
-  return html`<button class="small" onClick=${() => setOpen(true)}>${text ?? t('Set a password')}</button>
+  return html`<button class="small" onClick=${() => setOpen(true)}>${text ?? t('password.setPassword')}</button>
     ${open && html`<${PasswordDialog} user=${user} close=${() => setOpen(false)} done=${done} />`}`;
 }

@@ -5,8 +5,8 @@ import {Said} from './parts.js';
 
 export function Payload({message, whole = false}) {
   if (message.bytes === 0) {
-    return html`<span class="faint">${t('(empty)')}</span>`;
+    return html`<span class="faint">${t('common.empty')}</span>`;
   }
   return html`<code class="payload"><${Said} text=${message.payload} whole=${whole} /></code>
-    ${message.encoding === 'base64' && html` <span class="faint">${t('{size}, not text: shown as base64', {size: bytes(message.bytes)})}</span>`}`;
+    ${message.encoding === 'base64' && html` <span class="faint">${t('payload.notTextShown', {size: bytes(message.bytes)})}</span>`}`;
 }

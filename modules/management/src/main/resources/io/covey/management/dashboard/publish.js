@@ -18,16 +18,16 @@ export function PublishForm({topic = '', payload = '', retained = false, done}) 
     event.preventDefault();
     work.run();
   }}>
-    <${Field} label=${t('Topic')}><input required value=${message.topic} placeholder="home/kitchen/lamp" spellcheck=${false} onInput=${(event) => set({topic: event.target.value})} /><//>
-    <${Field} label=${t('Payload')}><textarea value=${message.payload} spellcheck=${false} onInput=${(event) => set({payload: event.target.value})} /><//>
+    <${Field} label=${t('common.topic')}><input required value=${message.topic} placeholder="home/kitchen/lamp" spellcheck=${false} onInput=${(event) => set({topic: event.target.value})} /><//>
+    <${Field} label=${t('common.payload')}><textarea value=${message.payload} spellcheck=${false} onInput=${(event) => set({payload: event.target.value})} /><//>
     <div class="row">
       <${Field} label="QoS"><select value=${message.qos} onChange=${(event) => set({qos: Number(event.target.value)})}>${[0, 1, 2].map((qos) => html`<option value=${qos}>${qos}</option>`)}</select><//>
-      <${Field} label=${t('Expires after (seconds)')}><input type="number" min="1" value=${message.expirySeconds} placeholder=${t('never')} onInput=${(event) => set({expirySeconds: event.target.value})} /><//>
+      <${Field} label=${t('publish.expiresAfterSeconds')}><input type="number" min="1" value=${message.expirySeconds} placeholder=${t('publish.never')} onInput=${(event) => set({expirySeconds: event.target.value})} /><//>
     </div>
-    ${!retained && html`<label class="check"><input type="checkbox" checked=${message.retain} onChange=${(event) => set({retain: event.target.checked})} />${t('Retain: also for clients that subscribe later')}</label>`}
+    ${!retained && html`<label class="check"><input type="checkbox" checked=${message.retain} onChange=${(event) => set({retain: event.target.checked})} />${t('publish.retainDeliverFuture')}</label>`}
     ${work.failure && html`<${Failure} failure=${work.failure} />`}
-    ${work.result && html`<${Notice} live kind=${work.result.receivers || message.retain ? 'good' : 'warning'} title=${t('Published')}>
-      ${work.result.receivers ? t('Clients subscribe to this topic.') : t('No client subscribes to this topic at the moment.')}<//>`}
-    <div class="actions"><button class="main" disabled=${work.busy}>${t('Publish')}</button></div>
+    ${work.result && html`<${Notice} live kind=${work.result.receivers || message.retain ? 'good' : 'warning'} title=${t('common.published')}>
+      ${work.result.receivers ? t('publish.topicSubscribers') : t('publish.topicNoSubscribers')}<//>`}
+    <div class="actions"><button class="main" disabled=${work.busy}>${t('common.publish')}</button></div>
   </form>`;
 }

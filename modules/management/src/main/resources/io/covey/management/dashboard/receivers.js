@@ -12,23 +12,23 @@ export function Receivers({parameters}) {
   const topic = parameters.topic ?? '';
   const [typed, setTyped] = useState(topic);
   const found = useAnswer(topic ? withQuery('subscriptions', {topic, limit: SHOWN_MAX}) : null, 5);
-  return html`<${Title} text=${t('Who receives a topic?')} />
+  return html`<${Title} text=${t('receivers.subscribersTopic')} />
     <${Card}>
       <form class="row" role="search" onSubmit=${(event) => {
         event.preventDefault();
         location.hash = address('receivers', {topic: typed});
       }}>
-        <${Field} className="wide" label=${t('Topic')}><input required type="search" placeholder="home/kitchen/lamp" value=${typed} spellcheck=${false} onInput=${(event) => setTyped(event.target.value)} /><//>
-        <button class="main">${t('Look')}</button>
+        <${Field} className="wide" label=${t('common.topic')}><input required type="search" placeholder="home/kitchen/lamp" value=${typed} spellcheck=${false} onInput=${(event) => setTyped(event.target.value)} /><//>
+        <button class="main">${t('receivers.find')}</button>
       </form>
       ${topic && html`<${Answered} from=${found}>${(answer) => html`
-        <p>${answer.total === 0 ? '' : t('{n} {n|subscription|subscriptions} match.', {n: answer.total})}</p>
-        <${Table} label=${t('Receivers')} rows=${answer.receivers} keyOf=${(one) => `${one.clientId}\n${one.filter}`} empty=${t('Nobody. A message to this topic reaches no client.')} columns=${[
-          [t('Client id'), (one) => html`<${ClientLink} id=${one.clientId} />`],
-          [t('State'), (one) => html`<${State} state=${one.state} />`],
-          [t('Topic filter'), (one) => html`<${Said} text=${one.filter} />`],
+        <p>${answer.total === 0 ? '' : t('receivers.matchingSubscriptions', {n: answer.total})}</p>
+        <${Table} label=${t('receivers.matchingSubscriptionsLabel')} rows=${answer.receivers} keyOf=${(one) => `${one.clientId}\n${one.filter}`} empty=${t('receivers.noSubscriptionMatches')} columns=${[
+          [t('common.clientId'), (one) => html`<${ClientLink} id=${one.clientId} />`],
+          [t('common.state'), (one) => html`<${State} state=${one.state} />`],
+          [t('common.topicFilter'), (one) => html`<${Said} text=${one.filter} />`],
           ['QoS', (one) => one.qos],
-          [t('Shared by'), (one) => one.share ? html`<${Said} text=${one.share} />` : '–'],
+          [t('receivers.sharedGroup'), (one) => one.share ? html`<${Said} text=${one.share} />` : '–'],
         ]} />`}<//>`}
     <//>`;
 }

@@ -18,18 +18,18 @@ function Why({event, mayChange}) {
 export function Refusals({mayChange}) {
   const [part, setPart] = useState('');
   const refusals = useAnswer(withQuery('refusals', {clientId: part, limit: 200}), ALIVE_SECONDS);
-  return html`<${Title} text=${t('Refused connections')} />
+  return html`<${Title} text=${t('common.refusedConnections')} />
     <${Card}>
       <form class="filters" role="search" onSubmit=${(event) => event.preventDefault()}>
-        <${Field} label=${t('Client id')}><input type="search" value=${part} placeholder=${t('a part of it')} onInput=${(event) => setPart(event.target.value)} /><//></form>
+        <${Field} label=${t('common.clientId')}><input type="search" value=${part} placeholder=${t('refusals.partClientId')} onInput=${(event) => setPart(event.target.value)} /><//></form>
       <${Answered} from=${refusals}>${(answer) => html`
-        <${Table} label=${t('Refused connections')} rows=${answer.refusals} empty=${t('No client was refused lately.')} columns=${[
-          [t('When'), (event) => html`<${Time} at=${event.at} />${event.times > 1 && html` <span class="faint">${t('{n} times', {n: event.times})}</span>`}`],
-          [t('What'), (event) => html`<${Event} event=${event} />`],
-          [t('Client id'), (event) => event.clientId ? html`<${ClientLink} id=${event.clientId} />` : '–'],
-          [t('User'), (event) => event.user ? html`<${Said} text=${event.user} max=${24} />` : '–', 'short'],
-          [t('Address'), (event) => event.address, 'short'],
-          [t('Why, and what to do'), (event) => html`<${Why} event=${event} mayChange=${mayChange} />`],
+        <${Table} label=${t('common.refusedConnections')} rows=${answer.refusals} empty=${t('refusals.noConnectionsRefused')} columns=${[
+          [t('common.when'), (event) => html`<${Time} at=${event.at} />${event.times > 1 && html` <span class="faint">${t('common.times', {n: event.times})}</span>`}`],
+          [t('common.what'), (event) => html`<${Event} event=${event} />`],
+          [t('common.clientId'), (event) => event.clientId ? html`<${ClientLink} id=${event.clientId} />` : '–'],
+          [t('common.user'), (event) => event.user ? html`<${Said} text=${event.user} max=${24} />` : '–', 'short'],
+          [t('common.address'), (event) => event.address, 'short'],
+          [t('refusals.causeFix'), (event) => html`<${Why} event=${event} mayChange=${mayChange} />`],
         ]} />`}<//>
     <//>`;
 }

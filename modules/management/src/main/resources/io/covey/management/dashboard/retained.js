@@ -29,40 +29,40 @@ function Delete({selection, close, done}) {
     done();
     return {...result, deleted};
   });
-  return html`<${Dialog} title=${t('Delete retained messages')} close=${close}>
-    ${work.result ? html`<${Notice} kind="good" live title=${t('{n} {n|message is|messages are} deleted', {n: work.result.deleted})} />
-      <${Missing} missing=${work.result.missing} /><button class="main" onClick=${close}>${t('Close')}</button>` : html`
-      <p>${t('Clients that subscribe from now on do not get them any more.')}</p>
-      <${Answered} from=${look}>${(found) => html`<b>${found.more && t('There are more than {n}.', {n: found.selected})} ${t('This deletes {n} {n|message|messages}:', {n: found.selected})}</b>
-        <pre>${found.topics.slice(0, 20).map((topic) => html`<div><${Said} text=${topic} max=${80} /></div>`)}${found.selected > 20 && html`<div>${t('and {n} more', {n: found.selected - 20})}</div>`}</pre>`}<//>
+  return html`<${Dialog} title=${t('retained.deleteRetainedMessages')} close=${close}>
+    ${work.result ? html`<${Notice} kind="good" live title=${t('retained.deletedMessages', {n: work.result.deleted})} />
+      <${Missing} missing=${work.result.missing} /><button class="main" onClick=${close}>${t('common.close')}</button>` : html`
+      <p>${t('retained.newSubscribersNo')}</p>
+      <${Answered} from=${look}>${(found) => html`<b>${found.more && t('common.moreThanMatch', {n: found.selected})} ${t('retained.deletesMessages', {n: found.selected})}</b>
+        <pre>${found.topics.slice(0, 20).map((topic) => html`<div><${Said} text=${topic} max=${80} /></div>`)}${found.selected > 20 && html`<div>${t('common.more', {n: found.selected - 20})}</div>`}</pre>`}<//>
       ${work.failure && html`<${Failure} failure=${work.failure} />`}
-      <div class="actions"><button class="main danger" disabled=${work.busy || !look.answer?.selected} onClick=${() => work.run()}>${t('Delete')}</button>
-        <button onClick=${close}>${t('Cancel')}</button></div>`}
+      <div class="actions"><button class="main danger" disabled=${work.busy || !look.answer?.selected} onClick=${() => work.run()}>${t('common.delete')}</button>
+        <button onClick=${close}>${t('common.cancel')}</button></div>`}
   <//>`;
 }
 
 function Whole({topic, close}) {
   const found = useAnswer(withQuery('retained', {filter: topic, limit: 1, payloadBytes: WHOLE_BYTES}));
-  return html`<${Dialog} title=${t('Retained message')} close=${close}>
-    <${Answered} from=${found}>${(answer) => answer.messages.length === 0 ? html`<p>${t('It is not there any more.')}</p>` : html`
+  return html`<${Dialog} title=${t('retained.retainedMessage')} close=${close}>
+    <${Answered} from=${found}>${(answer) => answer.messages.length === 0 ? html`<p>${t('retained.messageNoLonger')}</p>` : html`
       <pre><${Said} text=${answer.messages[0].topic} whole /></pre>
       <p class="faint">QoS ${answer.messages[0].qos} · ${bytes(answer.messages[0].bytes)} · <${Time} at=${answer.messages[0].publishedAt} />
-        ${answer.messages[0].expiresAt && html` · ${t('expires')} ${new Date(answer.messages[0].expiresAt).toLocaleString()}`}</p>
+        ${answer.messages[0].expiresAt && html` · ${t('retained.expires')} ${new Date(answer.messages[0].expiresAt).toLocaleString()}`}</p>
       <pre><${Payload} message=${answer.messages[0]} whole /></pre>`}<//>
   <//>`;
 }
 
 function Messages({messages, mayChange, open}) {
   const columns = [
-    [t('Topic'), (message) => html`<${Said} text=${message.topic} max=${100} />`],
-    [t('Payload'), (message) => html`<${Payload} message=${message} />`],
-    [t('Published'), (message) => html`<span class=${age(message) > OLD_SECONDS.month * 1000 ? 'old' : ''}><${Time} at=${message.publishedAt} /></span>`],
-    [t('Size'), (message) => bytes(message.bytes), 'number'],
-    ['', (message) => html`<div class="actions tight"><button class="small" onClick=${() => open({show: 'whole', topic: message.topic})}>${t('Show')}</button>
-      ${mayChange && html`<button class="small" onClick=${() => open({show: 'set', topic: message.topic, message})}>${t('Replace')}</button>
-        <button class="small danger" onClick=${() => open({show: 'delete', selection: {filter: message.topic}})}>${t('Delete')}</button>`}</div>`],
+    [t('common.topic'), (message) => html`<${Said} text=${message.topic} max=${100} />`],
+    [t('common.payload'), (message) => html`<${Payload} message=${message} />`],
+    [t('common.published'), (message) => html`<span class=${age(message) > OLD_SECONDS.month * 1000 ? 'old' : ''}><${Time} at=${message.publishedAt} /></span>`],
+    [t('retained.size'), (message) => bytes(message.bytes), 'number'],
+    ['', (message) => html`<div class="actions tight"><button class="small" onClick=${() => open({show: 'whole', topic: message.topic})}>${t('retained.show')}</button>
+      ${mayChange && html`<button class="small" onClick=${() => open({show: 'set', topic: message.topic, message})}>${t('retained.replace')}</button>
+        <button class="small danger" onClick=${() => open({show: 'delete', selection: {filter: message.topic}})}>${t('common.delete')}</button>`}</div>`],
   ];
-  return html`<${Table} label=${t('Retained messages')} rows=${messages} keyOf=${(message) => message.topic} columns=${columns} empty=${t('No retained message matches.')} />`;
+  return html`<${Table} label=${t('common.retainedMessages')} rows=${messages} keyOf=${(message) => message.topic} columns=${columns} empty=${t('retained.noRetainedMessage')} />`;
 }
 
 export function Retained({parameters, mayChange}) {
@@ -74,15 +74,15 @@ export function Retained({parameters, mayChange}) {
   const selection = {contains, filter, olderSeconds: OLD_SECONDS[older]};
   const found = useAnswer(withQuery('retained', {...selection, limit: READ_AT_ONCE, payloadBytes: PAYLOAD_BYTES}));
   const close = () => open(null);
-  return html`<${Title} text=${t('Retained messages')}>${mayChange && html`<button class="main" onClick=${() => open({show: 'set'})}>${t('Set a message')}</button>`}<//>
+  return html`<${Title} text=${t('common.retainedMessages')}>${mayChange && html`<button class="main" onClick=${() => open({show: 'set'})}>${t('retained.addRetainedMessage')}</button>`}<//>
     <${Card}>
       <form class="filters" role="search" onSubmit=${(event) => event.preventDefault()}>
-        <${Field} label=${t('Topic contains')}><input type="search" value=${contains} onInput=${(event) => setContains(event.target.value)} /><//>
-        <${Field} label=${t('Topic filter')}><input type="search" placeholder="home/#" value=${filter} onChange=${(event) => setFilter(event.target.value)} /><//>
-        <${Field} label=${t('Not changed for')}><select value=${older} onChange=${(event) => setOlder(event.target.value)}>
-          <option value="">${t('any time')}</option><option value="day">${t('a day')}</option><option value="week">${t('a week')}</option><option value="month">${t('a month')}</option></select><//>
-        <${Field} label=${t('Order')}><select value=${order} onChange=${(event) => setOrder(event.target.value)}>
-          <option value="oldest">${t('oldest first')}</option><option value="topic">${t('by topic')}</option></select><//>
+        <${Field} label=${t('retained.topicContains')}><input type="search" value=${contains} onInput=${(event) => setContains(event.target.value)} /><//>
+        <${Field} label=${t('common.topicFilter')}><input type="search" placeholder="home/#" value=${filter} onChange=${(event) => setFilter(event.target.value)} /><//>
+        <${Field} label=${t('retained.olderThan')}><select value=${older} onChange=${(event) => setOlder(event.target.value)}>
+          <option value="">${t('retained.anyTime')}</option><option value="day">${t('retained.day')}</option><option value="week">${t('retained.week')}</option><option value="month">${t('retained.month')}</option></select><//>
+        <${Field} label=${t('retained.order')}><select value=${order} onChange=${(event) => setOrder(event.target.value)}>
+          <option value="oldest">${t('retained.oldestFirst')}</option><option value="topic">${t('retained.byTopic')}</option></select><//>
       </form>
       <${Answered} from=${found}>${(answer) => {
         const messages = [...answer.messages];
@@ -90,13 +90,13 @@ export function Retained({parameters, mayChange}) {
           messages.sort((one, other) => age(other) - age(one));
         }
         return html`
-          ${answer.next && html`<${Notice} kind="info" title=${t('These are the first {n} by topic. Name a part of the topic to see others.', {n: answer.messages.length})} />`}
+          ${answer.next && html`<${Notice} kind="info" title=${t('retained.showingFirstBy', {n: answer.messages.length})} />`}
           <${Messages} messages=${messages} mayChange=${mayChange} open=${open} />
-          ${mayChange && messages.length > 1 && Object.values(selection).some(Boolean) && html`<div><button class="danger" onClick=${() => open({show: 'delete', selection: {...selection, filter: filter || '#'}})}>${t('Delete all that are found')}</button></div>`}`;
+          ${mayChange && messages.length > 1 && Object.values(selection).some(Boolean) && html`<div><button class="danger" onClick=${() => open({show: 'delete', selection: {...selection, filter: filter || '#'}})}>${t('retained.deleteAllMatching')}</button></div>`}`;
       }}<//>
     <//>
     ${opened?.show === 'whole' && html`<${Whole} topic=${opened.topic} close=${close} />`}
     ${opened?.show === 'delete' && html`<${Delete} selection=${opened.selection} close=${close} done=${found.reload} />`}
-    ${opened?.show === 'set' && html`<${Dialog} title=${opened.topic ? t('Replace the retained message') : t('Set a message')} close=${close}>
+    ${opened?.show === 'set' && html`<${Dialog} title=${opened.topic ? t('retained.replaceRetainedMessage') : t('retained.addRetainedMessage')} close=${close}>
       <${PublishForm} topic=${opened.topic} payload=${opened.message?.encoding === 'text' && opened.message.bytes <= PAYLOAD_BYTES ? opened.message.payload : ''} retained done=${found.reload} /><//>`}`;
 }

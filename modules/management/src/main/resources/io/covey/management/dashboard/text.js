@@ -1,8 +1,6 @@
-// Texts in the user's language. The English text in the code is the key for the others.
-import pages from './chinese.js';
-import reasons from './chinese-reasons.js';
-
-const chinese = {...pages, ...reasons};
+// Translates message ids into the user's language.
+import chinese from './chinese.js';
+import english from './english.js';
 
 const KEPT = 'covey.language';
 export const languages = {en: 'English', 'zh-CN': '简体中文'};
@@ -18,6 +16,7 @@ function chosen() {
 }
 
 export const language = chosen();
+const messages = language === 'zh-CN' ? chinese : english;
 
 export function choose(tag) {
   localStorage.setItem(KEPT, tag);
@@ -25,12 +24,11 @@ export function choose(tag) {
 }
 
 /**
- * The text in the user's language. {name} stands for a value, {n|client|clients} for a word that depends on the number n.
+ * The message with this id, in the user's language. {name} stands for a value, {n|client|clients} for a word that depends on the number n.
  * Values may be parts of the page; then the result is a list of parts.
  */
-export function t(text, values = {}) {
-  const known = language === 'zh-CN' ? (chinese[text] ?? text) : text;
-  const pieces = known.split(/(\{[^}]+\})/).map((piece) => {
+export function t(id, values = {}) {
+  const pieces = messages[id].split(/(\{[^}]+\})/).map((piece) => {
     if (!piece.startsWith('{')) {
       return piece;
     }
@@ -44,10 +42,10 @@ export function t(text, values = {}) {
   return pieces.some((piece) => typeof piece === 'object') ? pieces : pieces.join('');
 }
 
-/** The translation for a fixed word of the server, such as a reason code; its own English text where there is none. */
-export function told(kind, code, english, values) {
-  const key = `${kind}:${code}`;
-  return language === 'zh-CN' && key in chinese ? t(key, values) : english;
+/** Translates an id from the REST API. Returns the server's English text for an id that this release does not know. */
+export function told(kind, code, fallback, values) {
+  const id = `${kind}.${code}`;
+  return Object.hasOwn(messages, id) ? t(id, values) : fallback;
 }
 
 export function number(value, digits = value < 10 ? 1 : 0) {
@@ -77,7 +75,7 @@ export function duration(seconds) {
 
 export function ago(time) {
   const seconds = Math.max(0, (Date.now() - new Date(time).getTime()) / 1000);
-  return seconds < 5 ? t('just now') : t('{time} ago', {time: duration(seconds)});
+  return seconds < 5 ? t('time.justNow') : t('time.ago', {time: duration(seconds)});
 }
 
 export function clock(time) {

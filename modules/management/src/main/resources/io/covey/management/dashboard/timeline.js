@@ -5,12 +5,12 @@ import {Badge, Notice, Time} from './parts.js';
 import {remedy, why} from './reasons.js';
 
 const EVENTS = {
-  connected: ['good', t('connected')],
-  disconnected: ['', t('disconnected')],
-  refused: ['bad', t('refused')],
-  violation: ['bad', t('broke the protocol')],
-  takenOver: ['warning', t('thrown out')],
-  subscriptionRefused: ['warning', t('subscription refused')],
+  connected: ['good', t('common.connected')],
+  disconnected: ['', t('timeline.disconnected')],
+  refused: ['bad', t('common.refused')],
+  violation: ['bad', t('timeline.protocolViolation')],
+  takenOver: ['warning', t('timeline.takenOver')],
+  subscriptionRefused: ['warning', t('timeline.subscriptionRejected')],
 };
 
 export function Event({event}) {
@@ -20,10 +20,10 @@ export function Event({event}) {
 
 export function Timeline({events}) {
   if (events.length === 0) {
-    return html`<p class="empty">${t('Nothing is remembered.')}</p>`;
+    return html`<p class="empty">${t('timeline.noRecentEvents')}</p>`;
   }
   return html`<ol class="timeline">${events.map((event) => html`<li>
-    <div class="row"><${Event} event=${event} /><${Time} at=${event.at} />${event.times > 1 && html`<span class="faint">${t('{n} times', {n: event.times})}</span>`}</div>
+    <div class="row"><${Event} event=${event} /><${Time} at=${event.at} />${event.times > 1 && html`<span class="faint">${t('common.times', {n: event.times})}</span>`}</div>
     ${event.event !== 'connected' && html`<div>${why(event)}</div>${event.remedy && html`<div class="faint">${remedy(event)}</div>`}`}
     <div class="faint small">${[event.address, event.listener, event.node].filter(Boolean).join(' · ')}</div>
   </li>`)}</ol>`;
@@ -45,7 +45,7 @@ export function Sharing({events}) {
   const hosts = [...new Set(addresses.map(host))];
   // Programs on one machine differ by their ports only.
   const places = hosts.length > 1 ? hosts : addresses;
-  return html`<${Notice} kind="bad" title=${t('Several devices use this client id')}>
-    <div>${t('Each one that connects throws out the one before: {n} times so far. A client id belongs to one device only.', {n: times})}</div>
-    <div>${t('Give each device a client id of its own. They connect from: {places}', {places: places.join(', ')})}</div><//>`;
+  return html`<${Notice} kind="bad" title=${t('timeline.severalDevicesUse')}>
+    <div>${t('timeline.eachNewConnection', {n: times})}</div>
+    <div>${t('timeline.giveEachDevice', {places: places.join(', ')})}</div><//>`;
 }

@@ -55,16 +55,16 @@ const time = new Intl.DateTimeFormat(language, {hour: '2-digit', minute: '2-digi
 export function Trace({client, topic}) {
   const stream = useStream(withQuery('trace', {client, topic, seconds: SECONDS}));
   return html`
-    ${stream.failed && html`<${Notice} kind="bad" title=${t('The trace could not be started')} live />`}
-    ${!stream.failed && html`<p class="faint" role="status">${stream.open ? t('Live for five minutes at most.') : t('Connecting, or ended.')}
-      ${' '}<a href=${`api/v1/${withQuery('trace', {client, topic, seconds: 60, format: 'lines'})}`} download="trace.jsonl">${t('Record one minute into a file')}</a></p>`}
-    ${stream.lost > 0 && html`<${Notice} kind="warning" title=${t('{n} steps came too fast and are left out', {n: stream.lost})} />`}
-    <${Table} label=${t('Steps')} rows=${stream.events} keyOf=${(event) => event.key} empty=${t('Nothing has happened yet.')} columns=${[
-      [t('Time'), (event) => time.format(new Date(event.at))],
-      [t('Step'), (event) => html`<${Badge} kind=${event.step === 'dropped' || event.step === 'refused' ? 'bad' : 'info'}>${told('step', event.step, event.step)}<//>`],
-      [t('Client id'), (event) => html`<${Said} text=${event.clientId} max=${40} />`],
-      [t('Topic'), (event) => event.topic === undefined ? '–' : html`<${Said} text=${event.topic} max=${80} />`],
-      [t('What happened'), (event) => event.text],
-      [t('Node'), (event) => event.node],
+    ${stream.failed && html`<${Notice} kind="bad" title=${t('trace.traceCouldNot')} live />`}
+    ${!stream.failed && html`<p class="faint" role="status">${stream.open ? t('trace.tracingUpFive') : t('trace.traceNotConnected')}
+      ${' '}<a href=${`api/v1/${withQuery('trace', {client, topic, seconds: 60, format: 'lines'})}`} download="trace.jsonl">${t('trace.downloadOneMinute')}</a></p>`}
+    ${stream.lost > 0 && html`<${Notice} kind="warning" title=${t('trace.stepsSkippedBecause', {n: stream.lost})} />`}
+    <${Table} label=${t('trace.steps')} rows=${stream.events} keyOf=${(event) => event.key} empty=${t('trace.noEventsYet')} columns=${[
+      [t('trace.time'), (event) => time.format(new Date(event.at))],
+      [t('trace.step'), (event) => html`<${Badge} kind=${event.step === 'dropped' || event.step === 'refused' ? 'bad' : 'info'}>${told('step', event.step, event.step)}<//>`],
+      [t('common.clientId'), (event) => html`<${Said} text=${event.clientId} max=${40} />`],
+      [t('common.topic'), (event) => event.topic === undefined ? '–' : html`<${Said} text=${event.topic} max=${80} />`],
+      [t('trace.description'), (event) => event.text],
+      [t('common.node'), (event) => event.node],
     ]} />`;
 }

@@ -15,28 +15,28 @@ function Delete({user, close, done}) {
     done();
     return result;
   });
-  return html`<${Dialog} title=${t('Delete a user')} close=${close}>
-    ${work.result ? html`<${Applied} result=${work.result} title=${t('The user is deleted.')} /><button class="main" onClick=${close}>${t('Close')}</button>` : html`
-      <p><b><${Said} text=${user} /></b></p><p>${t('Clients with this user name do not get in any more.')}</p>
+  return html`<${Dialog} title=${t('users.deleteUser')} close=${close}>
+    ${work.result ? html`<${Applied} result=${work.result} title=${t('users.userDeleted')} /><button class="main" onClick=${close}>${t('common.close')}</button>` : html`
+      <p><b><${Said} text=${user} /></b></p><p>${t('users.clientsNoLonger')}</p>
       ${work.failure && html`<${Failure} failure=${work.failure} />`}
-      <div class="actions"><button class="main danger" disabled=${work.busy} onClick=${() => work.run()}>${t('Delete')}</button><button onClick=${close}>${t('Cancel')}</button></div>`}
+      <div class="actions"><button class="main danger" disabled=${work.busy} onClick=${() => work.run()}>${t('common.delete')}</button><button onClick=${close}>${t('common.cancel')}</button></div>`}
   <//>`;
 }
 
 export function Users({mayChange}) {
   const found = useAnswer('users');
   const [deleting, remove] = useState(null);
-  const columns = [[t('User'), (user) => html`<${Said} text=${user} />`]];
+  const columns = [[t('common.user'), (user) => html`<${Said} text=${user} />`]];
   if (mayChange) {
     columns.push(['', (user) => html`<div class="actions tight"><${SetPassword} user=${user} done=${found.reload} />
-      <button class="small danger" onClick=${() => remove(user)}>${t('Delete')}</button></div>`]);
+      <button class="small danger" onClick=${() => remove(user)}>${t('common.delete')}</button></div>`]);
   }
   if (found.failure?.status === BAD_REQUEST) {
-    return html`<${Title} text=${t('Users')} /><${Notice} title=${t('This node has no password file')}>
-      ${t('To check user names and passwords, make one by "covey passwd FILE USER", name it in auth.password-file, and start the nodes again.')}<//>`;
+    return html`<${Title} text=${t('common.users')} /><${Notice} title=${t('users.nodeNoPassword')}>
+      ${t('users.enablePasswordAuthentication')}<//>`;
   }
-  return html`<${Title} text=${t('Users')}>${mayChange && html`<${SetPassword} text=${t('Add a user')} done=${found.reload} />`}<//>
+  return html`<${Title} text=${t('common.users')}>${mayChange && html`<${SetPassword} text=${t('common.addUser')} done=${found.reload} />`}<//>
     <${Card}><${Answered} from=${found}>${(answer) => html`
-      <${Table} label=${t('Users')} rows=${answer.users} keyOf=${(user) => user} columns=${columns} empty=${t('There is no user.')} />`}<//><//>
+      <${Table} label=${t('common.users')} rows=${answer.users} keyOf=${(user) => user} columns=${columns} empty=${t('users.noUsers')} />`}<//><//>
     ${deleting !== null && html`<${Delete} user=${deleting} close=${() => remove(null)} done=${found.reload} />`}`;
 }
