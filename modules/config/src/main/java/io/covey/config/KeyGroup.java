@@ -1,7 +1,6 @@
 package io.covey.config;
 
 import io.covey.config.Setting.Peers;
-import io.covey.config.Setting.Type;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,26 +67,26 @@ final class KeyGroup {
         }
 
         Key<String> text(String defaultValue) {
-            return register(Type.TEXT, defaultValue, Configuration::text);
+            return register(Setting.Type.TEXT, defaultValue, Configuration::text);
         }
 
         Key<String> host(String defaultValue) {
-            return register(Type.HOST, defaultValue, Configuration::text);
+            return register(Setting.Type.HOST, defaultValue, Configuration::text);
         }
 
         /** Declares a path. The value is the empty string if no path is set. */
         Key<String> path(String defaultValue) {
-            return register(Type.PATH, defaultValue, Configuration::text);
+            return register(Setting.Type.PATH, defaultValue, Configuration::text);
         }
 
         /** Declares a value that is masked in all output and can be read from a separate file. */
         Key<Secret> secret() {
-            return register(Type.SECRET, "", Configuration::secret);
+            return register(Setting.Type.SECRET, "", Configuration::secret);
         }
 
         /** Declares a comma-separated list. */
         Key<List<String>> list(String defaultValue) {
-            return register(Type.LIST, defaultValue, Configuration::list);
+            return register(Setting.Type.LIST, defaultValue, Configuration::list);
         }
 
         /**
@@ -97,16 +96,16 @@ final class KeyGroup {
          */
         Key<List<String>> lines(String... fields) {
             allowed = List.of(fields);
-            return register(Type.LINES, "", Configuration::lines);
+            return register(Setting.Type.LINES, "", Configuration::lines);
         }
 
         Key<Boolean> bool(boolean defaultValue) {
-            return register(Type.SWITCH, Boolean.toString(defaultValue), Configuration::isOn);
+            return register(Setting.Type.SWITCH, Boolean.toString(defaultValue), Configuration::isOn);
         }
 
         Key<String> choice(String defaultValue, List<String> values) {
             allowed = values;
-            return register(Type.CHOICE, defaultValue, Configuration::text);
+            return register(Setting.Type.CHOICE, defaultValue, Configuration::text);
         }
 
         Key<Integer> port(int defaultValue) {
@@ -116,7 +115,7 @@ final class KeyGroup {
         /** Declares a port that has no default. */
         Key<Integer> requiredPort() {
             range = new Setting.Range(0, PORT_MAX, Unit.NONE);
-            return register(Type.NUMBER, null, Configuration::integer);
+            return register(Setting.Type.NUMBER, null, Configuration::integer);
         }
 
         Key<Integer> integer(int defaultValue, int min, int max) {
@@ -126,26 +125,26 @@ final class KeyGroup {
         /** Declares a rate, a length, or a size that fits into an int. */
         Key<Integer> integer(Unit unit, int defaultValue, int min, int max) {
             range = new Setting.Range(min, max, unit);
-            return register(Type.NUMBER, Integer.toString(defaultValue), Configuration::integer);
+            return register(Setting.Type.NUMBER, Integer.toString(defaultValue), Configuration::integer);
         }
 
         /** Declares a size in bytes. */
         Key<Long> size(long defaultValue, long min, long max) {
             range = new Setting.Range(min, max, Unit.BYTES);
-            return register(Type.NUMBER, Long.toString(defaultValue), Configuration::number);
+            return register(Setting.Type.NUMBER, Long.toString(defaultValue), Configuration::number);
         }
 
         /** Declares a duration. The default, the bounds and values without a suffix are in the given unit. */
         Key<Duration> duration(Unit unit, long defaultValue, long min, long max) {
             range = new Setting.Range(min, max, unit);
             return register(
-                    Type.NUMBER,
+                    Setting.Type.NUMBER,
                     Long.toString(defaultValue),
                     (configuration, key) -> unit.toDuration(configuration.number(key)));
         }
 
         private <T> Key<T> register(
-                Type type, @Nullable String defaultValue, BiFunction<Configuration, String, T> reader) {
+                Setting.Type type, @Nullable String defaultValue, BiFunction<Configuration, String, T> reader) {
             settings.add(new Setting(name, type, defaultValue, allowed, range, description, peers, tuning, reloadable));
             return new Key<>(name, reader);
         }
