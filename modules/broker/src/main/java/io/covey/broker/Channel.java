@@ -33,7 +33,10 @@ final class Channel implements BackPressureSource {
     /** An unacknowledged batch is resent after this time. */
     static final int RESEND_MILLIS = 200;
 
-    /** A large batch gets one more millisecond for this many bytes, so that it is not resent while it is still in transit. */
+    /**
+     * A large batch gets one more millisecond for this many bytes, so that it is not resent while it is still in
+     * transit.
+     */
     private static final int RESEND_BYTES_PER_MILLI = 16 << 10;
 
     /** QoS 0 publishers do not pause for a receiver that has been unresponsive for this long. */

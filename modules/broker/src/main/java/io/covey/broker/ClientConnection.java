@@ -21,7 +21,10 @@ public interface ClientConnection extends PacketOutput {
     /** Returns the name of the listener that accepted the connection, for metrics. */
     String listener();
 
-    /** Reports that this client's publishes in flight hold more bytes of large payloads, or fewer if negative. Also called after the connection has closed. */
+    /**
+     * Reports that this client's publishes in flight hold more bytes of large payloads, or fewer if negative. Also
+     * called after the connection has closed.
+     */
     default void addPublishBytes(int bytes) {}
 
     /** Returns the verified client certificate, or null. */

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tears down a closed connection. Its publishes are completed first; then its bucket and the connection that takes over
  * the session are notified. No publish of the next connection can therefore overtake one of this connection
- * [order is kept]. Confined to the shard's event loop.
+ * [message ordering]. Confined to the shard's event loop.
  */
 final class ConnectionTeardown {
     /** Added to the channel timeout, for an acknowledgement that the receiver sends just before its lease expires. */
@@ -98,7 +98,7 @@ final class ConnectionTeardown {
     /**
      * Returns whether other shards have received all publishes for their transient sessions, so that the next
      * connection's publishes come after them. An unresponsive node delays this for at most one lease duration, after
-     * which it has closed its connections [serves while it belongs].
+     * which it has closed its connections [lease required to serve].
      */
     private boolean isReceived() {
         if (!pipeline.isChannelled()) {

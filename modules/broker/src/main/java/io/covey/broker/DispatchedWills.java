@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * The wills that this shard has dispatched and that another shard may still publish again [order is kept].
+ * The wills that this shard has dispatched and that another shard may still publish again [message ordering].
  *
  * <p>A shard drops a second attempt by the will's origin, but only if it got the first one. A shard whose first
  * subscriber came later would deliver the will after newer messages of the client. Therefore such a shard gets a marker
@@ -57,7 +57,10 @@ final class DispatchedWills {
                         new HashSet<>(shards)));
     }
 
-    /** Marks the publisher's wills of the same topic as delivered, here and at those of the shards that do not know them. */
+    /**
+     * Marks the publisher's wills of the same topic as delivered, here and at those of the shards that do not know
+     * them.
+     */
     void precede(Publication later, List<ShardAddress> shards) {
         for (Dispatched will : byClient.getOrDefault(later.publisher, List.of())) {
             if (will.topic.equals(later.message.topic())) {

@@ -13,7 +13,8 @@ import java.util.Map;
 /**
  * Forwards queued messages to the shards of their receivers once buckets have confirmed them. Each shard gets one node
  * message per loop iteration, in confirmation order. A hint may be lost: the receiving connection detects the gap in
- * the sequence numbers and fetches the message from the bucket [store first]. Confined to the shard's event loop.
+ * the sequence numbers and fetches the message from the bucket [persist before delivery]. Confined to the shard's event
+ * loop.
  */
 final class Hints {
     /** The maximum payload bytes in one node message, unless a single hint is larger. */

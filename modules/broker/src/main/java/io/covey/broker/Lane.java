@@ -239,7 +239,7 @@ final class Lane implements BucketGateway.Answer, BackPressureSource {
     public void confirmed(BatchResult result) {
         Batch batch = inFlight;
         if (closed || batch == null || !lanes.mayAct()) {
-            return; // [serves while it belongs]: the confirmation came too late
+            return; // [lease required to serve]: the confirmation came too late
         }
         assert result.results().size() == batch.commands().size() : "a result for each command";
         inFlight = null;

@@ -116,7 +116,7 @@ final class Lanes implements BackPressureSource {
 
     /**
      * Returns whether the shard may handle input: the node holds its lease, or has not had one yet. Ends the
-     * incarnation if the lease was lost [serves while it belongs].
+     * incarnation if the lease was lost [lease required to serve].
      */
     boolean mayAct() {
         if (holdsLease()) {

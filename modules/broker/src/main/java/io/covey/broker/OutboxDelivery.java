@@ -18,10 +18,10 @@ import java.util.Map;
  * to the group. Then removes the entries. Bounded by the outboxes. Confined to the shard's event loop.
  *
  * <p>A shard executes an entry once. The bucket may list the entry again until it is removed; the client may have
- * published more by then, and a repeated will would follow those messages [order is kept]. An entry that another shard
- * started is executed again if that shard may have failed. Target buckets deduplicate by the entry's number. Shards do
- * too, but one whose first subscriber arrived meanwhile does not know the number. A delayed will is therefore left to
- * the shard with the client's new connection, and {@link DispatchedWills} propagates the number.
+ * published more by then, and a repeated will would follow those messages [message ordering]. An entry that another
+ * shard started is executed again if that shard may have failed. Target buckets deduplicate by the entry's number.
+ * Shards do too, but one whose first subscriber arrived meanwhile does not know the number. A delayed will is therefore
+ * left to the shard with the client's new connection, and {@link DispatchedWills} propagates the number.
  */
 final class OutboxDelivery implements Publication.Owner {
     private final Shard shard;

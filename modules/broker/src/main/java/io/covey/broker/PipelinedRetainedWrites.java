@@ -10,8 +10,8 @@ import java.util.function.Consumer;
  * not pay one round trip for each. They are still fanned out in order. Exists only while packets are queued.
  *
  * <p>A message is not stored until all earlier ones on its topic have been fanned out, or a new subscriber would
- * receive the later one first [order is kept]. None is stored while a SUBSCRIBE or UNSUBSCRIBE is queued, or the client
- * would receive it as an existing retained message [later takes effect later]. Confined to the shard's event loop.
+ * receive the later one first [message ordering]. None is stored while a SUBSCRIBE or UNSUBSCRIBE is queued, or the
+ * client would receive it as an existing retained message [per-client ordering]. Confined to the shard's event loop.
  */
 final class PipelinedRetainedWrites {
     private final Consumer<Publication> retain;

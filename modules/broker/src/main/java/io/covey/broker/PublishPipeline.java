@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The queue of one connection's PUBLISHes, SUBSCRIBEs and UNSUBSCRIBEs. They are dispatched in the order in which the
- * client sent them, and lanes keep that order [order is kept, later takes effect later]. The connection limits the
+ * client sent them, and lanes keep that order [message ordering, per-client ordering]. The connection limits the
  * queue's length. Confined to the shard's event loop.
  *
  * <p>A publish waits until the wills of the client's earlier connections are published and all nodes know its earlier
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A publish is dispatched when its session's bucket has numbered it (QoS 2 of a persistent session), its topic's
  * bucket has stored it (RETAIN), and the lanes have capacity. It is acknowledged when every bucket has confirmed it and
- * the node still holds its lease [acknowledged means kept].
+ * the node still holds its lease [durable before ack].
  */
 final class PublishPipeline implements PublishHandler, Publication.Owner { // [MQTT-4.6.0-5..6]
     private static final int RAISE_FLOORS_MILLIS = 1_000;
@@ -68,8 +68,7 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
     }
 
     /**
-     * Holds back later publishes until a step that the client started before them is complete
-     * [later takes effect later].
+     * Holds back later publishes until a step that the client started before them is complete [per-client ordering].
      *
      * @param millisMax the longest that they wait
      * @return the callback that completes the step. It must not run from within a call of the connection
@@ -94,8 +93,9 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
     }
 
     /**
-     * Holds back publishes until the wills of the client's earlier connections are published. After {@link OrderingBarrier#WILLS_MILLIS_MAX}
-     * a publish waits only for a will of its own topic that is not dispatched yet [order is kept].
+     * Holds back publishes until the wills of the client's earlier connections are published. After
+     * {@link OrderingBarrier#WILLS_MILLIS_MAX} a publish waits only for a will of its own topic that is not dispatched
+     * yet [message ordering].
      */
     void holdBackForWills() {
         behindWills = true;
@@ -210,7 +210,7 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
 
     /** Starts the publish at the head of the queue. Returns false if it has to wait. */
     private boolean start(Publication publication) {
-        if (before != null) { // [later takes effect later]
+        if (before != null) { // [per-client ordering]
             before.await();
             return false;
         }
@@ -328,7 +328,7 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
         } else {
             long nowMicros = shard.loop.monotonicMicros();
             if (!shard.lanes.mayAct()) {
-                // [serves while it belongs] The node that confirmed may not belong to the cluster any more.
+                // [lease required to serve] The node that confirmed may not belong to the cluster any more.
                 return;
             }
             if (reason.isError()) {
@@ -385,7 +385,7 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
 
     /**
      * Drops all queued publishes without acknowledging them. They must not overtake the one that a bucket rejected
-     * [order is kept].
+     * [message ordering].
      */
     private void dropWaiting() {
         for (QueuedPacket turn : waiting) {

@@ -9,8 +9,8 @@ import java.util.Map;
 
 /**
  * Periodically compares what the buckets have handed out to this shard's connections with what has arrived, so that a
- * lost hint causes a delay but no loss [store first]. The comparison also finds connections whose session has been
- * taken over [one owner]. Confined to the shard's event loop.
+ * lost hint causes a delay but no loss [persist before delivery]. The comparison also finds connections whose session
+ * has been taken over [single session owner]. Confined to the shard's event loop.
  */
 final class Reconciler {
     /** The maximum number of sessions in one command. */

@@ -107,7 +107,9 @@ final class SessionOpener {
         }
     }
 
-    /** Closes the connection with 0x87 if its credential or certificate has been revoked, and returns whether it did. */
+    /**
+     * Closes the connection with 0x87 if its credential or certificate has been revoked, and returns whether it did.
+     */
     boolean closeIfRevoked() {
         if (output.isClosed()) {
             return false;

@@ -74,7 +74,7 @@ final class SessionQueue {
         client.settle();
     }
 
-    /** Fetches messages that the bucket has handed out but that have not arrived [store first]. */
+    /** Fetches messages that the bucket has handed out but that have not arrived [persist before delivery]. */
     void behind() {
         progress.behind(connection.takesMore(), shard.nowMillis());
         fetch(connection.nextSequence());

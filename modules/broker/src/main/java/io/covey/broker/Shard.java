@@ -209,7 +209,7 @@ final class Shard implements BucketCommands {
         return nowMillis;
     }
 
-    /** Returns whether the shard still handles input. It stops when the lease is lost [serves while it belongs]. */
+    /** Returns whether the shard still handles input. It stops when the lease is lost [lease required to serve]. */
     boolean mayServe() {
         return !over && lanes.mayAct();
     }
@@ -474,7 +474,7 @@ final class Shard implements BucketCommands {
 
     /**
      * Stops the shard with its incarnation. It no longer acknowledges, delivers or reports anything
-     * [serves while it belongs].
+     * [lease required to serve].
      */
     void abandon() {
         if (over) {

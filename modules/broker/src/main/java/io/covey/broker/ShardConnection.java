@@ -548,7 +548,7 @@ final class ShardConnection implements ClientInput, Subscriber {
     }
 
     /**
-     * Closes the connection without reporting to the bucket, because the incarnation is over [serves while it belongs].
+     * Closes the connection without reporting to the bucket, because the incarnation is over [lease required to serve].
      */
     void abandon() {
         phase = Phase.OVER;

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <table><caption>Steps</caption>
  * <tr><td>store</td><td>a persistent session's bucket confirms the subscriptions</td></tr>
- * <tr><td>announce</td><td>every node that may serve clients learns the routes [SUBACK means live]</td></tr>
+ * <tr><td>announce</td><td>every node that may serve clients learns the routes [routes active before SUBACK]</td></tr>
  * <tr><td>read</td><td>retained messages are read until none are left or a chunk is full</td></tr>
  * <tr><td>respond</td><td>SUBACK is sent once. The chunk is delivered at the client's pace, or added to the persistent
  * session's queue. More is read when there is capacity</td></tr></table>

@@ -15,7 +15,7 @@ import java.util.Map;
  *
  * <p>The takeover request is resent until the other shard responds or its node leaves. That shard responds when the
  * connection has closed and its publishes are in the buckets, so none of them follows a publish of the later connection
- * [order is kept].
+ * [message ordering].
  */
 final class Takeovers { // [MQTT311-3.1.4-2]
     /**

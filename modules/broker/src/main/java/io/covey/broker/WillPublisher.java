@@ -26,7 +26,9 @@ final class WillPublisher {
          * that.
          */
         private @Nullable Runnable held;
-        /** False from the bucket's response that lists the will until the results of that response have been handled. */
+        /**
+         * False from the bucket's response that lists the will until the results of that response have been handled.
+         */
         private boolean submitted;
 
         private Will(int partition, long number) {
@@ -83,8 +85,8 @@ final class WillPublisher {
     }
 
     /**
-     * Handles a new connection of the client. If an earlier one was opened by the same batch, that one stops waiting for the wills in
-     * the batch's response: its own will may be among them, and has to follow its publishes.
+     * Handles a new connection of the client. If an earlier one was opened by the same batch, that one stops waiting
+     * for the wills in the batch's response: its own will may be among them, and has to follow its publishes.
      */
     void sessionOpened(String clientId) {
         for (Will will : List.copyOf(ofClients.getOrDefault(clientId, List.of()))) {

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 /**
  * One FIFO queue per client of the wills that this shard has started to publish but not yet dispatched to lanes and
  * channels. Lanes and channels keep the order from there on, so only a will in these queues can be overtaken
- * [order is kept]. Bounded by the outboxes. Confined to the shard's event loop.
+ * [message ordering]. Bounded by the outboxes. Confined to the shard's event loop.
  *
  * <p>The first will of a queue waits until it is stored (RETAIN only) and the channels have capacity. A delayed will
  * also waits for a lookup of its client: if the client has reconnected at another shard, that shard publishes the will
@@ -26,8 +26,8 @@ final class WillQueues {
     private static final int DELAYED_MILLIS = 100;
 
     /**
-     * From this age on, a will is not left to another shard. That shard has published it by then, or the bucket's response to the
-     * CONNECT was too large to list the will.
+     * From this age on, a will is not left to another shard. That shard has published it by then, or the bucket's
+     * response to the CONNECT was too large to list the will.
      */
     private static final int LEFT_MILLIS_MAX = SessionOpener.MILLIS_MAX;
 
@@ -129,7 +129,9 @@ final class WillQueues {
         return shard.registry.unsettled(clientId).stream().anyMatch(connection -> !connection.isEnding());
     }
 
-    /** Leaves all queued wills to the shard that has the client: the bucket listed them in its response to that CONNECT. */
+    /**
+     * Leaves all queued wills to the shard that has the client: the bucket listed them in its response to that CONNECT.
+     */
     private void leave(String clientId, ClientQueue queue) {
         queues.remove(clientId);
         while (!queue.wills.isEmpty()) {
@@ -138,7 +140,10 @@ final class WillQueues {
         resumeBlocked(queue);
     }
 
-    /** Returns whether a will of the connection's client is queued for this topic. If so, resumes the connection when the queue advances. */
+    /**
+     * Returns whether a will of the connection's client is queued for this topic. If so, resumes the connection when
+     * the queue advances.
+     */
     boolean blocks(ShardConnection connection, String topic) {
         ClientQueue queue = queues.get(connection.clientId());
         if (queue == null

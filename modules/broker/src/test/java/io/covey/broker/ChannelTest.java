@@ -152,7 +152,7 @@ class ChannelTest {
         assertThat(channel.isIdle()).isTrue();
     }
 
-    @Test // [order is kept]
+    @Test // [message ordering]
     void everyPublishArrivesOnceAndInOrderOverALossyLink() {
         for (long seed = 1; seed <= 50; seed++) {
             Random random = new Random(seed);

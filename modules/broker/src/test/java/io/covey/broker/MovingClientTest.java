@@ -235,7 +235,7 @@ class MovingClientTest {
         assertThat(first.closed).isTrue();
     }
 
-    @Test // [one owner]
+    @Test // [single session owner]
     void ofConnectsThatWaitForTheSameConnectionTheLastHasTheSession() {
         TestClient first = one.client().connect("c", true, 60);
         cluster.lost = message -> message instanceof ShardMessage.Kick;
@@ -259,7 +259,7 @@ class MovingClientTest {
         assertThat(isConnected(fourth)).isTrue();
     }
 
-    @Test // [one owner]
+    @Test // [single session owner]
     void aConnectionThatIsClosedWhileItTakesOverStillSeesToTheOneBeforeIt() {
         one.client().connect("c", true, 60);
         cluster.lost = message -> message instanceof ShardMessage.Kick;

@@ -194,7 +194,7 @@ class RetainedTest {
         assertThat(client.all(Got.class)).extracting(Got::retain).containsExactly(false);
     }
 
-    /** [order is kept]: who subscribes in between gets no message of a topic before an earlier one. */
+    /** [message ordering]: who subscribes in between gets no message of a topic before an earlier one. */
     @Test
     void aRetainedMessageIsNotStoredBeforeAnEarlierOneOfItsTopicHasItsTurn() {
         TestClient publisher = node.client().connect("publisher", true, 0);

@@ -16,7 +16,7 @@ import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nodes are killed under the members of a Shared Subscription: nothing acknowledged is lost, QoS 2 comes to one member [acknowledged means kept, exactly once]. */
+/** Nodes are killed under the members of a Shared Subscription: nothing acknowledged is lost, QoS 2 comes to one member [durable before ack, exactly once]. */
 class SharedKillTest {
     private static final String FILTER = "$share/g/t";
     private static final int STEPS = 400;

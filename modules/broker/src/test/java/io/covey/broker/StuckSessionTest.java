@@ -16,7 +16,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Sessions that are owed messages and are sent none are found, counted and asked for again [store first]. */
+/** Sessions that are owed messages and are sent none are found, counted and asked for again [persist before delivery]. */
 class StuckSessionTest {
     private static final int STUCK_MILLIS = 5_000;
     private static final int RECONCILE_MILLIS = 60_000;

@@ -19,7 +19,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** One client id, one connection, wherever the next one comes [one owner]. */
+/** One client id, one connection, wherever the next one comes [single session owner]. */
 class TakeoverTest {
     /** Heartbeats are missing for 12 s, and then leases and replicas are looked after. */
     private static final int EXPELLED_AFTER_MILLIS = 16_000;
@@ -140,7 +140,7 @@ class TakeoverTest {
         assertThat(isConnected(second)).isTrue();
     }
 
-    @Test // [one owner]
+    @Test // [single session owner]
     void aConnectionBehindADeadNodeThatWaitedForItIsClosedAllTheSame() {
         TestCluster.TestNode three = cluster.start(3, 1);
         TestClient first = one.client().connect("c", true, 0);
@@ -165,7 +165,7 @@ class TakeoverTest {
         assertThat(cluster.buckets.commands(Command.Settle.class)).hasSize(1);
     }
 
-    @Test // [order is kept]
+    @Test // [message ordering]
     void theNextConnectionWaitsForPublishesToOtherNodesAsLongAsTheirLeasesMayLast() {
         TestClient subscriber = two.client().connect("s", true, 0);
         subscriber.subscribe("a", QoS.AT_LEAST_ONCE);

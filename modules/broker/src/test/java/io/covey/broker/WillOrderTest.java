@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** [order is kept] A client's later messages never overtake its will on the same topic, however long the will is delayed. */
+/** [message ordering] A client's later messages never overtake its will on the same topic, however long the will is delayed. */
 class WillOrderTest {
     private static final String DEVICE = "device";
     private static final String WATCHER = "watcher";

@@ -5,25 +5,27 @@ import io.covey.routing.ShardAddress;
 import java.util.List;
 
 /**
- * Commands of one shard for one bucket. The owner and each backup apply them together and in order.
+ * A list of commands from one shard to one bucket. The owner and each backup apply them atomically and in order.
  *
- * @param sender the shard that sends the batch; it has one batch in flight per partition
- * @param sequence counts the sender's batches to this partition from 1, without gaps. A repeat has the same number and the same commands
- * @param timeMillis the cluster's time at the sender; in a log, the time at which the owner applied the batch ({@link ReplicationStep#timeOf})
+ * @param sender the sending shard, which has at most one batch in flight per partition
+ * @param sequence numbers the sender's batches to this partition from 1, without gaps. A retry has the same number and
+ *     the same commands
+ * @param timeMillis the cluster time at the sender; in the write-ahead log, the time at which the owner applied the
+ *     batch ({@link ReplicationStep#timeOf})
  * @param commands at least one; immutable
  */
 public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Command> commands) {
-    /** No session has this client id. The answer is {@link BatchResult#NO_SESSION}. */
+    /** A no-op command. No session has an empty client id, so the result is {@link BatchResult#NO_SESSION}. */
     private static final Command NOTHING = new Command.Describe("");
 
-    /** This batch with another time. */
+    /** Returns a copy of this batch with the given time. */
     public Batch at(long millis) {
         return new Batch(sender, sequence, millis, commands);
     }
 
     /**
-     * This batch as it is written to a log. A list of sessions changes nothing, so a question stands there instead that the first release knows, too: otherwise
-     * nobody who has looked at the sessions could go back to it.
+     * Returns this batch as it is written to the write-ahead log. Read-only queries are replaced by a no-op that every
+     * release can read, so that running a query does not prevent a downgrade.
      */
     public Batch forLog() {
         for (Command command : commands) {
@@ -37,7 +39,10 @@ public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Co
         return this;
     }
 
-    /** Returns the large payloads of the messages in this batch, one element per message. Allocates nothing if there are none. */
+    /**
+     * Returns the large payloads of the messages in this batch, one element per message. Allocates nothing if there are
+     * none.
+     */
     public List<byte[]> largePayloads() {
         List<byte[]> found = List.of();
         for (int i = 0; i < commands.size(); i++) {
@@ -71,7 +76,7 @@ public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Co
         return found;
     }
 
-    /** Whether the command is one of a later release that changes nothing. */
+    /** Returns whether the command is a read-only query, which older releases may not know. */
     static boolean isQuestion(Command command) {
         return command instanceof MaintenanceCommand asked && asked.isQuestion();
     }

@@ -7,11 +7,11 @@ import io.covey.routing.ShardAddress;
 import java.util.List;
 
 /**
- * Writes and reads batches and their results, for the network between members and for logs. The first byte is the version of the form; reading
- * throws {@link UnknownFormatException} for a later version than this release knows.
+ * Serializes batches and their results for the network and the write-ahead log. The first byte is the format version;
+ * reading a newer version throws {@link UnknownFormatException}.
  *
- * <p>Version 2 added {@link Command.Settle}, and put a list of predecessors into {@link Result.Opened} instead of one connection. Version 3 added
- * {@link Command.OpenSession#ticket} and {@link Result.Occupied}.
+ * <p>Version 2 has {@link Command.Settle}, and a list of predecessors in {@link Result.Opened} where version 1 has one
+ * connection. Version 3 also has {@link Command.OpenSession#ticket} and {@link Result.Occupied}.
  */
 public final class BatchCodec {
     /** The version that this release writes. It also reads the earlier ones. */
@@ -27,9 +27,9 @@ public final class BatchCodec {
     }
 
     /**
-     * Replaces the time in a written batch, which is cheaper than writing the batch anew.
+     * Overwrites the timestamp of a serialized batch in place, which is cheaper than serializing the batch again.
      *
-     * @return false if the new time needs another number of bytes, which happens only between times that are decades apart
+     * @return false if the new timestamp encodes to a different length, which happens only for times decades apart
      */
     public static boolean retime(byte[] batch, int length, long millis) {
         ByteReader in = new ByteReader(batch, 0, length);

@@ -1,12 +1,12 @@
 package io.covey.bucket;
 
-/** What the owner did with a batch. */
+/** The outcome of submitting a batch to a bucket's owner: applied or rejected. */
 public sealed interface BatchOutcome {
     /**
-     * The owner applied the batch, now or when it came the first time. In both cases it must send batch and step to the backups.
+     * The owner applied the batch, now or on an earlier attempt. Either way it must replicate the batch to the backups.
      *
-     * @param result the answer for the sender, who may get it only after the backups have confirmed
-     * @param step how the owner applied the batch the first time
+     * @param result the reply for the sender, to be sent only after the backups have confirmed
+     * @param step how the owner applied the batch on the first attempt
      */
     record Applied(BatchResult result, ReplicationStep step) implements BatchOutcome {}
 

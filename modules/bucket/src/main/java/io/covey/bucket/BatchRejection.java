@@ -1,8 +1,11 @@
 package io.covey.bucket;
 
-/** Why an owner did not apply a batch. The bucket is unchanged, and the sender repeats the same batch later. */
+/** The reason why an owner rejected a batch. The bucket is unchanged, and the sender retries the same batch later. */
 public enum BatchRejection {
-    /** The bucket does not know the sender's batch before this one, because it counts the sender's node as gone. The node must begin a new incarnation. */
+    /**
+     * The bucket has no record of the sender's previous batch, because it considers the sender's node removed. The node
+     * must rejoin as a new incarnation.
+     */
     SEQUENCE_GAP,
     /** The sender is not a current member. */
     SENDER_NOT_MEMBER,
@@ -10,7 +13,7 @@ public enum BatchRejection {
     LEASE_LOST,
     /** Fewer backups than configured are assigned to current members. */
     REPLICAS_MISSING,
-    /** The batch's time is ahead of the owner's. Only owners of the first release refuse a batch for that. */
+    /** The batch's timestamp is ahead of the owner's clock. Sent only by owners that run the first release. */
     CLOCK_SKEW,
     /** The owner cannot write to its disk. */
     DISK_UNWRITABLE

@@ -3,20 +3,20 @@ package io.covey.bucket;
 import java.util.List;
 
 /**
- * The answer to a batch.
+ * The reply to a batch.
  *
  * @param results one per command, in order
  * @param routes how this batch changed the bucket's routes
- * @param outbox what the sender is to do at other buckets because of this batch, 4 MiB at most. The bucket keeps these entries, and repeats them in
- *     answers to {@link Command.Tick}, until {@link Command.FinishOutbox}
+ * @param outbox new outbox entries that the sender must deliver to other buckets, at most 4 MiB. The bucket keeps them,
+ *     and lists them again in replies to {@link Command.Tick}, until {@link Command.FinishOutbox}
  */
 public record BatchResult(List<Result> results, RouteDelta routes, List<OutboxEntry> outbox) {
-    /** What stands for the answer to a question, as {@link Batch#forLog} has it. */
+    /** The result of the no-op that {@link Batch#forLog} substitutes for a query. */
     static final Result NO_SESSION = new Result.Described(null);
 
     /**
-     * What the bucket remembers for the case that the sender repeats the batch. That becomes a part of the bucket, which members of earlier releases get when an
-     * upgrade is taken back. They do not know the answers to {@link MaintenanceCommand}s, so these are replaced.
+     * Returns the result that the bucket caches for a retry of the batch. The cache is replicated state, which an older
+     * release must be able to read after a downgrade, so results of {@link MaintenanceCommand}s are replaced.
      */
     BatchResult remembered() {
         for (Result result : results) {

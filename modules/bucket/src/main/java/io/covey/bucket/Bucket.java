@@ -9,15 +9,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The durable state of all client ids and retained topics of one partition: a deterministic state machine that only batches change.
- * Only the partition's thread may use it.
+ * The durable state of all sessions and retained messages of one partition: a deterministic state machine that changes
+ * only by applying batches. Confined to the partition's thread.
  *
- * <p>Bounds: the {@link BucketLimits} of the partition's owner. All that grows counts towards {@link BucketLimits#bucketBytesMax}, by estimate.
+ * <p>Bounded by the {@link BucketLimits} of the partition's owner. The estimated size of all data counts towards
+ * {@link BucketLimits#bucketBytesMax}.
  */
 public final class Bucket {
     private static final int WRITTEN_BYTES_MIN = 4 << 10;
 
-    /** A snapshot repeats this many bytes of payloads before it uses back-references, which earlier releases cannot read. */
+    /**
+     * A snapshot repeats this many bytes of payloads before it uses back-references, which earlier releases cannot
+     * read.
+     */
     private static final long REPEATED_BYTES_MAX = 4 << 20;
 
     private final BucketLimits limits;
@@ -30,12 +34,12 @@ public final class Bucket {
 
     private long timeMillis;
 
-    /** True while a batch changes the state, and for ever after a batch that threw half-way. */
+    /** True while a batch is being applied. Stays true if the batch throws, which marks the replica as corrupt. */
     private boolean mutating;
 
     /**
-     * Creates an empty bucket. Only a cluster that forms for the first time may do so: later, a partition whose bucket is missing must wait for it,
-     * since an empty one would lose sessions.
+     * Creates an empty bucket. Allowed only when the cluster first forms: later, a partition with a missing bucket must
+     * wait for a replica, because an empty bucket would lose sessions.
      */
     public Bucket(BucketLimits limits) {
         this.limits = limits;
@@ -43,29 +47,31 @@ public final class Bucket {
         state = new BucketState(limits, senders);
     }
 
-    /** The version after the last batch that this replica applied. */
+    /** Returns the version after the last batch that this replica applied. */
     public BucketVersion version() {
         return version;
     }
 
     /**
-     * The node incarnation that applied the last batch as owner; 0 before the first. Replicas with equal version and equal owner have applied the
-     * same batches.
+     * Returns the node incarnation that applied the last batch as owner; 0 before the first. Replicas with equal
+     * version and equal owner have applied the same batches.
      */
     public long owner() {
         return owner;
     }
 
-    /** The node incarnations that hold connections here, or whose batches are remembered, ascending. */
+    /**
+     * Returns the node incarnations that have connections or cached batch results in this bucket, in ascending order.
+     */
     public long[] nodes() {
         return state.nodes().toArray();
     }
 
     /**
-     * Applies a batch as the owner, or finds the stored result when the sender repeats its last batch. The generation rises when another node
-     * applied the batch before, or this node did so in an earlier term.
+     * Applies a batch as the owner, or returns the cached result if the sender retries its last batch. The generation
+     * increases if the previous batch was applied by another node or in an earlier term.
      *
-     * @throws IllegalStateException when an earlier batch failed half-way: this replica is lost, and its node must halt
+     * @throws IllegalStateException if an earlier batch failed midway: this replica is corrupt, and its node must halt
      */
     public BatchOutcome apply(Batch batch, ApplyContext applyContext) {
         checkWhole();
@@ -77,12 +83,12 @@ public final class Bucket {
         if (last != null && last.sequence() == batch.sequence()) {
             return new BatchOutcome.Applied(repeated(batch, last.result()), last.step());
         }
-        // A node that was declared gone must come back as a new incarnation, even if the members list it again.
+        // A node that was declared dead must rejoin as a new incarnation, even if it reappears in the member list.
         if (!isNext(batch, last) || senders.isGone(batch.sender().node())) {
             return new BatchOutcome.Refused(BatchRejection.SEQUENCE_GAP);
         }
         BucketVersion after = version.next(applyContext.self() == owner, applyContext.term());
-        // The owner's time counts, not the sender's: a sender with a fast clock would expire messages too early.
+        // Use the owner's time, not the sender's: a sender with a fast clock would expire messages too early.
         long now = Math.max(timeMillis, applyContext.timeMillis());
         now += now == ReplicationStep.TIME_OF_BATCH ? 1 : 0;
         ReplicationStep step = new ReplicationStep(
@@ -91,14 +97,15 @@ public final class Bucket {
         state.memoryAccount().drops().start();
         BatchResult result = mutate(batch, step);
         state.memoryAccount().drops().stop();
-        state.memoryAccount().watchBy(null); // a backup tells nothing
+        state.memoryAccount().watchBy(null); // only the owner reports trace events
         return new BatchOutcome.Applied(result, step);
     }
 
     /**
-     * Returns the limits under which the owner applies a batch. The ledger counts a large payload once for each message that has it, such as a retained message
-     * queued for many subscribers, although memory and snapshots hold it once. The limit grows by that difference. It travels in the {@link ReplicationStep}, so all
-     * replicas decide alike however they share their payloads.
+     * Returns the limits under which the owner applies a batch. The memory account counts a large payload once per
+     * message that references it, such as a retained message queued for many subscribers, although memory and snapshots
+     * hold it once. The limit is raised by that difference and replicated in the {@link ReplicationStep}, so all
+     * replicas make the same decision however they share payloads.
      */
     private BucketLimits limitsFor(Batch batch) {
         PayloadCounts held = state.memoryAccount().payloads();
@@ -115,8 +122,8 @@ public final class Bucket {
     }
 
     /**
-     * The answer to a repeated batch. The bucket does not remember answers to questions, so they are answered anew. If the sender had to ask in a new batch instead,
-     * backups that are behind would get one more step for each that they catch up.
+     * Returns the result of a retried batch. Query results are not cached, so queries run again. Making the sender use
+     * a new batch instead would add one replication step for each step that a lagging backup catches up.
      */
     private BatchResult repeated(Batch batch, BatchResult remembered) {
         List<Result> results = null;
@@ -135,25 +142,26 @@ public final class Bucket {
         if (!applyContext.isMember().test(sender)) {
             return BatchRejection.SENDER_NOT_MEMBER;
         }
-        if (!applyContext.leaseHeld()) { // [serves while it belongs]
+        if (!applyContext.leaseHeld()) { // [lease required to serve]
             return BatchRejection.LEASE_LOST;
         }
-        return applyContext.replicasPresent() ? null : BatchRejection.REPLICAS_MISSING; // [acknowledged means kept]
+        return applyContext.replicasPresent() ? null : BatchRejection.REPLICAS_MISSING; // [durable before ack]
     }
 
     /**
      * Applies a batch as a backup.
      *
-     * @return true when this replica has the batch, now or from an earlier call. False when this replica is not at {@code step.before()}, or got the
-     *     batch from another owner: it must not confirm the batch, and needs the owner's whole bucket ({@link #restore})
-     * @throws IllegalStateException when an earlier batch failed half-way: this replica is lost, and its node must halt
+     * @return true if this replica has applied the batch, now or earlier. False if it is not at {@code step.before()},
+     *     or got the batch from another owner: it must not confirm the batch, and needs a full snapshot from the owner
+     *     ({@link #restore})
+     * @throws IllegalStateException if an earlier batch failed midway: this replica is corrupt, and its node must halt
      */
     public boolean replicate(Batch batch, ReplicationStep step) {
         checkWhole();
         SenderTable.Last last = senders.last(batch.sender());
         if (last != null && last.sequence() >= batch.sequence()) {
-            // A sender begins a batch when the one before is confirmed, so all earlier ones were. Of the last one the
-            // step must be equal: otherwise two owners have applied it after different batches.
+            // A sender starts a batch only after the previous one is confirmed, so older batches are safe to confirm.
+            // For the latest batch the steps must match, or two owners applied it to diverged states.
             return last.sequence() > batch.sequence() || last.step().equals(step);
         }
         if (!version.equals(step.before())
@@ -164,8 +172,8 @@ public final class Bucket {
         }
         mutate(
                 batch.forLog(),
-                step); // nobody hears a backup's answers to questions, some of which look at all sessions
-        state.takeLosses(); // the owner has reported them
+                step); // skip queries: a backup's results are unused, and some queries scan all sessions
+        state.takeLosses(); // discard the counts: the owner reports them
         return true;
     }
 
@@ -199,9 +207,9 @@ public final class Bucket {
     }
 
     /**
-     * Writes the whole state, after the number of the form in which it is written.
+     * Writes a snapshot of the whole state, prefixed with its format version.
      *
-     * @throws IllegalStateException when an earlier batch failed half-way
+     * @throws IllegalStateException if an earlier batch failed midway
      */
     public void write(ByteWriter out) {
         checkWhole();
@@ -209,9 +217,10 @@ public final class Bucket {
     }
 
     /**
-     * Returns what {@link #write} writes. The buffer begins at about the right size, since growing would copy a large bucket several times.
+     * Returns a snapshot in a new buffer. The buffer is presized, because growing it would copy a large bucket several
+     * times.
      *
-     * @throws IllegalStateException when an earlier batch failed half-way
+     * @throws IllegalStateException if an earlier batch failed midway
      */
     public ByteWriter written() {
         long estimate = Math.min(figures().bytes(), Integer.MAX_VALUE / 2);
@@ -221,9 +230,9 @@ public final class Bucket {
     }
 
     /**
-     * Returns what {@link #write} writes, without copying large payloads. The result stays valid when the bucket changes.
+     * Returns a snapshot without copying large payloads. The result stays valid when the bucket changes.
      *
-     * @throws IllegalStateException when an earlier batch failed half-way
+     * @throws IllegalStateException if an earlier batch failed midway
      */
     public SplicedBytes snapshot() {
         return snapshot(new PayloadReferences(REPEATED_BYTES_MAX));
@@ -250,7 +259,9 @@ public final class Bucket {
         return largePayloadBytes() - state.memoryAccount().payloads().distinctBytes();
     }
 
-    /** Reports this bucket's large payloads to the account, now and whenever they change. Replaces an earlier account. */
+    /**
+     * Reports this bucket's large payloads to the account, now and whenever they change. Replaces an earlier account.
+     */
     public void accountTo(PayloadAccount account) {
         state.memoryAccount().accountTo(account);
     }
@@ -261,9 +272,9 @@ public final class Bucket {
     }
 
     /**
-     * Reads what {@link #write} wrote.
+     * Restores a bucket from a snapshot written by {@link #write}.
      *
-     * @throws UnknownFormatException when a later release wrote it in a form that this release does not know
+     * @throws UnknownFormatException if the snapshot's format is newer than this release supports
      */
     public static Bucket restore(ByteReader in, BucketLimits limits) {
         int format = in.u8();
@@ -278,48 +289,53 @@ public final class Bucket {
         return bucket;
     }
 
-    /** The time of the last batch; it never goes back. */
+    /** Returns the cluster time of the last batch, which never decreases. */
     public long timeMillis() {
         return timeMillis;
     }
 
     /**
-     * From when on a {@link Command.Tick} has something to do, by the bucket's time; 0 for at once, {@link io.covey.protocol.Message#NEVER} where no time is known.
-     * Batches can make it earlier.
+     * Returns the cluster time at which the next {@link Command.Tick} has work to do: 0 for immediately, or
+     * {@link io.covey.protocol.Message#NEVER} if nothing is scheduled. Later batches can move it earlier.
      */
     public long tickDueMillis() {
         return state.tickDueMillis();
     }
 
-    /** What this replica holds and has dropped, for metrics. The figures are kept up to date, so that reading them is cheap. */
+    /** Returns this replica's statistics for metrics. They are maintained incrementally, so the call is cheap. */
     public BucketStatistics figures() {
         return state.figures();
     }
 
-    /** When the oldest message in any session's queue was published, or -1 when all queues are empty. Looks at every session. */
+    /** Returns the publish time of the oldest queued message, or -1 if all queues are empty. Scans every session. */
     public long oldestQueuedAtMillis() {
         return state.oldestQueuedAtMillis();
     }
 
     /**
-     * Whether some session holds more than this node's limits allow, because an operator has lowered them. {@link MaintenanceCommand.KeepToLimits}
-     * drops the rest. Looks at every session.
+     * Returns whether any session exceeds this node's limits, which happens after an operator lowers them.
+     * {@link MaintenanceCommand.KeepToLimits} drops the excess. Scans every session.
      */
     public boolean isBeyondLimits(long expirySecondsMax) {
         return state.isBeyond(limits, expirySecondsMax);
     }
 
-    /** The messages that were dropped from queues of clients without a connection since the last call, for want of room or by lowered limits. */
+    /**
+     * Returns and resets the counts of messages evicted from offline sessions because of memory pressure or lowered
+     * limits.
+     */
     public OfflineDropCounts takeLosses() {
         return state.takeLosses();
     }
 
-    /** Returns what the last batch that this replica applied as the owner has dropped. A second call returns nothing. */
+    /**
+     * Returns what the last batch that this replica applied as the owner has dropped. A second call returns nothing.
+     */
     public List<Drop> takeDrops() {
         return state.memoryAccount().drops().take();
     }
 
-    /** A hash of the whole state, by which tests compare replicas. */
+    /** Returns a hash of the whole state, which tests use to compare replicas. */
     public long digest() {
         ByteWriter out = new ByteWriter(1 << 12);
         write(out);

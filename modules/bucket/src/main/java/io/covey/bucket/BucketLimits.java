@@ -4,19 +4,19 @@ import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 
 /**
- * Bounds of a bucket and of each session in it. The owner sends its own limits to the backups with each batch ({@link ReplicationStep}), so that all replicas
- * decide alike even if nodes are configured differently.
+ * The limits of a bucket and of each session in it. The owner replicates its limits with each batch
+ * ({@link ReplicationStep}), so all replicas make the same decisions even if nodes are configured differently.
  *
- * @param queueMessagesMax messages in one session's queue
- * @param queueBytesMax bytes in one session's queue
- * @param queueOverflow what happens to a message that a session's queue has no room for
- * @param bucketBytesMax estimated bytes of the whole bucket. Beyond them the bucket refuses messages, and beyond a quarter more also sessions and
- *     subscriptions
- * @param sessionsMax sessions in the bucket, transient ones included. Beyond them the bucket refuses new client ids
- * @param retainedMessagesMax retained messages in the bucket. Beyond them the bucket refuses messages for new topics
- * @param retainedBytesMax bytes of retained messages in the bucket. Beyond them the bucket refuses messages that need more bytes
- * @param handedAheadMin how many messages at least a connection gets in advance, beyond its Receive Maximum: so it can send the next message as
- *     soon as the client acknowledges one
+ * @param queueMessagesMax maximum messages in one session's queue
+ * @param queueBytesMax maximum bytes in one session's queue
+ * @param queueOverflow the policy for a message that does not fit into a session's queue
+ * @param bucketBytesMax maximum estimated size of the bucket. Above it, messages are rejected; 25 % above it, sessions
+ *     and subscriptions are rejected too
+ * @param sessionsMax maximum sessions in the bucket, including transient ones. New client ids are rejected at the limit
+ * @param retainedMessagesMax maximum retained messages in the bucket. New topics are rejected at the limit
+ * @param retainedBytesMax maximum bytes of retained messages in the bucket
+ * @param handedAheadMin the minimum number of messages that a connection prefetches beyond its Receive Maximum, so that
+ *     it can send the next message as soon as the client acknowledges one
  */
 public record BucketLimits(
         int queueMessagesMax,
@@ -27,13 +27,15 @@ public record BucketLimits(
         int retainedMessagesMax,
         long retainedBytesMax,
         int handedAheadMin) {
-    /** The defaults: 100,000 messages and 64 MiB per session, 64 MiB per bucket, 128 handed ahead. */
+    /** The defaults: 100,000 messages and 64 MiB per session, 64 MiB per bucket, and a prefetch of 128 messages. */
     public static final BucketLimits DEFAULT = new BucketLimits(100_000, 64L << 20, 64L << 20, 128);
 
-    /** One less than there are Packet Identifiers, so that one is free for the next message. */
+    /** One less than the number of Packet Identifiers, so that one is always free for the next message. */
     private static final int WINDOW_MAX = 65_534;
 
-    /** Limits that drop a message for which a queue has no room, and bound neither sessions nor retained messages. */
+    /**
+     * Creates limits that drop the newest message of a full queue, and allow unlimited sessions and retained messages.
+     */
     public BucketLimits(int queueMessagesMax, long queueBytesMax, long bucketBytesMax, int handedAheadMin) {
         this(
                 queueMessagesMax,
@@ -46,7 +48,7 @@ public record BucketLimits(
                 handedAheadMin);
     }
 
-    /** These limits with another rule for full queues. */
+    /** Returns a copy with the given overflow policy. */
     public BucketLimits withQueueOverflow(QueueOverflow overflow) {
         return new BucketLimits(
                 queueMessagesMax,
@@ -59,7 +61,7 @@ public record BucketLimits(
                 handedAheadMin);
     }
 
-    /** These limits with other bounds for sessions and retained messages. */
+    /** Returns a copy with the given limits for sessions and retained messages. */
     public BucketLimits withCounts(int sessions, int retainedMessages, long retainedBytes) {
         return new BucketLimits(
                 queueMessagesMax,
@@ -85,12 +87,15 @@ public record BucketLimits(
                 handedAheadMin);
     }
 
-    /** Whether a queue with this many messages and bytes has room for one more entry of {@code entryBytes}. */
+    /** Returns whether a queue of the given size can take one more entry of {@code entryBytes}. */
     boolean queueAdmits(int messages, long bytes, long entryBytes) {
         return messages < queueMessagesMax && bytes + entryBytes <= queueBytesMax;
     }
 
-    /** How many messages a connection with this Receive Maximum may hold: those in flight, and about as many in advance. */
+    /**
+     * Returns the delivery window of a connection with this Receive Maximum: the in-flight messages plus about as many
+     * prefetched ones.
+     */
     int window(int receiveMaximum) {
         return Math.min(WINDOW_MAX, receiveMaximum + Math.max(receiveMaximum, handedAheadMin));
     }

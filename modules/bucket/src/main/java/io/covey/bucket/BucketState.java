@@ -3,15 +3,15 @@ package io.covey.bucket;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/** All that commands change in a bucket. Passes each command to the class that answers it. */
+/** The mutable state of a bucket. Dispatches each command to the component that handles it. */
 final class BucketState {
-    /** How much one Tick does at most; the next Tick does the rest. */
+    /** The maximum work per Tick command; the next Tick continues with the rest. */
     private static final int TICK_SESSIONS_MAX = 1_000;
 
     private static final int TICK_ENTRIES_MAX = 100_000;
     private static final int TICK_RECORDS_MAX = 1_000;
 
-    /** Holds the place of ReadRoutes' answer until all commands of the batch are applied. */
+    /** Placeholder for the result of ReadRoutes, replaced once all commands of the batch are applied. */
     private static final Result ROUTES_PLACEHOLDER = new Result.Routes(0, List.of());
 
     private final MemoryAccount memoryAccount;
@@ -35,7 +35,8 @@ final class BucketState {
         this.senders = senders;
         memoryAccount = new MemoryAccount(limits);
         outbox = new Outbox(memoryAccount);
-        // A publish with RETAIN comes as a Retain and as an Append with the same origin, so each needs its own table.
+        // A retained publish arrives as a Retain and an Append with the same origin, so each needs its own
+        // deduplication table.
         appendOrigins = new OriginTable(memoryAccount);
         retainOrigins = new OriginTable(memoryAccount);
         sessions = new SessionTable(memoryAccount, index, outbox);
@@ -49,12 +50,12 @@ final class BucketState {
         upkeep = new SessionMaintenance(memoryAccount, sessions, absent, new ReceiverSearch(index, groups));
     }
 
-    /** Applies the next batch by these bounds of the owner, so that all replicas decide alike. */
+    /** Sets the owner's limits for the next batch, so that all replicas make the same decisions. */
     void boundBy(BucketLimits limits, NodeCapacity room) {
         memoryAccount.boundBy(limits, room);
     }
 
-    /** Applies one command. The most frequent commands are compared first. */
+    /** Applies one command and returns its result. */
     Result apply(Command command, long nowMillis) {
         if (command instanceof Command.Append append) {
             return queues.append(append, nowMillis);
@@ -149,7 +150,9 @@ final class BucketState {
         return connections.describe((Command.Describe) command);
     }
 
-    /** The node incarnations that hold connections here, or whose batches are remembered, ascending. */
+    /**
+     * Returns the node incarnations that have connections or cached batch results in this bucket, in ascending order.
+     */
     LongStream nodes() {
         return LongStream.concat(senders.nodes(), sessions.nodes()).sorted().distinct();
     }
@@ -163,7 +166,10 @@ final class BucketState {
         return new Result.Ticked(outbox.oldest());
     }
 
-    /** Groups of Shared Subscriptions retry what a member had no room for, and entries of the outbox are listed, until there are none. */
+    /**
+     * Returns the time at which the next Tick has work. A Tick is always due while there are outbox entries to list, or
+     * Shared Subscription groups, which retry stalled members.
+     */
     long tickDueMillis() {
         if (!outbox.entries().isEmpty() || !groups.groups().isEmpty()) {
             return 0;
@@ -172,7 +178,7 @@ final class BucketState {
         return Math.min(origins, Math.min(sessions.finishDueMillis(), retained.expiryDueMillis()));
     }
 
-    /** Adds to the commands' results how the batch changed the routes, and what it put into the outbox. */
+    /** Builds the batch's result from the command results, the route changes and the new outbox entries. */
     BatchResult finishBatch(List<Result> results) {
         RouteDelta delta = index.routes().takeDelta();
         if (routesRequested) {
@@ -214,7 +220,10 @@ final class BucketState {
                 memoryAccount.bytes());
     }
 
-    /** Numbers the next snapshot, so that a {@link HeldMessage} knows whether that snapshot contains it. Not part of the state. */
+    /**
+     * Returns a new snapshot number, by which a {@link HeldMessage} detects that the snapshot already contains it. Not
+     * part of the replicated state.
+     */
     long nextSnapshotPass() {
         return ++snapshotPasses;
     }

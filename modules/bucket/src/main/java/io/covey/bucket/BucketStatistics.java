@@ -1,10 +1,10 @@
 package io.covey.bucket;
 
 /**
- * What a replica of a bucket holds and has lost, for metrics.
+ * The contents and drop counters of one bucket replica, for metrics.
  *
- * @param outbox entries of the outbox
- * @param bytes an estimate of the bytes that the whole bucket takes
+ * @param outbox the number of outbox entries
+ * @param bytes the estimated size of the whole bucket
  */
 public record BucketStatistics(
         Sessions sessions,
@@ -14,7 +14,7 @@ public record BucketStatistics(
         Losses losses,
         int outbox,
         long bytes) {
-    /** The figures of an empty bucket. */
+    /** The statistics of an empty bucket. */
     public static final BucketStatistics NONE = new BucketStatistics(
             new Sessions(0, 0, 0),
             new Subscriptions(0, 0),
@@ -25,10 +25,10 @@ public record BucketStatistics(
             0);
 
     /**
-     * Sessions, persistent and transient ones.
+     * Counts of sessions, both persistent and transient.
      *
-     * @param connected how many of them have a connection
-     * @param expired how many have expired since this replica was created
+     * @param connected sessions with a connection
+     * @param expired sessions that have expired since this replica was created
      */
     public record Sessions(int all, int connected, long expired) {
         Sessions plus(Sessions other) {
@@ -36,7 +36,7 @@ public record BucketStatistics(
         }
     }
 
-    /** Subscriptions of persistent sessions. Shared Subscriptions count only as such. */
+    /** Subscription counts of persistent sessions. Shared Subscriptions are counted only in {@code shared}. */
     public record Subscriptions(int plain, int shared) {
         Subscriptions plus(Subscriptions other) {
             return new Subscriptions(plain + other.plain, shared + other.shared);
@@ -57,13 +57,14 @@ public record BucketStatistics(
     }
 
     /**
-     * What was dropped or refused since the bucket began.
+     * Counts of drops and rejections since the bucket was created.
      *
      * @param byQueueLimit messages dropped because a queue was full
      * @param byExpiry messages that expired in a queue
-     * @param wills wills and other effects dropped because the outbox was full
-     * @param refusals publishes, retained messages, sessions and subscriptions refused for want of room
-     * @param forgottenOrigins publishers of unfinished QoS 2 messages whose numbers were forgotten for want of room
+     * @param wills wills and other outbox effects dropped because the outbox was full
+     * @param refusals publishes, retained messages, sessions and subscriptions rejected by a quota
+     * @param forgottenOrigins publishers of unfinished QoS 2 messages whose deduplication records were evicted to free
+     *     memory
      */
     public record Losses(long byQueueLimit, long byExpiry, long wills, long refusals, long forgottenOrigins) {
         Losses plus(Losses other) {
@@ -76,7 +77,7 @@ public record BucketStatistics(
         }
     }
 
-    /** The sum of these figures and others. */
+    /** Returns the sum of these statistics and {@code other}. */
     public BucketStatistics plus(BucketStatistics other) {
         return new BucketStatistics(
                 sessions.plus(other.sessions),

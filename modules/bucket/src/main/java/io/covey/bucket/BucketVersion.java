@@ -4,29 +4,32 @@ import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 
 /**
- * Tells which of two replicas of a bucket is newer. The number grows by one with each batch. The generation grows with each new owner, and with each
- * new term of an owner. Where replicas differ, after a split or on several disks, the cluster keeps the one with the highest version, whole.
+ * Orders the replicas of a bucket. The number increases with each batch. The generation increases with each new owner
+ * and each new term of an owner. If replicas diverge, after a network partition or across disks, the cluster keeps the
+ * one with the highest version and discards the others.
  *
- * <p>The generation contains the term because a count of owners is not enough. Suppose an owner is cut off, and a backup takes over: both would count
- * one owner more, and the one with more batches would win, even if no backup confirmed them. But a new owner's term is higher than any term of
- * the node that is gone. So its first batch is newer than all batches of that node.
+ * <p>Counting owners is not enough, so the generation includes the term. Suppose an owner is isolated and a backup
+ * takes over: both could reach the same owner count, and the replica with more batches would win even if no backup
+ * confirmed them. A new owner's term is higher than any term of the removed node, so its first batch is newer than all
+ * of that node's batches.
  *
- * @param generation the owner's term in the upper bits; in the lower {@value #TERM_SHIFT} bits a count of owners in that term
- * @param number the number of batches
+ * @param generation the owner's term in the upper bits, and the count of owners within that term in the lower
+ *     {@value #TERM_SHIFT} bits
+ * @param number the number of batches applied
  */
 public record BucketVersion(long generation, long number) implements Comparable<BucketVersion> {
-    /** Before the first batch. */
+    /** The version of a bucket before its first batch. */
     public static final BucketVersion ZERO = new BucketVersion(0, 0);
 
-    /** Bits for the count of owners: 65,535 may follow each other within one term. */
+    /** The width of the owner count in bits, which allows 65,535 ownership changes within one term. */
     private static final int TERM_SHIFT = 16;
 
-    /** The version after one more batch, by an owner with this term. */
+    /** Returns the version after an owner with the given term has applied one more batch. */
     BucketVersion next(boolean sameOwner, long term) {
         return new BucketVersion(Math.max(lowestGeneration(sameOwner), term << TERM_SHIFT), number + 1);
     }
 
-    /** Whether {@code next} can be the version after one more batch. */
+    /** Returns whether {@code next} can be the version after one more batch. */
     boolean mayBeFollowedBy(BucketVersion next, boolean sameOwner) {
         return next.number == number + 1 && next.generation >= lowestGeneration(sameOwner);
     }

@@ -9,16 +9,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of a bucket, or a question to it. The bucket answers each command with one {@link Result}. A command with an old epoch changes nothing, and
- * is answered with {@link Result.Fenced} [one owner].
+ * A mutation or query of a bucket. Each command produces one {@link Result}. A command with a stale epoch changes
+ * nothing and returns {@link Result.Fenced} [single session owner].
  *
- * <p>Questions also travel in batches. Their answers depend on earlier batches, and only a confirmed batch proves that the backups have those.
+ * <p>Queries are also sent in batches: their results depend on earlier batches, and only a confirmed batch proves that
+ * those are replicated.
  */
 public sealed interface Command {
-    /** An estimate of the bytes that a command takes without messages and filters. */
+    /** The estimated size of a command in bytes, excluding messages and filters. */
     long BYTES = 128;
 
-    /** An estimate of this command's bytes in memory, by which shards bound their queues and batches. */
+    /** Returns the estimated heap size of this command, which shards use to bound their queues and batches. */
     default long sizeBytes() {
         return BYTES;
     }
@@ -26,22 +27,25 @@ public sealed interface Command {
     /**
      * Opens a session for a connection that has sent CONNECT.
      *
-     * <p>Another shard may still have a connection of the client id. Then the first attempt is answered with {@link Result.Occupied}, which names that
-     * shard and gives a ticket. The sender asks the shard to close its connection, waits until the connection has reported its last acknowledgements and
-     * how it ended, and tries again with the ticket. Of several connections that wait, the one with the highest ticket gets the session. Those with lower
-     * tickets are answered with {@link Result.Fenced}. Where the old connection is at the sender's own shard, the first attempt takes the session at
-     * once, because commands of one shard come in order.
+     * <p>If the client id is still connected on another shard, the first attempt returns {@link Result.Occupied} with
+     * that shard and a ticket. The sender asks the shard to close the old connection, waits until it has reported its
+     * final acknowledgements and its disconnect, and retries with the ticket. Among competing connections the highest
+     * ticket wins, and the others get {@link Result.Fenced}. If the old connection is on the sender's own shard, the
+     * first attempt takes over immediately, because commands from one shard arrive in order.
      *
-     * <p>A session that begins with an expiry of 0 is transient: the bucket keeps its epoch, owner and will, but no subscriptions and no queue. A
-     * session that begins with a longer expiry is durable. It stays durable when a later connection sets the expiry to 0, and ends with that connection.
+     * <p>A session created with an expiry of 0 is transient: the bucket stores its epoch, owner and will, but no
+     * subscriptions or queue. A session created with a longer expiry is durable. It stays durable if a later connection
+     * sets the expiry to 0, and is deleted when that connection closes.
      *
-     * @param cleanStart whether an earlier session of the client id ends first
-     * @param expirySeconds Session Expiry Interval. With 0 the session ends with its connection, with 0xFFFFFFFF it never expires
-     * @param receiveMaximum how many QoS 1 and 2 messages the client accepts before it acknowledges one, 1 to 65535
-     * @param ticket {@link #NO_TICKET} at the first attempt, {@link Result.Occupied#ticket} at the next, or {@link #AT_ONCE}
-     * @param queue limits of the session's queue
-     * @param user the authenticated user to whom the session is bound, or {@link #ANONYMOUS}. Null turns binding off: the
-     *     session opens for any client and loses its binding
+     * @param cleanStart whether an existing session of the client id is discarded first
+     * @param expirySeconds the Session Expiry Interval: 0 deletes the session on disconnect, 0xFFFFFFFF never expires
+     *     it
+     * @param receiveMaximum how many unacknowledged QoS 1 and 2 messages the client accepts, 1 to 65535
+     * @param ticket {@link #NO_TICKET} on the first attempt, {@link Result.Occupied#ticket} on the retry, or
+     *     {@link #AT_ONCE}
+     * @param queue the limits of the session's queue
+     * @param user the authenticated user to bind the session to, or {@link #ANONYMOUS}. Null disables binding: any
+     *     client may open the session, and an existing binding is removed
      */
     record OpenSession(
             String clientId,
@@ -54,12 +58,17 @@ public sealed interface Command {
             QueueLimits queue,
             @Nullable String user)
             implements Command {
-        /** The {@code user} of a client without an authenticated user. It cannot open a bound session and binds none. */
+        /**
+         * The {@code user} of a client without an authenticated user. It cannot open a bound session and binds none.
+         */
         public static final String ANONYMOUS = "";
 
-        /** Stands in the first attempt. */
+        /** The ticket value of the first attempt. */
         public static final long NO_TICKET = 0;
-        /** Takes the session without asking the connection that has it. The first release did so always. */
+        /**
+         * The ticket value that takes over the session without waiting for the old connection to close. Commands in
+         * formats 1 and 2 are read with this value.
+         */
         public static final long AT_ONCE = -1;
 
         /** Creates a command that does not bind the session to a user. */
@@ -75,7 +84,7 @@ public sealed interface Command {
             this(clientId, owner, cleanStart, expirySeconds, receiveMaximum, will, ticket, queue, null);
         }
 
-        /** With the bucket's limits for the queue. */
+        /** Creates a command that uses the bucket's default queue limits. */
         public OpenSession(
                 String clientId,
                 ShardAddress owner,
@@ -98,7 +107,7 @@ public sealed interface Command {
             return BYTES + (will == null ? 0 : will.message().sizeBytes()) + (user == null ? 0 : 2L * user.length());
         }
 
-        /** The next attempt for the same CONNECT. */
+        /** Returns a copy of this command with the given ticket, for the retry of the same CONNECT. */
         public OpenSession withTicket(long ticket) {
             return new OpenSession(
                     clientId, owner, cleanStart, expirySeconds, receiveMaximum, will, ticket, queue, user);
@@ -106,12 +115,13 @@ public sealed interface Command {
     }
 
     /**
-     * Ends a connection. Messages that the connection was given but never sent go back to the front of the session's queue.
+     * Records that a connection has closed. Messages that were dispatched to it but never sent return to the front of
+     * the session's queue.
      *
-     * @param expirySeconds the new Session Expiry Interval, or -1 to keep the present one
-     * @param publishWill true publishes the will after its delay, false discards it
-     * @param lastSentSequence the highest sequence that the connection has sent to the client; -1 where the sender does not know it, and all messages
-     *     that the connection was given count as sent
+     * @param expirySeconds the new Session Expiry Interval, or -1 to keep the current one
+     * @param publishWill true to publish the will after its delay, false to discard it
+     * @param lastSentSequence the highest sequence sent to the client, or -1 if unknown, in which case all dispatched
+     *     messages count as sent
      */
     record CloseSession(String clientId, long epoch, long expirySeconds, boolean publishWill, long lastSentSequence)
             implements Command {
@@ -121,21 +131,26 @@ public sealed interface Command {
         }
     }
 
-    /** Tells that all {@link Result.Opened#predecessors} of this connection are closed, so that it is the only one of its client id. */
+    /**
+     * Confirms that all {@link Result.Opened#predecessors} of this connection are closed, which completes the takeover.
+     */
     record Settle(String clientId, long epoch) implements Command {}
 
-    /** The parent of {@link SharedCommand}, which is in a file of its own. */
+    /** The extension point for {@link SharedCommand}, which is declared in its own file. */
     non-sealed interface OfShared extends Command {}
 
-    /** The parent of {@link MaintenanceCommand}. */
+    /** The extension point for {@link MaintenanceCommand}, which is declared in its own file. */
     non-sealed interface OfUpkeep extends Command {}
 
-    /** Adds or replaces subscriptions of a persistent session, also Shared Subscriptions. */
+    /** Adds or replaces subscriptions of a persistent session, including Shared Subscriptions. */
     record Subscribe(String clientId, long epoch, List<Subscription> subscriptions) implements Command {
-        /** Levels that a Topic Filter may have. The trie of subscriptions recurses once per level, so more could overflow the stack. */
+        /**
+         * The maximum number of levels in a Topic Filter. The subscription trie recurses once per level, so more could
+         * overflow the stack.
+         */
         public static final int LEVELS_MAX = 1024;
 
-        /** Checks the filters here, because a bucket must not throw half-way through a batch. */
+        /** Validates the filters up front, because a bucket must not throw in the middle of a batch. */
         public Subscribe {
             subscriptions = List.copyOf(subscriptions);
             for (Subscription subscription : subscriptions) {
@@ -168,20 +183,23 @@ public sealed interface Command {
     }
 
     /**
-     * Queues a message for every persistent session of this bucket with a matching subscription of QoS 1 or 2. A session with several matching
-     * subscriptions gets the message once, at the highest QoS and with all Subscription Identifiers [MQTT-3.3.4-2..3].
+     * Queues a message for every persistent session in this bucket with a matching QoS 1 or 2 subscription. A session
+     * with several matching subscriptions gets the message once, at the highest QoS and with all Subscription
+     * Identifiers [MQTT-3.3.4-2..3].
      *
-     * @param message of QoS 1 or 2. Subscriptions with Retain As Published get its RETAIN flag, others get the flag cleared
+     * @param message a QoS 1 or 2 message. Its RETAIN flag is kept only for subscriptions with Retain As Published
      * @param publisher the publisher's client id, for No Local
-     * @param origin the number by which the bucket recognises the publish in another batch, or null where only this batch can repeat it
-     * @param shared the matching Shared Subscriptions whose groups are in this bucket; one member of each gets the message [MQTT 5.0, 4.8.2]
+     * @param origin the id that deduplicates the publish across batches, or null if only a retry of this batch can
+     *     duplicate it
+     * @param shared the matching Shared Subscriptions whose groups are in this bucket; one member of each gets the
+     *     message [MQTT 5.0, 4.8.2]
      */
     record Append(Message message, String publisher, @Nullable Origin origin, List<String> shared) implements Command {
         public Append {
             check(message.qos() != QoS.AT_MOST_ONCE, "qos");
         }
 
-        /** Without Shared Subscriptions. */
+        /** Creates a command for a message that matches no Shared Subscription. */
         public Append(Message message, String publisher, @Nullable Origin origin) {
             this(message, publisher, origin, List.of());
         }
@@ -193,20 +211,22 @@ public sealed interface Command {
     }
 
     /**
-     * Queues the retained messages that a session gets after its SUBSCRIBE. Those for which queue or bucket have no room are dropped and counted.
+     * Queues the retained messages for a session's new subscription. Messages that exceed the queue or bucket limit are
+     * dropped and counted.
      */
     record Enqueue(String clientId, long epoch, List<Item> items) implements Command {
         /**
-         * A message as this session is to get it.
+         * A message with the delivery options for this session.
          *
-         * @param unlessOutdated whether the bucket skips this message when the queue already has a newer retained message of the topic
+         * @param unlessOutdated whether to skip the message if the queue already has a newer retained message for the
+         *     topic
          */
         public record Item(Message message, QoS qos, boolean retain, int[] subscriptionIds, boolean unlessOutdated) {
             public Item {
                 check(qos != QoS.AT_MOST_ONCE, "qos");
             }
 
-            /** A message that is queued even if the queue has a newer one. */
+            /** Creates an item that is queued even if the queue has a newer message for the topic. */
             public Item(Message message, QoS qos, boolean retain, int[] subscriptionIds) {
                 this(message, qos, retain, subscriptionIds, false);
             }
@@ -223,30 +243,40 @@ public sealed interface Command {
     }
 
     /**
-     * Tells what the client has acknowledged since the last such command. Repeated and unknown sequences change nothing.
+     * Records the client's acknowledgements since the previous such command. Duplicate and unknown sequences are
+     * ignored.
      *
-     * @param released sequences of finished messages, after PUBACK, PUBCOMP or a PUBREC with an error; in any order
-     * @param received sequences for which PUBREC came. The connection sends PUBREL once this batch is confirmed
+     * @param released sequences completed by PUBACK, PUBCOMP or a PUBREC with an error, in any order
+     * @param received sequences for which PUBREC arrived. The connection sends PUBREL once this batch is confirmed
      */
     record Acknowledge(String clientId, long epoch, long[] released, long[] received) implements Command {}
 
-    /** Asks for the connection's messages from this sequence on, because hints were lost. Also hands out waiting messages for which there is room. */
+    /**
+     * Fetches the connection's messages from the given sequence onward, after hints were lost. Also dispatches waiting
+     * messages that fit into the window.
+     */
     record Fetch(String clientId, long epoch, long fromSequence) implements Command {}
 
-    /** Records the Packet Identifier of an incoming QoS 2 PUBLISH and gives it a number. A repeated PUBLISH gets the same number. */
+    /**
+     * Records the Packet Identifier of an incoming QoS 2 PUBLISH and assigns it a deduplication number. A resent
+     * PUBLISH gets the same number.
+     */
     record Receive(String clientId, long epoch, int packetId) implements Command {
         public Receive {
             check(packetId >= 1 && packetId <= 65_535, "packetId");
         }
     }
 
-    /** Forgets the Packet Identifier of an incoming QoS 2 PUBLISH, because PUBREL came. */
+    /** Releases the Packet Identifier of an incoming QoS 2 PUBLISH after its PUBREL. */
     record Release(String clientId, long epoch, int packetId) implements Command {}
 
-    /** Tells that a publisher has finished all its publishes with numbers below the floor, so that the bucket may forget these numbers. */
+    /**
+     * Advances a publisher's low watermark. All its publishes numbered below {@code floor} are complete, so the bucket
+     * can discard their deduplication records.
+     */
     record RaiseFloor(String source, long incarnation, long floor) implements Command {}
 
-    /** Stores a retained message, or deletes it where the payload is empty [MQTT-3.3.1-6]. */
+    /** Stores a retained message, or deletes it if the payload is empty [MQTT-3.3.1-6]. */
     record Retain(Message message, @Nullable Origin origin) implements Command {
         @Override
         public long sizeBytes() {
@@ -255,37 +285,43 @@ public sealed interface Command {
     }
 
     /**
-     * Asks for the retained messages that match a filter.
+     * Reads one page of the retained messages that match a filter.
      *
-     * @param after {@link Result.RetainedPage#after} of the page before, or the empty string for the first page
+     * @param after {@link Result.RetainedPage#after} of the previous page, or the empty string for the first page
      */
     record ReadRetained(String filter, String after) implements Command {}
 
-    /** Asks for all Topic Filters that {@link RouteDelta} tells about: those with subscriptions of persistent sessions at QoS 1 or 2. */
+    /**
+     * Reads the bucket's routes: all Topic Filters that persistent sessions subscribe to at QoS 1 or 2 (see
+     * {@link RouteDelta}).
+     */
     record ReadRoutes() implements Command {}
 
-    /** Asks which connections of the sender miss messages that the bucket has given them. */
+    /** Checks which of the sender's connections are missing messages that the bucket has dispatched to them. */
     record Reconcile(List<Progress> sessions) implements Command {
         /** The next sequence that this connection expects. */
         public record Progress(String clientId, long epoch, long nextSequence) {}
     }
 
     /**
-     * Tells the bucket the time. The bucket then ends expired sessions, drops expired messages and publishes wills that are due. It does a bounded part
-     * of that; the next Tick does the rest.
+     * Runs the bucket's timers: deletes expired sessions, drops expired messages and publishes due wills. The work per
+     * Tick is bounded; the next Tick continues with the rest.
      */
     record Tick() implements Command {}
 
-    /** Tells that a node is no longer a member. The bucket ends its connections as if they had broken off without DISCONNECT. */
+    /** Reports that a node has left the cluster. The bucket treats its connections as closed without DISCONNECT. */
     record NodeGone(long node) implements Command {}
 
-    /** Asks for the nodes whose connections or batches the bucket knows, so that its owner can send {@link NodeGone} for those that left. */
+    /**
+     * Lists the nodes that have connections or cached batch results in the bucket, so that the owner can send
+     * {@link NodeGone} for those that have left.
+     */
     record ReadNodes() implements Command {}
 
-    /** Tells that all targets have confirmed these outbox entries. */
+    /** Removes outbox entries that all their targets have confirmed. */
     record FinishOutbox(long[] numbers) implements Command {}
 
-    /** Asks for the details of one session, for the operator. */
+    /** Reads the details of one session for the management API. */
     record Describe(String clientId) implements Command {}
 
     private static void check(boolean valid, String field) {

@@ -8,7 +8,7 @@ import io.covey.protocol.QoS;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.Subscription;
 
-/** The binary form of commands: a tag, then the fields in order. Tags are never reused for another command. */
+/** Serializes commands as a tag followed by the fields in order. A tag is never reused for another command. */
 final class CommandCodec {
     private static final int APPEND = 1;
     private static final int ACKNOWLEDGE = 2;
@@ -135,7 +135,7 @@ final class CommandCodec {
         }
     }
 
-    /** Reads a command from a batch in this version of {@link BatchCodec}'s form. */
+    /** Reads one command of a batch that has the given {@link BatchCodec} format version. */
     static Command read(ByteReader in, int format) {
         int tag = in.u8();
         return switch (tag) {

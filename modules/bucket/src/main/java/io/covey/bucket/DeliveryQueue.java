@@ -10,29 +10,35 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The message queue of a persistent session. It has two parts: entries that were handed to the connection, and entries that wait for room there.
+ * The message queue of a persistent session. It has two parts: entries dispatched to the connection, and entries
+ * waiting for space in the connection's window.
  *
- * <p>An entry gets its sequence when the queue hands it out. Sequences have no gaps, so a connection notices when it has missed a message. An entry is
- * released, that is removed, when the client has completed the message [the window lives in the bucket].
+ * <p>An entry gets its sequence number when it is dispatched. Sequences have no gaps, so a connection can detect a
+ * missed message. An entry is released (removed) when the client has fully acknowledged it
+ * [replicated in-flight window].
  *
- * <p>Bounds: {@link BucketLimits#queueMessagesMax} and {@link BucketLimits#queueBytesMax}, or the session's own {@link QueueLimits}, for both parts
- * together. For handed entries also the session's window, {@link #HANDED_BYTES_MAX} and the number of Packet Identifiers.
+ * <p>Both parts together are bounded by {@link BucketLimits#queueMessagesMax} and {@link BucketLimits#queueBytesMax},
+ * or by the session's own {@link QueueLimits}. Dispatched entries are also bounded by the session's window,
+ * {@link #HANDED_BYTES_MAX} and the number of Packet Identifiers.
  */
 final class DeliveryQueue {
-    /** Bytes of handed entries. A larger message is handed out when there is no other. */
+    /** The maximum total size of dispatched entries. A larger message is dispatched only when no other is in flight. */
     static final long HANDED_BYTES_MAX = 4L << 20;
 
-    /** The number of Packet Identifiers. So many sequences in a row have different ones. */
+    /** The number of Packet Identifiers: this many consecutive sequences map to distinct identifiers. */
     static final int PACKET_IDS = 65_535;
 
     private final MemoryAccount memoryAccount;
     private final String clientId;
-    /** Handed entries by sequence, from {@link #lowestSequence} on; null where an entry was released before an earlier one. */
+    /**
+     * Dispatched entries, indexed by sequence from {@link #lowestSequence}. A slot is null if its entry was released
+     * out of order.
+     */
     private final EntryRing handed = new EntryRing();
 
     private final EntryRing waiting = new EntryRing();
 
-    /** The session's own limits; those of the bucket that it does not replace hold, too. */
+    /** Per-session overrides of the bucket's queue limits. */
     private QueueLimits own = QueueLimits.OF_BUCKET;
 
     private long lowestSequence = 1;
@@ -40,16 +46,19 @@ final class DeliveryQueue {
     private long inFlightBytes;
     private long bytes;
 
-    /** An earlier connection may have sent the entries with lower sequences, so they are sent again with DUP. */
+    /** Entries below this sequence may have been sent by an earlier connection, so they are resent with DUP. */
     private long dupBelow = 1;
 
-    /** No waiting entry expires before this time. May be too early after entries have left; {@link #expire} corrects it. */
+    /**
+     * A lower bound on the expiry time of the waiting entries. It can be stale after removals; {@link #expire}
+     * recomputes it.
+     */
     private long earliestExpiryMillis = Message.NEVER;
 
     private long droppedByLimit;
     private long droppedByExpiry;
 
-    /** @param clientId whose queue it is */
+    /** Creates an empty queue for the session with the given client id. */
     DeliveryQueue(MemoryAccount memoryAccount, String clientId) {
         this.memoryAccount = memoryAccount;
         this.clientId = clientId;
@@ -59,7 +68,10 @@ final class DeliveryQueue {
         return own;
     }
 
-    /** Sets the session's own limits. Waiting entries that are beyond them go with the next {@link #expire} or {@link #keepTo}. */
+    /**
+     * Sets the session's own limits. Waiting entries that exceed them are dropped by the next {@link #expire} or
+     * {@link #keepTo}.
+     */
     void limitTo(QueueLimits limits) {
         if (!own.equals(limits)) {
             own = limits;
@@ -67,12 +79,12 @@ final class DeliveryQueue {
         }
     }
 
-    /** The sequence of the next entry that will be handed out. */
+    /** Returns the sequence that the next dispatched entry will get. */
     long nextSequence() {
         return lowestSequence + handed.size();
     }
 
-    /** How many entries are handed out and not released. */
+    /** Returns the number of entries that are dispatched but not yet released. */
     int inFlight() {
         return inFlight;
     }
@@ -141,13 +153,13 @@ final class DeliveryQueue {
                 : Drop.of(clientId, Drop.Cause.QUEUE_BYTES, own.bytesMax(limits), message);
     }
 
-    /** When the oldest message was published, or -1 when the queue is empty. */
+    /** Returns the publish time of the oldest message, or -1 if the queue is empty. */
     long oldestPublishedAtMillis() {
         QueuedMessage oldest = !handed.isEmpty() ? handed.at(0) : !waiting.isEmpty() ? waiting.at(0) : null;
         return oldest == null ? -1 : oldest.held().message().publishedAtMillis();
     }
 
-    /** Whether the limits allow one more entry of this size. */
+    /** Returns whether the limits allow one more entry of this size. */
     boolean admits(long entryBytes, BucketLimits limits) {
         return admits(messages(), bytes, entryBytes, limits);
     }
@@ -157,9 +169,10 @@ final class DeliveryQueue {
     }
 
     /**
-     * Drops and counts the longest waiting entries until there is room for one more of this size, if {@link QueueOverflow#DROP_OLDEST} is the rule.
+     * Drops the oldest waiting entries until one more entry of this size fits, if the policy is
+     * {@link QueueOverflow#DROP_OLDEST}.
      *
-     * @return whether there is room now
+     * @return whether the entry now fits
      */
     boolean makeRoom(long entryBytes, BucketLimits limits) {
         if (admits(entryBytes, limits)) {
@@ -167,11 +180,11 @@ final class DeliveryQueue {
         }
         if (limits.queueOverflow() != QueueOverflow.DROP_OLDEST
                 || !admits(inFlight, inFlightBytes, entryBytes, limits)) {
-            return false; // the client may have received the handed entries, so they must stay
+            return false; // dispatched entries must stay: the client may have received them
         }
         while (!admits(entryBytes, limits)) {
             if (waiting.isEmpty() || Objects.requireNonNull(waiting.at(0)).share() != null) {
-                return false; // a message of a Shared Subscription must stay, since another member could get it
+                return false; // a Shared Subscription message must stay: another member could receive it
             }
             reportFull(Objects.requireNonNull(waiting.at(0)).held().message(), limits);
             drop(Objects.requireNonNull(waiting.removeFirst()));
@@ -180,7 +193,8 @@ final class DeliveryQueue {
     }
 
     /**
-     * Drops and counts the entry that has waited longest, except if it belongs to a Shared Subscription: another member could get it.
+     * Drops and counts the oldest waiting entry, unless it belongs to a Shared Subscription, where another member could
+     * receive it.
      *
      * @return whether an entry was dropped
      */
@@ -196,7 +210,7 @@ final class DeliveryQueue {
         return true;
     }
 
-    /** Whether the queue is beyond these limits and has a waiting entry that may be dropped. */
+    /** Returns whether the queue exceeds the limits and has a waiting entry that can be dropped. */
     boolean isBeyond(BucketLimits limits) {
         return !waiting.isEmpty()
                 && (messages() > own.messagesMax(limits) || bytes > own.bytesMax(limits))
@@ -208,10 +222,11 @@ final class DeliveryQueue {
     }
 
     /**
-     * Drops waiting entries until the queue is within these limits. Their overflow rule decides whether the oldest or the newest go.
+     * Drops waiting entries until the queue is within the limits. The overflow policy selects the oldest or the newest
+     * entries.
      *
-     * @param max how many entries to drop at most
-     * @return how many entries were dropped
+     * @param max the maximum number of entries to drop
+     * @return the number of entries dropped
      */
     int keepTo(BucketLimits limits, int max) {
         int dropped = 0;
@@ -229,10 +244,10 @@ final class DeliveryQueue {
     }
 
     /**
-     * Adds an entry, and hands it out at once if no other entry waits and the window has room.
+     * Adds an entry, and dispatches it immediately if no other entry is waiting and the window has space.
      *
-     * @param window how many entries the connection may have; 0 without a connection
-     * @return the entry's sequence, or 0 when it waits
+     * @param window the connection's window size, or 0 if the session is offline
+     * @return the entry's sequence, or 0 if it has to wait
      */
     long add(QueuedMessage entry, int window) {
         charge(entry);
@@ -244,12 +259,12 @@ final class DeliveryQueue {
         return 0;
     }
 
-    /** Whether an entry waits although the window has room for it. */
+    /** Returns whether a waiting entry could be dispatched now. */
     boolean canHandOut(int window) {
         return !waiting.isEmpty() && windowAdmits(Objects.requireNonNull(waiting.at(0)), window);
     }
 
-    /** Hands out waiting entries while the window has room, and drops those that have expired. */
+    /** Dispatches waiting entries until the window is full, dropping expired ones. */
     void handOut(int window, long nowMillis, List<QueueEntry> out) {
         while (window > 0 && !waiting.isEmpty()) {
             QueuedMessage next = Objects.requireNonNull(waiting.at(0));
@@ -266,7 +281,7 @@ final class DeliveryQueue {
         }
     }
 
-    /** Lists the handed entries from this sequence on. */
+    /** Appends the dispatched entries from the given sequence onward to {@code out}. */
     void listHanded(long fromSequence, List<QueueEntry> out) {
         long from = Math.max(fromSequence, lowestSequence);
         for (long sequence = from; sequence < nextSequence(); sequence++) {
@@ -277,7 +292,10 @@ final class DeliveryQueue {
         }
     }
 
-    /** Lists the first entries, those that wait with the sequences that they would get next. Ends when {@code bytesMax} is passed. */
+    /**
+     * Lists entries from the head of the queue, up to {@code max} entries or about {@code bytesMax} bytes. Waiting
+     * entries are listed with the sequences that they would get next.
+     */
     void list(boolean onlyWaiting, int max, long bytesMax, List<QueueEntry> out) {
         long bytesLeft = bytesMax;
         long sequence = onlyWaiting ? nextSequence() : lowestSequence;
@@ -293,7 +311,10 @@ final class DeliveryQueue {
         }
     }
 
-    /** Removes waiting entries, but those of Shared Subscriptions. Returns how many. */
+    /**
+     * Removes the waiting entries that match the predicate, except Shared Subscription messages, and returns their
+     * count.
+     */
     int removeWaiting(Predicate<Message> unwanted) {
         int removed = 0;
         for (int i = 0; i < waiting.size(); i++) {
@@ -310,7 +331,9 @@ final class DeliveryQueue {
         return removed;
     }
 
-    /** Removes a handed entry, because the client has completed it. Unknown sequences and repeats change nothing. */
+    /**
+     * Removes a dispatched entry that the client has fully acknowledged. Unknown and duplicate sequences are ignored.
+     */
     void release(long sequence) {
         QueuedMessage entry = handedAt(sequence);
         if (entry == null) {
@@ -326,7 +349,7 @@ final class DeliveryQueue {
         }
     }
 
-    /** Notes that PUBREC came for a handed entry. Unknown sequences, repeats and entries of QoS 1 change nothing. */
+    /** Records the PUBREC for a dispatched entry. Unknown sequences, duplicates and QoS 1 entries are ignored. */
     void markReceived(long sequence) {
         QueuedMessage entry = handedAt(sequence);
         if (entry != null) {
@@ -334,16 +357,16 @@ final class DeliveryQueue {
         }
     }
 
-    /** Prepares the queue for a new connection: earlier ones may have sent all handed entries. */
+    /** Prepares the queue for a new connection by marking all dispatched entries as possible duplicates. */
     void reopen() {
         dupBelow = nextSequence();
     }
 
     /**
-     * Lets handed entries that were never sent wait again. An entry that any connection may have sent keeps its sequence, and so its Packet
-     * Identifier, until it is released.
+     * Moves dispatched entries that were never sent back to the waiting part. An entry that any connection may have
+     * sent keeps its sequence, and so its Packet Identifier, until it is released.
      *
-     * @param lastSentSequence the last sequence that the present connection has sent
+     * @param lastSentSequence the last sequence that the current connection has sent
      */
     void takeBack(long lastSentSequence) {
         long keepBelow = Math.max(lastSentSequence + 1, dupBelow);
@@ -361,9 +384,10 @@ final class DeliveryQueue {
     }
 
     /**
-     * Drops waiting entries that have expired [MQTT-3.3.2-5]. Handed entries stay, since they may have been sent [MQTT-4.3.3-7].
+     * Drops waiting entries that have expired [MQTT-3.3.2-5]. Dispatched entries stay, since they may have been sent
+     * [MQTT-4.3.3-7].
      *
-     * @return how many entries this call looked at
+     * @return the number of entries scanned
      */
     int expire(long nowMillis) {
         int scanned = waiting.size();
@@ -387,8 +411,9 @@ final class DeliveryQueue {
     }
 
     /**
-     * Reports the messages that end with the session. Call it after waiting messages have returned to their groups.
-     * Leaves out those that the client has confirmed by PUBREC, and handed ones that return to their group.
+     * Reports the messages that are dropped because the session is deleted. Call it after waiting Shared Subscription
+     * messages have been returned to their groups. Skips entries confirmed by PUBREC and dispatched entries that return
+     * to their group.
      */
     void reportEnd(Drop.Cause cause, long limit) {
         long count = 0;
@@ -410,7 +435,7 @@ final class DeliveryQueue {
         memoryAccount.drops().record(new Drop(clientId, Drop.Cause.DELETED, 0, "", count));
     }
 
-    /** Removes all entries, because the session ends. */
+    /** Removes all entries when the session is deleted. */
     void clear() {
         while (!handed.isEmpty()) {
             QueuedMessage entry = handed.removeLast();
@@ -463,7 +488,10 @@ final class DeliveryQueue {
         }
     }
 
-    /** For each topic in the map, raises the time to that of the newest retained message of the topic in this queue. */
+    /**
+     * Raises each topic's timestamp in the map to the publish time of the newest retained message for that topic in
+     * this queue.
+     */
     void raiseToNewestRetained(Map<String, Long> publishedAtMillis) {
         for (EntryRing ring : List.of(handed, waiting)) {
             for (int i = 0; i < ring.size(); i++) {
@@ -493,7 +521,7 @@ final class DeliveryQueue {
         }
     }
 
-    /** Lists the handed messages of a Shared Subscription at QoS 1, oldest first. */
+    /** Appends the dispatched QoS 1 messages of a Shared Subscription to {@code out}, oldest first. */
     void listHandedAtLeastOnce(Share share, List<Message> out) {
         for (int i = 0; i < handed.size(); i++) {
             QueuedMessage entry = handed.at(i);
@@ -542,7 +570,7 @@ final class DeliveryQueue {
         }
     }
 
-    /** Tells who follows messages that this one has joined the queue. */
+    /** Notifies the message trace, if one is active, that a message was queued. */
     void tellQueued(Message message, boolean handed) {
         QueueObserver watch = memoryAccount.watch();
         if (watch != null) {

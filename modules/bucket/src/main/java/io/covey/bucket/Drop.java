@@ -55,11 +55,15 @@ public record Drop(String receiver, Cause cause, long limit, String topic, long 
         GROUP_FULL,
         /** A Shared Subscription had no member left that could receive the message. */
         GROUP_ENDED,
-        /** The node of a member of a Shared Subscription failed, and QoS 2 forbids delivery to another member. */
+        /**
+         * Returns the node of a member of a Shared Subscription failed, and QoS 2 forbids delivery to another member.
+         */
         MEMBER_LOST,
-        /** The bucket's outbox was at its limit of entries, so messages could not return to their group. */
+        /** Returns the bucket's outbox was at its limit of entries, so messages could not return to their group. */
         OUTBOX_FULL,
-        /** The message returned over bridges to the cluster that it came from. The receiver is its publisher. */
+        /**
+         * Returns the message returned over bridges to the cluster that it came from. The receiver is its publisher.
+         */
         BRIDGE_LOOP
     }
 

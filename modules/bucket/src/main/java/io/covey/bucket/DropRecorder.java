@@ -15,7 +15,9 @@ final class DropRecorder {
     private boolean recording;
     private @Nullable Map<Key, Drop> drops;
 
-    /** Starts to record a batch. Discards the drops of earlier batches, which bounds the memory if nobody takes them. */
+    /**
+     * Starts recording a batch. Discards the drops of earlier batches, which bounds memory if they are never collected.
+     */
     void start() {
         recording = true;
         drops = null;
@@ -39,7 +41,7 @@ final class DropRecorder {
         return new Drop(first.receiver(), first.cause(), first.limit(), first.topic(), first.count() + next.count());
     }
 
-    /** Returns the recorded drops and forgets them. */
+    /** Returns and clears the recorded drops. */
     List<Drop> take() {
         List<Drop> taken = drops == null ? List.of() : List.copyOf(drops.values());
         drops = null;

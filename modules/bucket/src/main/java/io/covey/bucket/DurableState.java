@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The part of a session that outlives its connections: subscriptions, queue and incoming QoS 2 messages. Transient sessions have none. */
+/**
+ * The part of a session that outlives its connections: subscriptions, queue and incoming QoS 2 messages. Transient
+ * sessions have none.
+ */
 final class DurableState {
     private static final int DURABLE_BYTES = 320;
     private static final int RECEIPT_BYTES = 16;
@@ -19,7 +22,7 @@ final class DurableState {
     private Receipts receipts = new Receipts();
     private List<Share> shares = List.of();
 
-    /** Shares of Shared Subscriptions that the client has unsubscribed from, while the queue still has messages of them. */
+    /** Unsubscribed Shared Subscriptions that still have messages in the queue. */
     private List<Share> givenUp = List.of();
 
     private long subscriptionBytes;
@@ -49,12 +52,12 @@ final class DurableState {
         return receipts;
     }
 
-    /** Sets the receipts to those of a snapshot. */
+    /** Restores the incoming QoS 2 state from a snapshot. */
     void restore(Receipts restored) {
         receipts = restored;
     }
 
-    /** This session's subscriptions that match the message which the bucket is queuing now. */
+    /** Returns this session's subscriptions that match the message being queued. */
     SubscriptionMatch match() {
         return match;
     }
@@ -131,7 +134,7 @@ final class DurableState {
         return subscribers.get(filter);
     }
 
-    /** This session's share of a Shared Subscription, or null. */
+    /** Returns this session's state for the given Shared Subscription, or null. */
     @Nullable
     Share share(String filter) {
         for (int i = 0; i < shares.size(); i++) {
@@ -142,29 +145,32 @@ final class DurableState {
         return null;
     }
 
-    /** Whether the session has, or had, Shared Subscriptions. */
+    /** Returns whether the session has, or had, Shared Subscriptions. */
     boolean hasShares() {
         return !shares.isEmpty() || !givenUp.isEmpty();
     }
 
-    /** The shares of all Shared Subscriptions, oldest first; then those of former subscriptions that still have messages in the queue. */
+    /**
+     * Returns the state of each current Shared Subscription, oldest first, followed by unsubscribed ones that still
+     * have queued messages.
+     */
     List<Share> shares() {
         List<Share> all = new ArrayList<>(shares);
         all.addAll(withEntries(givenUp));
         return all;
     }
 
-    /** How many of {@link #shares} belong to present subscriptions. */
+    /** Returns how many of {@link #shares} belong to current subscriptions. */
     int subscribedShares() {
         return shares.size();
     }
 
-    /** Adds the share of a former subscription from a snapshot. */
+    /** Restores an unsubscribed Shared Subscription from a snapshot. */
     void restoreGivenUp(Share share) {
         givenUp = with(givenUp, share);
     }
 
-    /** The progress that groups should hear of now; counts it as reported. */
+    /** Returns the progress reports that are due for Shared Subscription groups, and marks them as reported. */
     List<Result.ShareProgress> takeProgress() {
         if (shares.isEmpty()) {
             return List.of();
@@ -180,7 +186,7 @@ final class DurableState {
         return due;
     }
 
-    /** How many messages of each Shared Subscription the session has completed. */
+    /** Returns how many messages of each Shared Subscription the session has completed. */
     List<Result.ShareProgress> progress() {
         List<Result.ShareProgress> all = new ArrayList<>(shares.size());
         shares.forEach(share -> all.add(new Result.ShareProgress(share.filter(), share.completed())));
@@ -191,14 +197,14 @@ final class DurableState {
         return subscribers.get(filter) != null;
     }
 
-    /** All subscriptions, oldest first. */
+    /** Returns all subscriptions, oldest first. */
     List<Subscription> subscriptions() {
         List<Subscription> list = new ArrayList<>(subscribers.size());
         subscribers.forEach(subscriber -> list.add(subscriber.subscription()));
         return list;
     }
 
-    /** Removes all subscriptions and messages, because the session ends. */
+    /** Removes all subscriptions and messages when the session is deleted. */
     void clear(SubscriptionIndex index) {
         subscribers.forEach(subscriber -> {
             if (isShared(subscriber.filter())) {
@@ -212,7 +218,7 @@ final class DurableState {
         queue.clear();
     }
 
-    /** An estimate of this part's bytes without the messages in the queue. */
+    /** Returns the estimated size of this state in bytes, excluding queued messages. */
     long bytes() {
         return DURABLE_BYTES + subscriptionBytes + (long) RECEIPT_BYTES * receipts.size();
     }

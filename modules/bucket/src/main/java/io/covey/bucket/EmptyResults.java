@@ -1,6 +1,6 @@
 package io.covey.bucket;
 
-/** Results without fields: one object of each serves for all commands. */
+/** Shared instances of the results that have no fields. */
 final class EmptyResults {
     static final Result DONE = new Result.Done();
     static final Result FENCED = new Result.Fenced();

@@ -4,8 +4,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A growing ring buffer of queue entries with access by position. A slot is null where an entry in the middle was removed. A ring that becomes empty
- * frees a large array.
+ * A growable ring buffer of queue entries with indexed access. A slot is null if its entry was removed from the middle.
+ * A large backing array is released when the ring becomes empty.
  */
 final class EntryRing {
     private static final @Nullable QueuedMessage[] NONE = new @Nullable QueuedMessage[0];
@@ -96,7 +96,7 @@ final class EntryRing {
             return;
         }
         @Nullable QueuedMessage[] larger = Arrays.copyOf(slots, Math.max(FIRST_CAPACITY, slots.length * 2));
-        // Entries that had wrapped round to the beginning of the array now continue behind its old end.
+        // Move the wrapped-around entries from the start of the array to just after its old end.
         System.arraycopy(slots, 0, larger, slots.length, head);
         Arrays.fill(larger, 0, head, null);
         slots = larger;

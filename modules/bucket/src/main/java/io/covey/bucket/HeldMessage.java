@@ -2,13 +2,15 @@ package io.covey.bucket;
 
 import io.covey.protocol.Message;
 
-/** A message that the entries of several queues share, so that the bucket keeps, counts and writes it once. */
+/**
+ * A reference-counted message shared by several queues, so that the bucket stores, accounts for and serializes it once.
+ */
 final class HeldMessage {
     private final Message message;
     private final int sizeBytes;
     private int holders;
 
-    /** The message's index in the snapshot {@link #snapshotPass}. */
+    /** The message's index within the snapshot numbered {@link #snapshotPass}. */
     private int snapshotIndex = -1;
 
     private long snapshotPass = -1;
@@ -26,7 +28,7 @@ final class HeldMessage {
         return sizeBytes;
     }
 
-    /** Counts one more entry with this message. The first one adds the message's bytes to the ledger. */
+    /** Adds a reference. The first reference charges the message's size to the memory account. */
     void hold(MemoryAccount memoryAccount) {
         if (holders++ == 0) {
             memoryAccount.add(sizeBytes);
@@ -34,7 +36,7 @@ final class HeldMessage {
         }
     }
 
-    /** Counts one entry less. The last one takes the message's bytes out of the ledger. */
+    /** Removes a reference. Removing the last one releases the message's size from the memory account. */
     void letGo(MemoryAccount memoryAccount) {
         if (--holders == 0) {
             memoryAccount.add(-sizeBytes);
@@ -42,7 +44,10 @@ final class HeldMessage {
         }
     }
 
-    /** The message's index in the snapshot with this number, or -1 when that snapshot does not contain the message yet. */
+    /**
+     * Returns the message's index in the snapshot with this number, or -1 when that snapshot does not contain the
+     * message yet.
+     */
     int snapshotIndex(long pass) {
         return snapshotPass == pass ? snapshotIndex : -1;
     }

@@ -5,12 +5,14 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * A command by which an operator, or a node that enforces its limits, reads or changes sessions without their clients.
+ * A command that reads or modifies sessions without involving their clients. Sent by the management API, or by a node
+ * that enforces its limits.
  */
 public sealed interface MaintenanceCommand extends Command.OfUpkeep {
     /**
-     * Drops messages that wait for clients without a connection, until this many bytes are free or no such message is left ({@link OfflineQueueEviction}).
-     * Drops a bounded number; the next such command goes on. The answer is {@link Result.RoomMade}.
+     * Evicts messages of offline sessions until the given number of bytes is freed or none are left
+     * ({@link OfflineQueueEviction}). The work per command is bounded; the next one continues. Returns
+     * {@link Result.RoomMade}.
      */
     record MakeRoom(long bytes) implements MaintenanceCommand {
         public MakeRoom {
@@ -21,15 +23,15 @@ public sealed interface MaintenanceCommand extends Command.OfUpkeep {
     }
 
     /**
-     * Applies lowered limits to sessions that began under higher ones. Drops messages from queues that are beyond the owner's limits, and shortens the
-     * Session Expiry Interval of sessions without a connection. Drops a bounded number; the next such command goes on. The answer is
+     * Applies lowered limits to existing sessions: trims queues that exceed the owner's limits, and caps the Session
+     * Expiry Interval of offline sessions. The work per command is bounded; the next one continues. Returns
      * {@link Result.RoomMade}.
      */
     record KeepToLimits(long expirySecondsMax) implements MaintenanceCommand {}
 
-    /** Asks for the first {@code max} sessions in this order. The answer is {@link Result.Sessions}. */
+    /** Lists the first {@code max} selected sessions in the given order. Returns {@link Result.Sessions}. */
     record ListSessions(SessionSelection selection, Order order, int max) implements MaintenanceCommand {
-        /** The most that one bucket lists. */
+        /** The maximum number of sessions that one bucket lists. */
         public static final int MAX = 1_000;
 
         public ListSessions {
@@ -45,11 +47,13 @@ public sealed interface MaintenanceCommand extends Command.OfUpkeep {
     }
 
     /**
-     * Ends at most 1,000 sessions that have no connection, with their subscriptions and queues. The answer is {@link Result.SessionsEnded}.
+     * Deletes up to 1,000 offline sessions with their subscriptions and queues. Returns {@link Result.SessionsEnded}.
      */
     record EndSessions(SessionSelection selection) implements MaintenanceCommand {}
 
-    /** Asks which sessions get publishes of this topic, and by which subscriptions; lists at most {@code max}. The answer is {@link Result.Receivers}. */
+    /**
+     * Lists up to {@code max} subscriptions that match a topic, with their sessions. Returns {@link Result.Receivers}.
+     */
     record FindReceivers(String topic, int max) implements MaintenanceCommand {
         @Override
         public boolean isQuestion() {
@@ -58,8 +62,8 @@ public sealed interface MaintenanceCommand extends Command.OfUpkeep {
     }
 
     /**
-     * Asks for the first {@code max} sessions whose client ids come after this one, sorted by client id. The answer is {@link Result.Sessions}, which selects more
-     * than it lists if others follow.
+     * Lists one page of up to {@code max} sessions, sorted by client id and starting after {@code after}. Returns
+     * {@link Result.Sessions}, whose count exceeds its list size if more pages follow.
      */
     record FindSessions(SessionFilter filter, String after, int max) implements MaintenanceCommand {
         public FindSessions {
@@ -74,9 +78,9 @@ public sealed interface MaintenanceCommand extends Command.OfUpkeep {
         }
     }
 
-    /** Asks for the retained messages of many subscriptions. The answer is {@link Result.RetainedPages}. */
+    /** Reads the retained messages for several subscriptions in one command. Returns {@link Result.RetainedPages}. */
     record FindRetained(List<Command.ReadRetained> reads) implements MaintenanceCommand {
-        /** How many subscriptions one command is for. */
+        /** The maximum number of subscriptions per command. */
         public static final int MAX = 256;
 
         public FindRetained {
@@ -97,9 +101,9 @@ public sealed interface MaintenanceCommand extends Command.OfUpkeep {
         }
     }
 
-    /** Asks for the first messages of a session's queue. The answer is {@link Result.Queue}. */
+    /** Reads the first messages of a session's queue. Returns {@link Result.Queue}. */
     record ReadQueue(String clientId, boolean onlyWaiting, int max) implements MaintenanceCommand {
-        /** The bucket lists no further messages beyond so many bytes. */
+        /** The listing stops once it reaches this many bytes. */
         public static final int BYTES_MAX = 1 << 20;
 
         @Override
@@ -109,30 +113,31 @@ public sealed interface MaintenanceCommand extends Command.OfUpkeep {
     }
 
     /**
-     * Removes messages that wait in a session's queue and have not been sent. Those of Shared Subscriptions stay, since another member could get them. The
-     * answer is {@link Result.RoomMade}.
+     * Removes unsent messages from a session's queue. Shared Subscription messages stay, since another member could
+     * receive them. Returns {@link Result.RoomMade}.
      *
-     * @param fingerprints of the messages ({@link #fingerprint}), one for each; none for all that wait
+     * @param fingerprints one {@link #fingerprint} per message to remove, or an empty list to remove all waiting
+     *     messages
      */
     record RemoveWaiting(String clientId, List<Long> fingerprints) implements MaintenanceCommand {
         public RemoveWaiting {
             fingerprints = List.copyOf(fingerprints);
         }
 
-        /** Names a waiting message, which has no number yet. */
+        /** Returns a hash that identifies a waiting message, which has no sequence number yet. */
         public static long fingerprint(Message message) {
             return OperatorQueries.fingerprint(message);
         }
     }
 
-    /** Whether the command changes nothing. Such commands are not written to the log. */
+    /** Returns whether the command is a read-only query. Queries are not written to the write-ahead log. */
     default boolean isQuestion() {
         return false;
     }
 
-    /** How a list of sessions is sorted. The order of these constants is part of the written form. */
+    /** The sort order of a session list. The ordinals are serialized, so do not reorder the constants. */
     enum Order {
-        /** First the sessions without a connection, the longest absent first, then the connected ones. */
+        /** Offline sessions first, starting with the one offline longest, then connected sessions. */
         ABSENT,
         /** The sessions with the most bytes in their queues first. */
         QUEUE;
@@ -143,7 +148,7 @@ public sealed interface MaintenanceCommand extends Command.OfUpkeep {
             return ALL[ordinal];
         }
 
-        /** The first {@code max} of these sessions in this order. */
+        /** Returns the first {@code max} of these sessions in this order. */
         public List<Result.SessionLine> first(int max, List<Result.SessionLine> sessions) {
             Comparator<Result.SessionLine> longestAbsent = Comparator.comparing(Result.SessionLine::connected)
                     .thenComparingLong(Result.SessionLine::disconnectedAtMillis)

@@ -4,7 +4,7 @@ import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Lists;
 
-/** The binary form of {@link MaintenanceCommand}s. Their tags differ from those in {@link CommandCodec}. */
+/** Serializes {@link MaintenanceCommand}s. Their tags do not overlap with those in {@link CommandCodec}. */
 final class MaintenanceCommandCodec {
     /** The lowest tag of these commands; lower ones belong to the other codecs. */
     static final int TAGS_FROM = 96;

@@ -7,11 +7,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the bytes of one bucket, and decides whether there is room for more. Messages may fill the bucket up to its limit. Sessions, subscriptions and
- * wills may take a quarter more, so that clients can still connect and fetch their messages from a full bucket. Also counts what was dropped and refused.
+ * Tracks the memory use of one bucket and enforces its quota. Messages may fill the bucket up to its limit. Sessions,
+ * subscriptions and wills may use 25 % more, so that clients can still connect and drain a full bucket. Also counts
+ * drops and rejections.
  */
 final class MemoryAccount {
-    /** When room must be made, at least 1/32 of the bucket is freed, so that the next messages need not search for droppable ones again. */
+    /** Eviction frees at least 1/32 of the bucket, so that the next messages do not each trigger another scan. */
     private static final int FREED_PIECES = 32;
 
     private final DropRecorder drops = new DropRecorder();
@@ -28,30 +29,30 @@ final class MemoryAccount {
     private long droppedByExpiry;
     private long refused;
 
-    /** Counts from the creation of this replica. Snapshots do not contain it, since it is only for metrics. */
+    /** Counted since this replica was created. Used only for metrics, so not included in snapshots. */
     private long expiredSessions;
 
     MemoryAccount(BucketLimits limits) {
         this.limits = limits;
     }
 
-    /** Sets the queues from which messages are dropped to make room. */
+    /** Sets the component that evicts messages under memory pressure. */
     void makeRoomFrom(OfflineQueueEviction queues) {
         absent = queues;
     }
 
-    /** Decides by these bounds from now on: those of the owner that applies the next batch. */
+    /** Sets the owner's limits and memory pressure level for the next batch. */
     void boundBy(BucketLimits newLimits, NodeCapacity newRoom) {
         limits = newLimits;
         room = newRoom;
     }
 
-    /** Has this one hear what becomes of messages; null: nobody. */
+    /** Sets the observer for message tracing, or null for none. */
     void watchBy(@Nullable QueueObserver now) {
         watch = now;
     }
 
-    /** Who hears what becomes of messages, or null. */
+    /** Returns the observer for message tracing, or null. */
     @Nullable
     QueueObserver watch() {
         return watch;
@@ -65,7 +66,10 @@ final class MemoryAccount {
         return limits;
     }
 
-    /** The limit that forbids this many more bytes of messages, or null. Drops other messages first where the node's memory demands it. */
+    /**
+     * Returns the quota that {@code added} more bytes of messages would exceed, or null if they fit. Under node memory
+     * pressure, first evicts messages of offline sessions.
+     */
     @Nullable
     QuotaReason shortageForMessages(long added) {
         if (room.isExchanged()) {
@@ -80,7 +84,10 @@ final class MemoryAccount {
         return bytes + added <= limits.bucketBytesMax() ? null : QuotaReason.BUCKET;
     }
 
-    /** The limit that forbids this many more bytes of sessions, subscriptions or wills, or null. */
+    /**
+     * Returns the quota that {@code added} more bytes of sessions, subscriptions or wills would exceed, or null if they
+     * fit.
+     */
     @Nullable
     QuotaReason shortageForSessions(long added) {
         if (room == NodeCapacity.NOTHING) {
@@ -90,7 +97,7 @@ final class MemoryAccount {
         return bytes + added <= max ? null : QuotaReason.BUCKET;
     }
 
-    /** Adds bytes to the bucket's sum; a negative number takes them out. */
+    /** Adjusts the bucket's size by a positive or negative number of bytes. */
     void add(long added) {
         bytes += added;
     }
@@ -143,7 +150,7 @@ final class MemoryAccount {
         return queuedMessages;
     }
 
-    /** The bytes of all queues. A message that several queues share counts in each of them. */
+    /** Returns the bytes of all queues. A message that several queues share counts in each of them. */
     long queuedBytes() {
         return queuedBytes;
     }
@@ -172,7 +179,7 @@ final class MemoryAccount {
         return expiredSessions;
     }
 
-    /** Counts a refused publish, retained message, session or subscription. */
+    /** Counts a rejected publish, retained message, session or subscription. */
     void countRefused() {
         refused++;
     }
@@ -181,7 +188,7 @@ final class MemoryAccount {
         return refused;
     }
 
-    /** Writes the counters, and the sum of bytes as a check for {@link #read}. */
+    /** Writes the counters, and the total size as a consistency check for {@link #read}. */
     void write(ByteWriter out) {
         out.varLong(droppedByQueueLimit)
                 .varLong(droppedByExpiry)
@@ -189,7 +196,7 @@ final class MemoryAccount {
                 .varLong(bytes);
     }
 
-    /** Reads the counters at the end of a snapshot, and checks that all that was read before adds up to the same bytes. */
+    /** Reads the counters at the end of a snapshot, and verifies that the restored data has the recorded total size. */
     void read(ByteReader in) {
         droppedByQueueLimit = in.varLong();
         droppedByExpiry = in.varLong();

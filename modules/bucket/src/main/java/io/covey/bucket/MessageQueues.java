@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Queues messages for sessions, hands them to connections, and removes them when clients acknowledge. Runs for every message, so it must be fast. */
+/**
+ * Queues messages for sessions, dispatches them to connections, and removes them on acknowledgement. This is the hot
+ * path of a bucket.
+ */
 final class MessageQueues {
     private static final Result NOT_MATCHED = new Result.Appended(List.of(), 0, 0, null);
 
@@ -56,7 +59,10 @@ final class MessageQueues {
         return queue(message, matched, shared, nowMillis);
     }
 
-    /** Why the bucket refuses the message, or null. All matching sessions and groups of the bucket get a message, or none does. */
+    /**
+     * Returns the quota that rejects the message, or null. Either all matching sessions and groups of the bucket get
+     * the message, or none do.
+     */
     private @Nullable QuotaReason shortage(
             Message message, List<DurableState> matched, List<SharedGroup> shared, long nowMillis) {
         QuotaReason shortage = memoryAccount.shortageForMessages(bytesFor(message, matched, shared.size()));
@@ -131,7 +137,7 @@ final class MessageQueues {
         for (Command.Enqueue.Item item : enqueue.items()) {
             Message message = item.message();
             if (item.unlessOutdated() && newest.getOrDefault(message.topic(), 0L) > message.publishedAtMillis()) {
-                continue; // the client would take this older message for the present value
+                continue; // the client would mistake this older message for the current value
             }
             QueuedMessage entry = new QueuedMessage(
                     new HeldMessage(item.message()), item.qos(), item.retain(), item.subscriptionIds());
@@ -146,14 +152,17 @@ final class MessageQueues {
                 queue.reportFull(message, memoryAccount.limits());
             } else {
                 queue.tellQueued(message, false);
-                // With a window of 0 the entry waits at first, so that handOut below lists it in order with the others.
+                // A window of 0 makes the entry wait, so that it is dispatched below in order with the others.
                 queue.add(entry, 0);
             }
         }
         return handOut(durable, new ArrayList<>(), nowMillis);
     }
 
-    /** For each topic of the items that may be outdated: when the newest retained message in the queue was published, or 0. */
+    /**
+     * Returns the publish time of the newest queued retained message, or 0, for the topic of each item that is skipped
+     * when outdated.
+     */
     private static Map<String, Long> newestQueued(List<Command.Enqueue.Item> items, DeliveryQueue queue) {
         Map<String, Long> newest = new HashMap<>();
         for (Command.Enqueue.Item item : items) {
@@ -202,7 +211,10 @@ final class MessageQueues {
         return new Result.Handed(entries, queue.nextSequence(), queue.waiting(), durable.takeProgress());
     }
 
-    /** The bytes that queuing takes at most: the message once, and one entry for each session and group. */
+    /**
+     * Returns an upper bound on the bytes needed to queue a message: the message once, plus one entry per session and
+     * group.
+     */
     private static long bytesFor(Message message, List<DurableState> matched, int shared) {
         long bytes = message.sizeBytes() + (long) shared * QueuedMessage.ownBytes(0);
         for (int i = 0; i < matched.size(); i++) {

@@ -1,21 +1,30 @@
 package io.covey.bucket;
 
-/** What the memory of the owner's node has room for. The order of the constants is part of the written form. */
+/**
+ * The memory pressure level of the owner node, which determines what its buckets accept. The ordinals are serialized,
+ * so do not reorder the constants.
+ */
 public enum NodeCapacity {
-    /** The node has room for everything. */
+    /** No memory pressure: everything is accepted. */
     ALL,
-    /** The node has room for sessions and subscriptions, so that clients can fetch their messages, but for no more messages. */
+    /** New messages are rejected. Sessions and subscriptions are accepted, so that clients can drain their queues. */
     SESSIONS,
-    /** The node has room for nothing. Buckets accept only commands that free memory. */
+    /** Memory is exhausted. Buckets accept only commands that free memory. */
     NOTHING,
-    /** The node is nearly full. It accepts everything, but drops messages of absent clients for new ones ({@link OfflineQueueEviction}). */
+    /**
+     * Memory is nearly full. Everything is accepted, but new messages evict those of offline sessions
+     * ({@link OfflineQueueEviction}).
+     */
     TIGHT,
-    /** The node is full. It accepts sessions and subscriptions, and a new message only if it can drop as many bytes of absent clients' messages. */
+    /**
+     * Memory is full. Sessions and subscriptions are accepted; a new message is accepted only if as many bytes can be
+     * evicted from offline sessions.
+     */
     EXCHANGE;
 
     private static final NodeCapacity[] ALL_ROOMS = values();
 
-    /** Whether buckets drop messages of absent clients for new ones. */
+    /** Returns whether new messages evict messages of offline sessions at this level. */
     boolean isExchanged() {
         return this == TIGHT || this == EXCHANGE;
     }

@@ -5,18 +5,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Counts dropped messages of clients without a connection, for the operator's log. Not part of the bucket's state. */
+/** Counts the messages evicted from offline sessions, for logging. Not part of the replicated state. */
 public final class OfflineDropCounts {
-    /** How many filters are counted on their own; losses of further ones count only in the sum. */
+    /** The maximum number of filters with their own counter. Drops for other filters count only in the total. */
     private static final int FILTERS_MAX = 100;
 
     private final Map<String, Long> byFilter = new HashMap<>();
     private long messages;
 
-    /** Begins without losses. */
+    /** Creates empty counts. */
     public OfflineDropCounts() {}
 
-    /** Counts messages that a session or group with these filters has lost. */
+    /** Counts messages evicted from a session or group that has the given filters. */
     public void count(List<String> filters, int count) {
         messages += count;
         for (String filter : filters) {
@@ -36,12 +36,12 @@ public final class OfflineDropCounts {
         others.byFilter.forEach(this::count);
     }
 
-    /** How many messages were dropped. */
+    /** Returns how many messages were dropped. */
     public long messages() {
         return messages;
     }
 
-    /** The filters whose subscribers lost the most messages, with the number of these messages. */
+    /** Returns the filters with the most evicted messages, and their counts. */
     public List<Map.Entry<String, Long>> most(int max) {
         return byFilter.entrySet().stream()
                 .sorted(Map.Entry.<String, Long>comparingByValue(Comparator.reverseOrder())

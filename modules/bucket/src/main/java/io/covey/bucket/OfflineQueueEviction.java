@@ -5,11 +5,11 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Makes room for new messages: drops messages that wait for clients without a connection. The client that has been away for longest loses its
- * messages first, beginning with the oldest. Shared Subscriptions without a connected member come last.
+ * Frees memory by evicting queued messages of offline sessions. The session that has been offline longest is evicted
+ * first, oldest message first. Shared Subscription groups without a connected member come last.
  */
 final class OfflineQueueEviction {
-    /** How many queue entries one call drops at most, so that it takes a few milliseconds. */
+    /** The maximum number of entries evicted per call, which keeps a call to a few milliseconds. */
     private static final int ENTRIES_MAX = 100_000;
 
     private static final Comparator<SessionState> LONGEST_ABSENT =
@@ -26,7 +26,7 @@ final class OfflineQueueEviction {
         this.groups = groups;
     }
 
-    /** The messages that were dropped since the last call. */
+    /** Returns and resets the counts of evicted messages. */
     OfflineDropCounts takeLosses() {
         OfflineDropCounts taken = losses;
         if (taken.messages() > 0) {
@@ -45,9 +45,9 @@ final class OfflineQueueEviction {
     }
 
     /**
-     * Drops messages until the bucket takes this many bytes less, or nothing is left to drop.
+     * Evicts messages until the given number of bytes is freed or nothing is left to evict.
      *
-     * @return how many messages were dropped
+     * @return the number of messages evicted
      */
     int free(long bytes) {
         long until = memoryAccount.bytes() - bytes;

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 
-/** Answers what operators ask about clients, and removes messages from queues for them. */
+/** Runs the management API's session searches, queue reads and queue purges. */
 final class OperatorQueries {
     private static final long FNV_START = 0xCBF2_9CE4_8422_2325L;
     private static final long FNV_FACTOR = 0x100_0000_01B3L;
@@ -21,13 +21,13 @@ final class OperatorQueries {
     }
 
     /**
-     * Keeps only the first sessions while it looks at all, so that a large bucket needs no sorting. Beyond the first it only has to know whether there are any,
-     * so that it counts one of them at most.
+     * Finds one page of sessions. Keeps only the first {@code max} in a heap while scanning, to avoid sorting a large
+     * bucket. The count includes at most one session beyond the page, to signal that more follow.
      */
     Result find(MaintenanceCommand.FindSessions find, long nowMillis) {
         Comparator<SessionState> order = Comparator.comparing(SessionState::clientId);
         PriorityQueue<SessionState> first = new PriorityQueue<>(order.reversed());
-        String last = null; // once there are enough
+        String last = null; // the last client id of the page, once the page is full
         boolean more = false;
         for (SessionState session : candidates(find.filter())) {
             String clientId = session.clientId();
@@ -104,7 +104,10 @@ final class OperatorQueries {
         return true;
     }
 
-    /** Tells messages apart without their content. Waiting messages have no number of their own. */
+    /**
+     * Hashes a message's publish time, topic and payload. This identifies waiting messages, which have no sequence
+     * number.
+     */
     static long fingerprint(Message message) {
         long hash = (FNV_START ^ message.publishedAtMillis()) * FNV_FACTOR;
         hash = (hash ^ message.topic().hashCode()) * FNV_FACTOR;

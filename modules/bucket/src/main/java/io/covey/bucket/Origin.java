@@ -5,30 +5,35 @@ import io.covey.protocol.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The number of a publish and who gave it. By this a bucket recognises a publish that comes again in another batch, even from another node.
+ * The deduplication id of a publish. A bucket uses it to detect a duplicate in another batch, even one from another
+ * node.
  *
- * @param source who numbers: {@code c:} and the client id of a persistent session, or {@code o:} and the partition of an outbox
- * @param incarnation the incarnation of the session, since a new session counts from 1 again; 0 for an outbox
- * @param number the publish's number, from 1
- * @param floor the lowest number that is not finished; no publish with a lower one will come again
+ * @param source the issuer of the number: {@code c:} and the client id of a persistent session, or {@code o:} and the
+ *     partition of an outbox
+ * @param incarnation the session's incarnation, since a new session restarts at 1; 0 for an outbox
+ * @param number the publish's sequence number, from 1
+ * @param floor the low watermark: the lowest unfinished number. No publish below it will be retried
  */
 public record Origin(String source, long incarnation, long number, long floor) {
-    /** The origin of a QoS 2 publish of a persistent session. */
+    /** Returns the origin of a QoS 2 publish of a persistent session. */
     public static Origin ofClient(String clientId, long incarnation, long number, long floor) {
         return new Origin("c:" + clientId, incarnation, number, floor);
     }
 
-    /** The origin of an outbox entry of a partition. */
+    /** Returns the origin of an outbox entry of a partition. */
     public static Origin ofOutbox(int partition, OutboxEntry entry) {
         return ofOutbox(partition, entry.number(), entry.lowest());
     }
 
-    /** The origin of the outbox entry with this number; {@code lowest} is the lowest unfinished number in the outbox. */
+    /**
+     * Returns the origin of the outbox entry with this number; {@code lowest} is the lowest unfinished number in the
+     * outbox.
+     */
     public static Origin ofOutbox(int partition, long number, long lowest) {
         return new Origin("o:" + partition, 0, number, lowest);
     }
 
-    /** Writes an origin, or that there is none, for another node or the disk. */
+    /** Serializes an origin, which may be null. */
     public static void write(@Nullable Origin origin, ByteWriter out) {
         out.bool(origin != null);
         if (origin != null) {

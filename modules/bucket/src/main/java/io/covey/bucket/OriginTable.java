@@ -8,28 +8,28 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the {@link Origin}s of publishes that this bucket has applied, so that it can ignore them when they come again [exactly once]. For each
- * source it keeps the numbers from the source's floor on.
+ * Deduplicates publishes by recording the {@link Origin}s that this bucket has applied [exactly once]. For each source
+ * it keeps the numbers at or above the source's low watermark (its floor).
  *
- * <p>Bounds: a record without numbers is dropped {@link #IDLE_MILLIS} after its last use. A record with numbers stays until the publisher has finished
- * them. A publisher whose session ends before never does that. So when such records take more than a sixteenth of the bucket, those that were unused for
- * longest are dropped and counted.
+ * <p>A record without numbers is removed {@link #IDLE_MILLIS} after its last use. A record with numbers stays until the
+ * publisher completes them, which never happens if its session is deleted first. So when such records exceed 1/16 of
+ * the bucket's limit, the least recently used are evicted and counted.
  */
 final class OriginTable {
-    /** How long a record without numbers is kept. */
+    /** How long to keep the record of a source that has no unfinished publishes. */
     static final long IDLE_MILLIS = 3_600_000;
 
-    /** Records with numbers may take 1/16 of the bucket's bytes. */
+    /** Records of unfinished publishes may use 1/16 of the bucket's byte limit. */
     private static final int UNFINISHED_SHARE = 16;
 
     private static final int RECORD_BYTES = 192;
 
     private final MemoryAccount memoryAccount;
 
-    /** Records with numbers, the longest unused first. */
+    /** Sources with unfinished publishes, least recently used first. */
     private final Map<String, Seen> unfinished = new LinkedHashMap<>();
 
-    /** Records without numbers, the longest unused first. */
+    /** Sources without unfinished publishes, least recently used first. */
     private final Map<String, Seen> idle = new LinkedHashMap<>();
 
     private long unfinishedBytes;
@@ -39,7 +39,7 @@ final class OriginTable {
         this.memoryAccount = memoryAccount;
     }
 
-    /** The floor and the numbers of one source. */
+    /** The deduplication record of one source: its low watermark and the numbers applied at or above it. */
     static final class Seen {
         private static final long[] NONE = {};
 
@@ -66,7 +66,7 @@ final class OriginTable {
             return usedAtMillis;
         }
 
-        /** The numbers seen at or above the floor, ascending. */
+        /** Returns the numbers seen at or above the floor, ascending. */
         long[] numbers() {
             return Arrays.copyOf(numbers, size);
         }
@@ -103,7 +103,7 @@ final class OriginTable {
         }
     }
 
-    /** Whether this bucket has applied a publish with this origin, or the publish is from an earlier session and comes too late. */
+    /** Returns whether the publish is a duplicate, or a late one from an earlier session of the same client. */
     boolean isRepeat(Origin origin) {
         Seen seen = find(origin.source());
         if (seen == null || origin.incarnation() > seen.incarnation) {
@@ -124,7 +124,7 @@ final class OriginTable {
         put(origin.source(), seen, nowMillis);
     }
 
-    /** Forgets the source's numbers below the new floor. */
+    /** Advances a source's low watermark and discards its numbers below it. */
     void raiseFloor(Command.RaiseFloor raise, long nowMillis) {
         Seen seen = find(raise.source());
         if (seen != null && seen.incarnation == raise.incarnation()) {
@@ -135,9 +135,9 @@ final class OriginTable {
     }
 
     /**
-     * Drops records without numbers that were unused for long, and records with numbers if these take too many bytes.
+     * Removes idle records that have timed out, and evicts records of unfinished publishes if they exceed their quota.
      *
-     * @param recordsMax how many records of each kind to drop at most
+     * @param recordsMax the maximum number of records of each kind to remove
      */
     void drop(long nowMillis, int recordsMax) {
         for (int i = 0; i < recordsMax && !idle.isEmpty(); i++) {
@@ -157,7 +157,7 @@ final class OriginTable {
         return unfinishedBytes > memoryAccount.limits().bucketBytesMax() / UNFINISHED_SHARE;
     }
 
-    /** When {@link #drop} has something to do, or {@link Message#NEVER}. */
+    /** Returns the time at which {@link #drop} next has work, or {@link Message#NEVER}. */
     long dropDueMillis() {
         if (isUnfinishedTooMuch()) {
             return 0;
@@ -165,7 +165,7 @@ final class OriginTable {
         return idle.isEmpty() ? Message.NEVER : first(idle).getValue().usedAtMillis + IDLE_MILLIS;
     }
 
-    /** How many records with numbers were dropped because they took too many bytes. */
+    /** Returns how many records of unfinished publishes were evicted because they exceeded their quota. */
     long forgotten() {
         return forgotten;
     }
@@ -178,7 +178,7 @@ final class OriginTable {
         return idle;
     }
 
-    /** Adds a record from a snapshot, which has the longest unused first. */
+    /** Restores a record from a snapshot, which lists the least recently used first. */
     void restore(String source, long incarnation, long floor, long usedAtMillis, long[] numbers) {
         Seen seen = new Seen(incarnation, floor);
         seen.numbers = numbers;

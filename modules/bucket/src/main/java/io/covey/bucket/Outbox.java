@@ -11,23 +11,26 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this bucket owes to other buckets, such as wills to publish. An entry stays until all its targets have confirmed it.
+ * The bucket's transactional outbox: effects that must reach other buckets, such as wills to publish. An entry stays
+ * until all its targets have confirmed it.
  *
- * <p>Bounds: beyond {@link #ENTRIES_MAX} entries, new ones are dropped and counted. Long before that, the entries' bytes fill the bucket, which then
- * refuses messages.
+ * <p>Above {@link #ENTRIES_MAX} entries, new ones are dropped and counted. The entries' size normally fills the bucket
+ * long before that, so that it rejects new messages.
  */
 final class Outbox {
     static final int ENTRIES_MAX = 65_536;
 
-    /** Beyond this many entries, groups of Shared Subscriptions keep their messages instead of adding entries for them. */
+    /**
+     * Above this many entries, Shared Subscription groups keep their messages queued instead of adding outbox entries.
+     */
     static final int SHARED_ENTRIES_MAX = 16_384;
 
-    /** How many entries, and how many bytes of them, one answer to a Tick contains at most. */
+    /** The maximum number and total size of the entries in one Tick result. */
     private static final int LISTED_MAX = 256;
 
     private static final int LISTED_BYTES_MAX = 256 << 10;
 
-    /** How many bytes of new entries the answer to one batch contains at most. */
+    /** The maximum total size of the new entries in one batch result. */
     private static final long CREATED_BYTES_MAX = 4 << 20;
 
     private static final int ENTRY_BYTES = 128;
@@ -38,7 +41,7 @@ final class Outbox {
     /** The numbers of unfinished wills by client id, ascending. */
     private final Map<String, TreeSet<Long>> wills = new HashMap<>();
 
-    /** Entries for the answer to the present batch. */
+    /** The entries to return in the current batch's result. */
     private final List<OutboxEntry> created = new ArrayList<>();
 
     private long createdBytes;
@@ -49,7 +52,7 @@ final class Outbox {
         this.memoryAccount = memoryAccount;
     }
 
-    /** Adds a will to be published. Its expiry counts from now. */
+    /** Adds a will to publish. Its Message Expiry Interval starts now. */
     void publish(String clientId, Will will, long nowMillis) {
         Message template = will.message();
         long expiresAt = will.expirySeconds() < 0 ? Message.NEVER : nowMillis + 1000 * will.expirySeconds();
@@ -65,7 +68,7 @@ final class Outbox {
         add(new OutboxEffect.Publish(clientId, message));
     }
 
-    /** Whether groups of Shared Subscriptions may add an entry. */
+    /** Returns whether groups of Shared Subscriptions may add an entry. */
     boolean admitsShared() {
         return entries.size() < SHARED_ENTRIES_MAX;
     }
@@ -90,8 +93,8 @@ final class Outbox {
     }
 
     /**
-     * Adds the client's unfinished wills to the answer of the present batch, because the client connects again. The node that serves the client must
-     * publish these wills before the client's next messages [later takes effect later].
+     * Adds the client's unpublished wills to the current batch's result when the client reconnects. The node that
+     * serves the client must publish them before the client's next messages [per-client ordering].
      */
     void remind(String clientId) {
         for (long number : wills.getOrDefault(clientId, NO_WILLS)) {
@@ -105,7 +108,7 @@ final class Outbox {
         }
     }
 
-    /** The unfinished effect with this number, or null. */
+    /** Returns the unfinished effect with this number, or null. */
     @Nullable
     OutboxEffect find(long number) {
         return entries.get(number);
@@ -115,7 +118,10 @@ final class Outbox {
         return ENTRY_BYTES + effect.bytes();
     }
 
-    /** The entries for the answer to the present batch. Entries beyond {@link #CREATED_BYTES_MAX} come with {@link #oldest} later. */
+    /**
+     * Returns and clears the entries for the current batch's result. Entries beyond {@link #CREATED_BYTES_MAX} are
+     * returned later by {@link #oldest}.
+     */
     List<OutboxEntry> takeCreated() {
         createdBytes = 0;
         if (created.isEmpty()) {
@@ -126,7 +132,7 @@ final class Outbox {
         return taken;
     }
 
-    /** Removes entries that all targets have confirmed. Unknown numbers change nothing. */
+    /** Removes entries that all targets have confirmed. Unknown numbers are ignored. */
     void finish(long[] numbers) {
         for (long number : numbers) {
             OutboxEffect effect = entries.remove(number);
@@ -147,7 +153,7 @@ final class Outbox {
         }
     }
 
-    /** The oldest entries, for the answer to a Tick. */
+    /** Returns the oldest entries, for a Tick result. */
     List<OutboxEntry> oldest() {
         if (entries.isEmpty()) {
             return List.of();
@@ -173,12 +179,12 @@ final class Outbox {
         return lastNumber;
     }
 
-    /** How many effects were dropped because the outbox was full. */
+    /** Returns how many effects were dropped because the outbox was full. */
     long dropped() {
         return dropped;
     }
 
-    /** Adds an entry under this number, also from a snapshot. */
+    /** Adds an entry with the given number. Also used to restore a snapshot. */
     void add(long number, OutboxEffect effect) {
         entries.put(number, effect);
         memoryAccount.add(bytes(effect));

@@ -7,27 +7,28 @@ import io.covey.protocol.Message;
 import io.covey.routing.ShardAddress;
 import java.util.List;
 
-/** What a node has to do for an {@link OutboxEntry}. */
+/** The action that a node must perform for an {@link OutboxEntry}. */
 public sealed interface OutboxEffect {
 
     /**
-     * Publish a will.
+     * Publishes a will.
      *
-     * @param clientId the client of the will, for No Local and logs
+     * @param clientId the will's client, for No Local and logging
      */
     record Publish(String clientId, Message message) implements OutboxEffect {}
 
-    /** Queue a message of a group for the persistent session of a member, by {@link SharedCommand.HandOver}. */
+    /** Transfers a Shared Subscription message to a member's persistent session with {@link SharedCommand.HandOver}. */
     record HandOver(String filter, String clientId, long incarnation, Message message) implements OutboxEffect {}
 
     /**
-     * Lend a message of a group to a member's connection, which sends it without queuing it in a session. The effect is finished when the member's shard
-     * has the message. The group keeps the message until {@link SharedCommand.Settle} tells what became of it.
+     * Offers a Shared Subscription message directly to a member's connection, bypassing the session queue. The effect
+     * is complete when the member's shard has the message. The group keeps the message until
+     * {@link SharedCommand.Settle} reports the outcome.
      */
     record Offer(String filter, String clientId, long epoch, ShardAddress shard, Message message)
             implements OutboxEffect {}
 
-    /** Give messages back to their group, by {@link SharedCommand.GiveBack}. */
+    /** Returns messages to their Shared Subscription group with {@link SharedCommand.GiveBack}. */
     record GiveBack(String filter, String clientId, long incarnation, List<Message> messages, boolean left)
             implements OutboxEffect {}
 
@@ -41,7 +42,7 @@ public sealed interface OutboxEffect {
         return List.of(((Offer) this).message); // GiveBack overrides this method with its accessor
     }
 
-    /** An estimate of this effect's bytes. */
+    /** Returns the estimated size of this effect in bytes. */
     default long bytes() {
         if (this instanceof Publish publish) {
             return 2L * publish.clientId.length() + publish.message.sizeBytes();

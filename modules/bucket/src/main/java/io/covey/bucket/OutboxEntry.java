@@ -4,11 +4,11 @@ import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 
 /**
- * Something that a node must do exactly once at other buckets, on behalf of this bucket. The node sends {@link Origin#ofOutbox} along, by which
- * the other buckets recognise repeats.
+ * An effect that a node must apply exactly once to other buckets on behalf of this bucket. The node attaches
+ * {@link Origin#ofOutbox}, which the target buckets use for deduplication.
  *
- * @param number counts the bucket's entries from 1
- * @param lowest the lowest number in the outbox when the bucket listed this entry
+ * @param number the entry's sequence number within the bucket, from 1
+ * @param lowest the lowest number in the outbox when this entry was listed
  */
 public record OutboxEntry(long number, long lowest, OutboxEffect effect) {
     public void write(ByteWriter out) {

@@ -1,25 +1,31 @@
 package io.covey.bucket;
 
-/** Computes the partition of a client id, a retained topic or a group. Data on disk depends on these hashes, so no release may change them. */
+/**
+ * Computes the partition of a client id, a retained topic or a group. Data on disk depends on these hashes, so no
+ * release may change them.
+ */
 public final class Partitions {
     private Partitions() {}
 
-    /** The partition of a client id, 0 to {@code count - 1}. */
+    /** Returns the partition of a client id, 0 to {@code count - 1}. */
     public static int ofClient(String clientId, int count) {
         return Math.floorMod(hash(clientId), count);
     }
 
-    /** The partition of a retained message's topic, 0 to {@code count - 1}. */
+    /** Returns the partition of a retained message's topic, 0 to {@code count - 1}. */
     public static int ofTopic(String topic, int count) {
         return Math.floorMod(hash(topic) * 31 + 7, count);
     }
 
-    /** The partition of a Shared Subscription's group, 0 to {@code count - 1}. */
+    /** Returns the partition of a Shared Subscription's group, 0 to {@code count - 1}. */
     public static int ofShared(String filter, int count) {
         return Math.floorMod(hash(filter) * 31 + 13, count);
     }
 
-    /** FNV-1a over the UTF-16 units. The last lines mix the bits, so that short client ids do not fall into few partitions. */
+    /**
+     * Computes FNV-1a over the UTF-16 code units. A final mixing step spreads short client ids evenly over the
+     * partitions.
+     */
     private static int hash(String text) {
         int hash = 0x811C9DC5;
         for (int i = 0; i < text.length(); i++) {

@@ -1,6 +1,9 @@
 package io.covey.bucket;
 
-/** Tracks the large payloads that one bucket holds. Payloads are identified by their array. Called on the partition's thread. */
+/**
+ * Tracks the large payloads that one bucket holds. Payloads are identified by their array. Called on the partition's
+ * thread.
+ */
 public interface PayloadAccount {
     /** Reports a payload that the bucket did not hold before. */
     void add(byte[] payload);

@@ -7,11 +7,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Remembers, for each client id, earlier connections that may still be open although a later one has the session. The shard with the newest connection
- * must close them all before it serves the client [one owner]. The bucket remembers them, because that shard's node may fail before it has done so.
+ * Tracks, per client id, the older connections that may still be open after a takeover. The shard with the newest
+ * connection must close them before it serves the client [single session owner]. They are stored in the bucket because
+ * that shard's node may fail before it has closed them.
  *
- * <p>The newest connection removes them with {@link Command.Settle} or when it ends. One entry per shard is enough, since the shard also closes what is
- * older there. So the number of shards bounds the entries of a client id.
+ * <p>The newest connection clears them with {@link Command.Settle} or when it closes. One entry per shard is enough,
+ * since a shard also closes its older connections, so the number of shards bounds the entries per client id.
  */
 final class Predecessors {
     private static final int CLIENT_BYTES = 64;
@@ -24,12 +25,12 @@ final class Predecessors {
         this.memoryAccount = memoryAccount;
     }
 
-    /** The earlier connections of a client id, the earliest first. */
+    /** Returns the earlier connections of a client id, the earliest first. */
     List<Result.Predecessor> of(String clientId) {
         return byClient.getOrDefault(clientId, List.of());
     }
 
-    /** Remembers a connection that has lost its session to a later one. */
+    /** Records a connection whose session was taken over. */
     void add(String clientId, ShardAddress shard, long epoch) {
         List<Result.Predecessor> all = new ArrayList<>(of(clientId));
         all.removeIf(each -> each.shard().equals(shard));
@@ -37,12 +38,12 @@ final class Predecessors {
         put(clientId, all);
     }
 
-    /** Forgets all earlier connections of a client id, because they are closed. */
+    /** Removes all older connections of a client id once they are closed. */
     void forget(String clientId) {
         put(clientId, List.of());
     }
 
-    /** Forgets the connections of a node that is gone. */
+    /** Removes the connections of a node that has left the cluster. */
     void forgetNode(long node) {
         List<String> concerned = new ArrayList<>();
         byClient.forEach((clientId, all) -> {
@@ -71,7 +72,7 @@ final class Predecessors {
         }
     }
 
-    /** All earlier connections, by client id. */
+    /** Returns all earlier connections, by client id. */
     Map<String, List<Result.Predecessor>> all() {
         return byClient;
     }

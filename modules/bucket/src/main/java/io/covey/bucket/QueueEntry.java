@@ -5,15 +5,15 @@ import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 
 /**
- * A message that a session's queue hands to the session's connection.
+ * A message dispatched from a session's queue to its connection.
  *
- * @param sequence its place in the queue, from 1; the Packet Identifier is {@code 1 + sequence mod 65535}
- * @param delivery what the client receives, at QoS 1 or 2
- * @param state HANDED: the connection sends PUBLISH; RECEIVED: PUBREC came, and the connection sends PUBREL
+ * @param sequence the position in the queue, from 1; the Packet Identifier is {@code 1 + sequence mod 65535}
+ * @param delivery the message and its delivery options, at QoS 1 or 2
+ * @param state HANDED if the connection must send PUBLISH; RECEIVED if PUBREC has arrived and it must send PUBREL
  * @param dup whether an earlier connection may have sent the message, so that DUP is set
  */
 public record QueueEntry(long sequence, Delivery delivery, State state, boolean dup) {
-    /** What the connection has to send next. */
+    /** The delivery state, which determines whether the connection sends PUBLISH or PUBREL next. */
     public enum State {
         HANDED,
         RECEIVED
@@ -23,12 +23,12 @@ public record QueueEntry(long sequence, Delivery delivery, State state, boolean 
         return delivery.message();
     }
 
-    /** The level of the delivery. */
+    /** Returns the QoS of the delivery. */
     public QoS qos() {
         return delivery.qos();
     }
 
-    /** The Packet Identifier of a sequence number. */
+    /** Returns the Packet Identifier of a sequence number. */
     public static int packetId(long sequence) {
         return 1 + (int) (sequence % 65535);
     }

@@ -5,14 +5,15 @@ import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Message;
 
 /**
- * Bounds of one session's queue that hold instead of the bucket's. A bridge has them, whose queue may have to last for days.
+ * Per-session overrides of the bucket's queue limits. Used by bridges, whose queue may have to buffer messages for
+ * days.
  *
- * @param messagesMax messages in the queue, or 0 for {@link BucketLimits#queueMessagesMax}
- * @param bytesMax bytes in the queue, or 0 for {@link BucketLimits#queueBytesMax}
- * @param secondsMax how long a message may wait, or 0 for as long as the message itself allows
+ * @param messagesMax maximum messages in the queue, or 0 for {@link BucketLimits#queueMessagesMax}
+ * @param bytesMax maximum bytes in the queue, or 0 for {@link BucketLimits#queueBytesMax}
+ * @param secondsMax the maximum time a message may stay queued, or 0 to use only the message's own expiry
  */
 public record QueueLimits(int messagesMax, long bytesMax, long secondsMax) {
-    /** The bucket's limits hold. */
+    /** No overrides: the bucket's limits apply. */
     public static final QueueLimits OF_BUCKET = new QueueLimits(0, 0, 0);
 
     private static final long MILLIS_PER_SECOND = 1_000;
@@ -31,7 +32,7 @@ public record QueueLimits(int messagesMax, long bytesMax, long secondsMax) {
         return bytesMax == 0 ? bucket.queueBytesMax() : bytesMax;
     }
 
-    /** When a message in the queue expires. */
+    /** Returns the time at which a queued message expires. */
     long expiresAtMillis(Message message) {
         return secondsMax == 0
                 ? message.expiresAtMillis()

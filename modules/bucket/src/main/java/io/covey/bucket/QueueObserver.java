@@ -3,32 +3,32 @@ package io.covey.bucket;
 import io.covey.protocol.Message;
 
 /**
- * Hears what becomes of messages in the queues of a bucket, at the bucket's owner. Buckets have one only while an operator follows messages. Partitions'
- * threads call it, so it must not block.
+ * Receives queue events on a bucket's owner, for message tracing. It is installed only while a trace is active. Called
+ * on partition threads, so it must not block.
  */
 public interface QueueObserver {
     /** Why a queue has dropped a message. */
     enum Loss {
-        /** The queue was at its limit: it dropped this message, or an older one for a new one. */
+        /** The queue was full, and dropped either the new message or an older one. */
         QUEUE_FULL,
-        /** The message expired before it was handed out. */
+        /** The message expired before it was dispatched. */
         EXPIRED,
-        /** The client was away, and the memory was needed for newer messages; or the limits were lowered. */
+        /** The message was evicted from an offline session to free memory, or because the limits were lowered. */
         ROOM_NEEDED
     }
 
     /**
-     * A message has joined the queue of a session.
+     * Reports that a message was added to a session's queue.
      *
-     * @param handed whether the session's connection gets it at once. Otherwise it waits
+     * @param handed true if it was dispatched to the connection immediately, false if it is waiting
      */
     void queued(String clientId, Message message, boolean handed);
 
-    /** A message has come to the bucket of a Shared Subscription, which gives it to one member. */
+    /** Reports that a message was added to the queue of a Shared Subscription group. */
     void shared(String filter, Message message);
 
     /**
-     * A queue has dropped a message.
+     * Reports that a queue dropped a message.
      *
      * @param receiver the client id of the session, or the filter of the Shared Subscription
      */

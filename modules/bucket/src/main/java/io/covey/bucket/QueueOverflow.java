@@ -1,15 +1,18 @@
 package io.covey.bucket;
 
-/** What a bucket does when a message comes for a session whose queue is full. The order of the constants is part of the written form. */
+/**
+ * The policy for a message that arrives at a full session queue. The ordinals are serialized, so do not reorder the
+ * constants.
+ */
 public enum QueueOverflow {
     /** Drops and counts the new message for this session. */
     DROP_NEWEST,
     /**
-     * Drops and counts the longest waiting messages until there is room. Messages that were handed to a connection stay, since the client may have
-     * received them. If these alone fill the queue, the new message is dropped.
+     * Drops and counts the oldest waiting messages until the new one fits. Dispatched messages stay, since the client
+     * may have received them. If they alone fill the queue, the new message is dropped.
      */
     DROP_OLDEST,
-    /** Refuses the publish for all sessions of the bucket, so that the publisher learns of it. */
+    /** Rejects the publish for all sessions of the bucket, so that the publisher gets an error. */
     REFUSE;
 
     private static final QueueOverflow[] ALL = values();

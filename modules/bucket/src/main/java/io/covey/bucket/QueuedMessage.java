@@ -5,9 +5,9 @@ import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import org.jspecify.annotations.Nullable;
 
-/** One entry of a session's or a group's queue. The queue knows the entry's place, and with it its sequence. */
+/** One entry in the queue of a session or group. Its sequence number is implied by its position in the queue. */
 final class QueuedMessage {
-    /** An estimate of an entry's bytes without its message. */
+    /** The estimated size of an entry in bytes, excluding its message. */
     private static final int ENTRY_BYTES = 48;
 
     private static final int[] NO_IDS = {};
@@ -23,7 +23,11 @@ final class QueuedMessage {
         this(held, qos, retain, subscriptionIds, null);
     }
 
-    /** @param share the session's share of the Shared Subscription by which the message came, or null */
+    /**
+     * Creates an entry.
+     *
+     * @param share the Shared Subscription that delivered the message, or null
+     */
     QueuedMessage(HeldMessage held, QoS qos, boolean retain, int[] subscriptionIds, @Nullable Share share) {
         this.share = share;
         this.held = held;
@@ -48,7 +52,7 @@ final class QueuedMessage {
         return subscriptionIds;
     }
 
-    /** The session's share of the Shared Subscription by which the message came, or null. */
+    /** Returns the Shared Subscription that delivered the message, or null. */
     @Nullable
     Share share() {
         return share;
@@ -58,7 +62,7 @@ final class QueuedMessage {
         return received;
     }
 
-    /** Notes that PUBREC came, if the entry is of QoS 2. */
+    /** Records the PUBREC for a QoS 2 entry. Has no effect on other entries. */
     void markReceived() {
         received = qos == QoS.EXACTLY_ONCE;
     }
@@ -67,17 +71,20 @@ final class QueuedMessage {
         return held.message().isExpired(nowMillis);
     }
 
-    /** The bytes of this entry in the limits of its queue. They include the whole message, even if other queues share it. */
+    /**
+     * Returns the size that counts against the queue's limit. It includes the whole message, even if other queues share
+     * it.
+     */
     long queueBytes() {
         return (long) held.sizeBytes() + ownBytes();
     }
 
-    /** The {@link #queueBytes()} that an entry of this message with so many Subscription Identifiers would have. */
+    /** Returns the {@link #queueBytes()} of an entry with the given message and number of Subscription Identifiers. */
     static long queueBytes(Message message, int subscriptionIds) {
         return (long) message.sizeBytes() + ownBytes(subscriptionIds);
     }
 
-    /** The bytes that the entry adds to the bucket without its message. */
+    /** Returns the bytes that the entry adds to the bucket without its message. */
     int ownBytes() {
         return ownBytes(subscriptionIds.length);
     }
@@ -86,7 +93,7 @@ final class QueuedMessage {
         return ENTRY_BYTES + Integer.BYTES * subscriptionIds;
     }
 
-    /** The form in which the connection gets this entry. */
+    /** Converts this entry to the {@link QueueEntry} that is sent to the connection. */
     QueueEntry entry(long sequence, boolean dup) {
         return new QueueEntry(
                 sequence,

@@ -4,26 +4,29 @@ import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
-/** The limit by which a bucket refused something. Metrics use these names as a label. The order of the constants is part of the written form. */
+/**
+ * The quota that caused a rejection. The names are metric label values. The ordinals are serialized, so do not reorder
+ * the constants.
+ */
 public enum QuotaReason {
-    /** A matching session's queue, where {@link QueueOverflow#REFUSE} is the rule. */
+    /** A matching session's queue is full and the policy is {@link QueueOverflow#REFUSE}. */
     QUEUE,
-    /** {@link BucketLimits#bucketBytesMax}. */
+    /** The bucket has reached {@link BucketLimits#bucketBytesMax}. */
     BUCKET,
-    /** The memory for buckets on the owner's node. */
+    /** The owner node has reached its memory limit for buckets. */
     NODE,
-    /** {@link BucketLimits#retainedMessagesMax}. */
+    /** The bucket has reached {@link BucketLimits#retainedMessagesMax}. */
     RETAINED_MESSAGES,
-    /** {@link BucketLimits#retainedBytesMax}. */
+    /** The bucket has reached {@link BucketLimits#retainedBytesMax}. */
     RETAINED_BYTES,
-    /** {@link BucketLimits#sessionsMax}. */
+    /** The bucket has reached {@link BucketLimits#sessionsMax}. */
     SESSIONS,
-    /** The disk of the publisher's node, which refuses the publish before it asks a bucket. */
+    /** The publisher's node cannot write to its disk, and rejects the publish before it reaches a bucket. */
     STORAGE;
 
     private static final QuotaReason[] ALL = values();
 
-    /** Writes a shortage, or that there is none. */
+    /** Serializes a reason, which may be null. */
     static void write(@Nullable QuotaReason shortage, ByteWriter out) {
         out.u8(shortage == null ? 0 : 1 + shortage.ordinal());
     }

@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The incoming QoS 2 messages of a session that wait for PUBREL: each with its Packet Identifier and the number that the bucket gave it.
- * The number of Packet Identifiers bounds them.
+ * The incoming QoS 2 messages of a session that await PUBREL, as pairs of Packet Identifier and deduplication number.
+ * Bounded by the number of Packet Identifiers.
  */
 final class Receipts {
     private static final int FIRST_CAPACITY = 4;
@@ -22,23 +22,23 @@ final class Receipts {
         return size;
     }
 
-    /** The lowest number that waits for PUBREL, or the next number to be given when none waits. */
+    /** Returns the lowest number that awaits PUBREL, or the next number to assign if there is none. */
     long floor() {
         return size == 0 ? nextNumber : numbers[0];
     }
 
-    /** The number that the next new Packet Identifier gets. */
+    /** Returns the number that the next new Packet Identifier gets. */
     long nextNumber() {
         return nextNumber;
     }
 
-    /** The number of this Packet Identifier, or 0 when it is not known. */
+    /** Returns the deduplication number of a Packet Identifier, or 0 if it is unknown. */
     long numberOf(int packetId) {
         int index = indexOf(packetId);
         return index < 0 ? 0 : numbers[index];
     }
 
-    /** Gives the next number to a new Packet Identifier. */
+    /** Assigns the next deduplication number to a new Packet Identifier. */
     long add(int packetId) {
         if (size == packetIds.length) {
             int capacity = Math.max(FIRST_CAPACITY, size * 2);
@@ -60,7 +60,7 @@ final class Receipts {
         }
     }
 
-    /** All receipts, in ascending order of their numbers. */
+    /** Returns all receipts, in ascending order of their numbers. */
     List<Result.Receipt> list() {
         if (size == 0) {
             return List.of();

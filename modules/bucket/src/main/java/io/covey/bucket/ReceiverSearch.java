@@ -5,12 +5,15 @@ import io.covey.routing.Subscription;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds the sessions that get publishes of a topic, for the operator. Sessions without a durable state are not known here. */
+/**
+ * Finds the persistent sessions that subscribe to a topic, for the management API. Transient sessions have no
+ * subscriptions in the bucket.
+ */
 final class ReceiverSearch {
     private final SubscriptionIndex index;
     private final SharedGroups groups;
 
-    /** Collects the receivers; beyond the maximum it only counts them. */
+    /** Collects matches up to a maximum, and only counts the rest. */
     private static final class Found {
         private final int max;
         private final List<Result.Receiver> first = new ArrayList<>();

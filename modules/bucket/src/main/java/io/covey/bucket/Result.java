@@ -10,39 +10,45 @@ import io.covey.routing.Subscription;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A bucket's answer to one {@link Command}. The sender must not act on it before all backups have confirmed the batch. */
+/** The result of one {@link Command}. The sender must not act on it until all backups have confirmed the batch. */
 public sealed interface Result {
 
     /** The bucket applied the command. */
     record Done() implements Result {}
 
     /**
-     * The bucket did nothing, because the connection no longer has the session: another connection has opened it since, or it has ended. A transient
-     * session is also answered like this when the command is about its queue or subscriptions. As an answer to {@link Command.OpenSession}: a
-     * later CONNECT has the session.
+     * The command was ignored because the connection no longer owns the session, which was taken over or deleted. Also
+     * returned for queue and subscription commands on a transient session. For {@link Command.OpenSession}, it means
+     * that a later CONNECT won the session.
      */
     record Fenced() implements Result {}
 
-    /** The bucket rejected a {@link Command.OpenSession} and changed nothing, because the session is bound to another user. */
+    /**
+     * The bucket rejected a {@link Command.OpenSession} and changed nothing, because the session is bound to another
+     * user.
+     */
     record BoundToOtherUser() implements Result {}
 
     /**
-     * The bucket has no room for a new session or subscription, and changed nothing. The client gets 0x97 in CONNACK or SUBACK.
+     * A quota rejected a new session or subscription, and nothing changed. The client gets 0x97 (Quota exceeded) in
+     * CONNACK or SUBACK.
      */
     record Refused(QuotaReason shortage) implements Result {}
 
     /**
-     * Answers {@link Command.OpenSession}.
+     * The successful result of {@link Command.OpenSession}.
      *
-     * @param epoch the number of this opening, to be named in each later command of the connection
-     * @param incarnation the number of the session, the same for all its connections
-     * @param sessionPresent whether the connection continues an earlier session [MQTT-3.2.2-3]
-     * @param predecessors connections of the client id that may still be open and must be closed, the earliest first [MQTT-3.1.4-3]
-     * @param entries messages for this connection: first those that earlier connections may have sent and the client has not acknowledged, then new ones
-     * @param nextSequence the sequence of the next message that the connection will get; 1 in a transient session
-     * @param received Packet Identifiers of incoming QoS 2 messages that wait for PUBREL, with their numbers
+     * @param epoch the fencing token that every later command of this connection must carry
+     * @param incarnation the id of the session, which is the same for all its connections
+     * @param sessionPresent whether the connection resumes an existing session [MQTT-3.2.2-3]
+     * @param predecessors older connections of the client id that may still be open and must be closed, oldest first
+     *     [MQTT-3.1.4-3]
+     * @param entries the messages to send: first unacknowledged ones that earlier connections may have sent, then new
+     *     ones
+     * @param nextSequence the sequence of the next message for the connection; 1 in a transient session
+     * @param received the incoming QoS 2 messages that await PUBREL
      * @param subscriptions the session's subscriptions
-     * @param shares for each Shared Subscription, how many messages the session has completed
+     * @param shares the number of messages that the session has completed, per Shared Subscription
      */
     record Opened(
             long epoch,
@@ -55,7 +61,7 @@ public sealed interface Result {
             List<Subscription> subscriptions,
             List<ShareProgress> shares)
             implements Result {
-        /** The answer for a session without Shared Subscriptions. */
+        /** Creates the result for a session without Shared Subscriptions. */
         public Opened(
                 long epoch,
                 long incarnation,
@@ -79,29 +85,35 @@ public sealed interface Result {
     }
 
     /**
-     * Answers {@link Command.OpenSession} when a connection at another shard has the session. That connection must close and report its end before
-     * the sender tries again.
+     * The result of {@link Command.OpenSession} if the session is connected on another shard. That connection must
+     * close and report its disconnect before the sender retries.
      *
      * @param shard the shard that has the connection
      * @param epoch the connection's epoch
-     * @param ticket the ticket for the next attempt; it grows with each CONNECT of the client id
+     * @param ticket the ticket for the retry, which increases with each CONNECT of the client id
      */
     record Occupied(ShardAddress shard, long epoch, long ticket) implements Result {}
 
-    /** How many messages of this Shared Subscription the session has completed. The sender passes it to the group: {@link SharedCommand.Progress}. */
+    /**
+     * The number of messages of a Shared Subscription that the session has completed. The sender forwards it to the
+     * group as {@link SharedCommand.Progress}.
+     */
     record ShareProgress(String filter, long completed) {}
 
     /**
-     * Answers {@link SharedCommand.HandOver}.
+     * The result of {@link SharedCommand.HandOver}.
      *
-     * @param taken whether the session has taken the message, now or when the command came the first time
-     * @param gone true when the session refused because it is no longer a member of the group
-     * @param awayEpoch the epoch of the session's last connection when the session refused because it has no connection; else -1
-     * @param recipients the connection of the session, if it has room for the message
+     * @param taken whether the session accepted the message, now or on an earlier attempt
+     * @param gone true if the session declined because it is no longer a member of the group
+     * @param awayEpoch the epoch of the session's last connection if it declined because it is offline, otherwise -1
+     * @param recipients the session's connection, if the message fits into its window
      */
     record HandedOver(boolean taken, boolean gone, long awayEpoch, List<Recipient> recipients) implements Result {}
 
-    /** A connection that has lost its session to a later one. It stands also for earlier connections of the client id at the same shard. */
+    /**
+     * A connection whose session was taken over. It also represents any older connections of the client id on the same
+     * shard.
+     */
     record Predecessor(ShardAddress shard, long epoch) {
         public void write(ByteWriter out) {
             shard.write(out);
@@ -116,24 +128,30 @@ public sealed interface Result {
     /** An incoming QoS 2 message between PUBREC and PUBREL. */
     record Receipt(int packetId, long number) {}
 
-    /** Answers {@link Command.CloseSession}: whether the session ended with its connection. */
+    /** The result of {@link Command.CloseSession}: whether the session was deleted along with its connection. */
     record Closed(boolean ended) implements Result {}
 
-    /** Answers {@link Command.Subscribe} and {@link Command.Unsubscribe}: for each filter, whether the session was subscribed to it before. */
+    /**
+     * The result of {@link Command.Subscribe} and {@link Command.Unsubscribe}: for each filter, whether the
+     * subscription already existed.
+     */
     record SubscriptionsChanged(List<Boolean> existed) implements Result {}
 
     /**
-     * Answers {@link Command.Append}.
+     * The result of {@link Command.Append}.
      *
-     * @param recipients connections that are to send the message now, since they have room for it
-     * @param matched how many sessions and groups the message was for; 0 when its origin shows that the bucket had it before
-     * @param dropped how many messages were dropped because queues were full: this one, or older ones to make room for it
-     * @param refused null, or why the bucket queued the message for nobody. Then the publisher gets 0x97
+     * @param recipients the connections to which the message was dispatched immediately
+     * @param matched the number of matching sessions and groups; 0 for a duplicate
+     * @param dropped the number of messages dropped from full queues, whether this message or older ones
+     * @param refused the quota that rejected the message, in which case the publisher gets 0x97; null if it was
+     *     accepted
      */
     record Appended(List<Recipient> recipients, int matched, int dropped, @Nullable QuotaReason refused)
             implements Result {}
 
-    /** A connection that is to send the message of this command now, and the message's place in the queue of its session. */
+    /**
+     * A connection to which a command's message was dispatched, with the message's sequence in that session's queue.
+     */
     record Recipient(
             ShardAddress shard,
             String clientId,
@@ -142,85 +160,107 @@ public sealed interface Result {
             QoS qos,
             boolean retain,
             int[] subscriptionIds) {
-        /** What the client receives. */
+        /** Returns the message with this recipient's delivery options. */
         public Delivery delivery(Message message) {
             return new Delivery(message, qos, retain, subscriptionIds);
         }
     }
 
     /**
-     * Answers {@link Command.Acknowledge}, {@link Command.Fetch} and {@link Command.Enqueue} with messages for the connection, in order.
+     * The result of {@link Command.Acknowledge}, {@link Command.Fetch} and {@link Command.Enqueue}: the messages for
+     * the connection, in order.
      *
-     * @param entries messages that the connection gets now; after {@link Command.Fetch} also those it was given before, from the requested sequence on
-     * @param nextSequence the sequence of the next message that the connection will get
-     * @param waiting how many messages wait in the queue until the connection has room
-     * @param shares how many messages the session has completed, for groups of Shared Subscriptions that should hear it now
+     * @param entries the newly dispatched messages; for {@link Command.Fetch} also those dispatched earlier, from the
+     *     requested sequence onward
+     * @param nextSequence the sequence of the next message for the connection
+     * @param waiting the number of messages still waiting for space in the window
+     * @param shares the progress reports that are due for Shared Subscription groups
      */
     record Handed(List<QueueEntry> entries, long nextSequence, int waiting, List<ShareProgress> shares)
             implements Result {
-        /** An answer without news for groups. */
+        /** Creates a result without progress reports for Shared Subscriptions. */
         public Handed(List<QueueEntry> entries, long nextSequence, int waiting) {
             this(entries, nextSequence, waiting, List.of());
         }
     }
 
-    /** Answers {@link Command.Receive}: the publish's number, and the lowest number of this session that waits for PUBREL. */
+    /**
+     * The result of {@link Command.Receive}: the publish's deduplication number, and the session's lowest number that
+     * awaits PUBREL.
+     */
     record Numbered(long number, long floor, boolean repeated) implements Result {}
 
-    /** Answers {@link Command.Release}: whether the Packet Identifier was known, and the lowest number that still waits for PUBREL. */
+    /**
+     * The result of {@link Command.Release}: whether the Packet Identifier was known, and the lowest number that still
+     * awaits PUBREL.
+     */
     record Released(boolean found, long number, long floor) implements Result {}
 
-    /** Answers {@link Command.Retain}: the version of the retained message, and null or why the bucket refused it. */
+    /**
+     * The result of {@link Command.Retain}: the version of the retained message, and the quota that rejected it, or
+     * null.
+     */
     record RetainedStored(long version, @Nullable QuotaReason refused) implements Result {}
 
     /**
-     * Answers {@link Command.ReadRetained} with a page of at most 256 messages and 256 KiB, or one larger message, sorted by topic level. A page can be
-     * empty although more follow, because the bucket looks at a bounded number of topics per page.
+     * The result of {@link Command.ReadRetained}: a page of at most 256 messages and 256 KiB, or one larger message,
+     * sorted by topic level. A page can be empty although more follow, because each page scans a bounded number of
+     * topics.
      *
      * @param more whether there may be another page
-     * @param after names this page when the sender asks for the next one
+     * @param after the cursor for requesting the next page
      */
     record RetainedPage(List<Message> messages, boolean more, String after) implements Result {}
 
     /**
-     * Answers {@link MaintenanceCommand.FindRetained}.
+     * The result of {@link MaintenanceCommand.FindRetained}.
      *
-     * @param pages one for each of the first reads; the other reads are to be sent again. Together they are about as large as one page may be
+     * @param pages one page for each read that was served, in order, together about the size of one full page. The
+     *     sender must resend the remaining reads
      */
     record RetainedPages(List<RetainedPage> pages) implements OfUpkeep {}
 
-    /** Answers {@link Command.ReadRoutes}. */
+    /** The result of {@link Command.ReadRoutes}: the bucket's Topic Filters and their version. */
     record Routes(long version, List<String> filters) implements Result {}
 
-    /** Answers {@link Command.Reconcile}: client ids whose connections miss messages, and client ids whose sessions have gone to other connections. */
+    /**
+     * The result of {@link Command.Reconcile}: the client ids whose connections are missing messages, and those whose
+     * sessions were taken over.
+     */
     record Reconciled(List<String> behind, List<String> fenced) implements Result {}
 
-    /** Answers {@link Command.ReadNodes} with node incarnations, in ascending order. */
+    /** The result of {@link Command.ReadNodes}: node incarnations in ascending order. */
     record Nodes(List<Long> nodes) implements Result {}
 
-    /** Answers {@link Command.Tick}: the oldest unfinished outbox entries, at most 256. A node may be working on some of them already. */
+    /**
+     * The result of {@link Command.Tick}: up to 256 of the oldest unfinished outbox entries. Some may already be in
+     * progress on a node.
+     */
     record Ticked(List<OutboxEntry> outbox) implements Result {}
 
     /**
-     * The answer to an {@link MaintenanceCommand}. Where the command changes something, a repeated batch gets another answer ({@link BatchResult#remembered}), and the sender
-     * may ask again.
+     * The result of a {@link MaintenanceCommand}. It is not cached, so a retried mutation returns a placeholder
+     * ({@link BatchResult#remembered}), and the sender may issue the command again.
      */
     sealed interface OfUpkeep extends Result {}
 
-    /** Answers {@link MaintenanceCommand.MakeRoom} and {@link MaintenanceCommand.KeepToLimits}: how many messages the bucket dropped. */
+    /**
+     * The result of {@link MaintenanceCommand.MakeRoom} and {@link MaintenanceCommand.KeepToLimits}: the number of
+     * messages dropped.
+     */
     record RoomMade(int messages) implements OfUpkeep {}
 
     /**
-     * Answers {@link MaintenanceCommand.ListSessions}.
+     * The result of {@link MaintenanceCommand.ListSessions}.
      *
-     * @param selected how many sessions match the selection; the list may have fewer
+     * @param selected the number of matching sessions, which can exceed the size of the list
      */
     record Sessions(int selected, List<SessionLine> first) implements OfUpkeep {}
 
     /**
-     * A session in a list.
+     * A summary of one session in a session list.
      *
-     * @param disconnectedAtMillis cluster milliseconds, -1 where it has a connection
+     * @param disconnectedAtMillis the cluster time of the disconnect, or -1 if connected
      */
     record SessionLine(
             String clientId,
@@ -232,13 +272,16 @@ public sealed interface Result {
             long queueBytes,
             long droppedByQueueLimit) {}
 
-    /** Answers {@link MaintenanceCommand.EndSessions}: how many sessions have ended, and whether others may be left. */
+    /**
+     * The result of {@link MaintenanceCommand.EndSessions}: the number of sessions deleted, and whether more may
+     * remain.
+     */
     record SessionsEnded(int sessions, boolean more) implements OfUpkeep {}
 
     /**
-     * Answers {@link MaintenanceCommand.FindReceivers}.
+     * The result of {@link MaintenanceCommand.FindReceivers}.
      *
-     * @param selected how many subscriptions match the topic; the list may have fewer
+     * @param selected the number of matching subscriptions, which can exceed the size of the list
      */
     record Receivers(int selected, List<Receiver> first) implements OfUpkeep {}
 
@@ -246,19 +289,20 @@ public sealed interface Result {
     record Receiver(String clientId, boolean connected, String filter, int qos) {}
 
     /**
-     * Answers {@link MaintenanceCommand.ReadQueue}.
+     * The result of {@link MaintenanceCommand.ReadQueue}.
      *
-     * @param present whether there is such a session
-     * @param messages how many messages the whole queue has
-     * @param nextSequence messages with this sequence or a higher one have not been handed out
+     * @param present whether the session exists
+     * @param messages the total number of messages in the queue
+     * @param nextSequence the lowest sequence that has not been dispatched yet
      */
     record Queue(boolean present, int messages, long nextSequence, List<QueueEntry> first) implements OfUpkeep {}
 
-    /** Answers {@link Command.Describe}; null where the client id has no session. */
+    /** The result of {@link Command.Describe}. The session is null if the client id has none. */
     record Described(@Nullable SessionDescription session) implements Result {}
 
     /**
-     * Everything that the management interface shows of a session. Times are those of the cluster, or -1 if they do not apply.
+     * Everything that the management interface shows of a session. Times are those of the cluster, or -1 if they do not
+     * apply.
      *
      * @param receivedUnreleased how many incoming QoS 2 messages wait for PUBREL
      */
@@ -273,10 +317,10 @@ public sealed interface Result {
             int receivedUnreleased) {}
 
     /**
-     * The queue of one session.
+     * The statistics of one session's queue.
      *
-     * @param inFlight how many of the messages the connection has
-     * @param droppedByLimit how many messages were dropped because the queue was full
+     * @param inFlight the number of messages dispatched to the connection
+     * @param droppedByLimit the number of messages dropped because the queue was full
      */
     record QueueFigures(
             int messages,
@@ -285,7 +329,7 @@ public sealed interface Result {
             int inFlight,
             long droppedByLimit,
             long droppedByExpiry) {
-        /** The queue of a transient session, which has none. */
+        /** The statistics of a transient session, which has no queue in the bucket. */
         public static final QueueFigures NONE = new QueueFigures(0, 0, -1, 0, 0, 0);
     }
 }

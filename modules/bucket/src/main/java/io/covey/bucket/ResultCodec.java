@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The binary form of results: a tag, then the fields in order. Tags are never reused for another result. */
+/** Serializes results as a tag followed by the fields in order. A tag is never reused for another result. */
 final class ResultCodec {
     private static final int DONE = 1;
     private static final int FENCED = 2;

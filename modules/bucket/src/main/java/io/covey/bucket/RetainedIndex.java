@@ -6,19 +6,24 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Retained messages in {@link TopicOrder}, in blocks of bounded size: a new topic moves the rest of one block. */
+/**
+ * A sorted index of retained messages in {@link TopicOrder}. It is split into blocks of bounded size, so an insert
+ * shifts only part of one block.
+ */
 final class RetainedIndex {
-    /** A full block is split. Larger ones take more time to add to, smaller ones make the list of blocks longer. */
+    /**
+     * The size at which a block is split. Larger blocks make inserts slower; smaller ones make the block list longer.
+     */
     static final int BLOCK_VALUES_MAX = 128;
 
     private final List<Block> blocks = new ArrayList<>();
 
-    /** Never empty. */
+    /** A sorted, non-empty run of values. */
     private static final class Block {
         private @Nullable RetainedValue[] values = new @Nullable RetainedValue[4];
         private int size;
 
-        @SuppressWarnings("NullAway") // below size there are only values
+        @SuppressWarnings("NullAway") // slots below size are never null
         RetainedValue get(int index) {
             return values[index];
         }
@@ -51,8 +56,8 @@ final class RetainedIndex {
     }
 
     /**
-     * A binary search for a topic. All topics between the two bounds share with it what both bounds share with it, so that each comparison begins behind
-     * that part.
+     * The state of a binary search for a topic. Every topic between the two bounds shares the prefix that both bounds
+     * have in common with the target, so comparisons skip that prefix.
      */
     private static final class Search {
         private final String topic;
@@ -63,7 +68,10 @@ final class RetainedIndex {
             this.topic = topic;
         }
 
-        /** Makes this value the lower or the upper bound, and tells whether it is the upper one: whether its topic is behind the one that is searched. */
+        /**
+         * Returns whether the value's topic sorts after the target, and makes it the new upper or lower bound
+         * accordingly.
+         */
         boolean isBehind(RetainedValue value) {
             String other = value.topic();
             int shared = TopicOrder.mismatch(other, topic, Math.min(sharedWithLower, sharedWithUpper));
@@ -77,12 +85,12 @@ final class RetainedIndex {
         }
     }
 
-    /** A place in the order; valid until the index changes. */
+    /** A position in the index, valid until the index is modified. */
     final class Cursor {
         private int block;
         private int index;
 
-        /** Goes to the first value behind this topic. */
+        /** Moves to the first value after the given topic. */
         void seekBehind(String topic) {
             Search search = new Search(topic);
             int low = 0;
@@ -113,7 +121,7 @@ final class RetainedIndex {
             return low;
         }
 
-        /** Goes to the value of this topic, or to the first one behind it. */
+        /** Moves to the first value at or after the given topic. */
         void seek(String topic) {
             seekBehind(topic);
             if (index > 0 && blocks.get(block).get(index - 1).topic().equals(topic)) {
@@ -125,7 +133,7 @@ final class RetainedIndex {
             index++;
         }
 
-        /** The value at this place, or null at the end. */
+        /** Returns the value at this position, or null at the end. */
         @Nullable
         RetainedValue value() {
             if (block < blocks.size() && index == blocks.get(block).size) {
@@ -136,7 +144,7 @@ final class RetainedIndex {
         }
     }
 
-    /** Adds a value whose topic the index does not have. */
+    /** Adds a value whose topic is not yet in the index. */
     void add(RetainedValue value) {
         if (blocks.isEmpty()) {
             addBlock(0, value);
@@ -148,7 +156,7 @@ final class RetainedIndex {
         if (block.size < BLOCK_VALUES_MAX) {
             block.insert(place.index, value);
         } else if (place.index == block.size && place.block == blocks.size() - 1) {
-            addBlock(blocks.size(), value); // so that topics that come in order, as from a snapshot, fill their blocks
+            addBlock(blocks.size(), value); // keeps blocks full when topics arrive sorted, as from a snapshot
         } else {
             Block upper = block.split();
             blocks.add(place.block + 1, upper);
@@ -163,7 +171,7 @@ final class RetainedIndex {
         blocks.add(index, block);
     }
 
-    /** Removes a value that the index has. */
+    /** Removes a value, which must be in the index. */
     void remove(RetainedValue value) {
         Cursor place = new Cursor();
         place.seekBehind(value.topic());

@@ -3,13 +3,13 @@ package io.covey.bucket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the topics that match a filter in a map that is sorted by {@link TopicOrder}. After each topic the scan tells the next one that can match, so that
- * the caller can skip those between [MQTT 5.0, 4.7.1 and 4.7.2].
+ * A skip scan for the topics that match a filter in an index sorted by {@link TopicOrder}. After each topic it computes
+ * the next possible match, so that the caller can seek past the topics in between [MQTT 5.0, 4.7.1 and 4.7.2].
  */
 final class RetainedScan {
     /**
-     * Sorts after the separator and before all other characters, and occurs in no topic. So {@code a} with this appended sorts after {@code a/b}, and
-     * before {@code ab}.
+     * Sorts after the separator and before all other characters, and occurs in no topic. So {@code a} with this
+     * appended sorts after {@code a/b}, and before {@code ab}.
      */
     private static final char BELOW_ALL = '\u0000';
 
@@ -28,23 +28,23 @@ final class RetainedScan {
         endsWithHash = levels[levels.length - 1].equals("#");
     }
 
-    /** Sorts before all topics that can match: the caller begins here. */
+    /** Returns the start key of the scan, a lower bound for all matching topics. */
     String first() {
         return isWildcard(levels[0]) ? "" : levels[0];
     }
 
-    /** Where the caller goes on after {@link #matches}: at the first topic from this string on, or at the very next topic if this is null. */
+    /** Returns the key to seek to after {@link #matches}, or null to continue with the next topic. */
     @Nullable
     String next() {
         return next;
     }
 
-    /** Whether no topic after the last one can match. */
+    /** Returns whether the scan is finished because no later topic can match. */
     boolean isOver() {
         return next != null && next.isEmpty();
     }
 
-    /** Whether this topic matches. Also sets {@link #next}. */
+    /** Returns whether this topic matches. Also sets {@link #next}. */
     boolean matches(String topic) {
         if (isWildcard(levels[0]) && topic.startsWith("$")) { // [MQTT-4.7.2-1]
             next = BEHIND_DOLLAR;
@@ -52,8 +52,8 @@ final class RetainedScan {
         }
         int literals = endsWithHash ? levels.length - 1 : levels.length;
         int start = 0;
-        // Where the last level that matches a + ends. When the rest cannot match, the scan skips to another value of
-        // that level.
+        // The end of the last level matched by a +. If the rest cannot match, the scan skips to the next value of that
+        // level.
         int plusEnd = -1;
         for (int level = 0; level < literals; level++) {
             String wanted = levels[level];
@@ -82,7 +82,10 @@ final class RetainedScan {
         return start > topic.length();
     }
 
-    /** A string after all topics that begin with the same levels up to {@code plusEnd}. Without a {@code +} no other topic can match. */
+    /**
+     * Returns a key that sorts after all topics with the same levels up to {@code plusEnd}, or the end of the scan if
+     * no {@code +} has matched.
+     */
     private static String behind(String topic, int plusEnd) {
         return plusEnd < 0 ? NOWHERE : topic.substring(0, plusEnd) + BELOW_ALL;
     }

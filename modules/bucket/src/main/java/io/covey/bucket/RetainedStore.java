@@ -11,17 +11,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The retained messages of a bucket: by topic, since most messages replace an earlier one, and sorted by topic level, so that a search can skip topics that
- * do not match. {@link BucketLimits} and the ledger's bytes bound them.
+ * The retained messages of a bucket. They are indexed by topic, since most messages replace an earlier one, and sorted
+ * by topic level, so that a wildcard search can skip topics. Bounded by {@link BucketLimits} and the
+ * {@link MemoryAccount}.
  */
 final class RetainedStore {
-    /** How many messages one page contains at most. */
+    /** The maximum number of messages per page. */
     static final int PAGE_MESSAGES_MAX = 256;
 
-    /** How many bytes one page contains at most; a larger message gets a page of its own. */
+    /** The maximum size of a page. A larger message gets a page of its own. */
     static final int PAGE_BYTES_MAX = 256 << 10;
 
-    /** How many topics one page looks at, so that a filter with few matches does not occupy the partition's thread for long. */
+    /**
+     * The maximum number of topics scanned per page, so that a filter with few matches does not block the partition's
+     * thread for long.
+     */
     static final int PAGE_STEPS_MAX = 10_000;
 
     private static final Result.RetainedPage NOTHING = new Result.RetainedPage(List.of(), false, "");
@@ -76,7 +80,7 @@ final class RetainedStore {
         return new Result.RetainedStored(version, null);
     }
 
-    /** The limit that forbids this many more bytes of retained messages, or null. */
+    /** Returns the quota that {@code added} more bytes of retained messages would exceed, or null if they fit. */
     private @Nullable QuotaReason shortage(boolean newTopic, long added) {
         BucketLimits limits = memoryAccount.limits();
         if (newTopic && values.size() >= limits.retainedMessagesMax()) {
@@ -91,7 +95,7 @@ final class RetainedStore {
         return page(read, nowMillis, new Effort());
     }
 
-    /** Answers as many of the reads as one page may take. */
+    /** Serves as many of the reads as fit into the budget of one page. */
     Result read(MaintenanceCommand.FindRetained find, long nowMillis) {
         List<Result.RetainedPage> pages = new ArrayList<>(find.reads().size());
         Effort effort = new Effort();
@@ -104,7 +108,7 @@ final class RetainedStore {
         return new Result.RetainedPages(pages);
     }
 
-    /** What one command has taken so far. */
+    /** The part of the page budget that one command has used so far. */
     private static final class Effort {
         private int steps;
         private int messages;
@@ -170,7 +174,7 @@ final class RetainedStore {
     /**
      * Drops expired messages.
      *
-     * @param valuesMax how many to drop at most
+     * @param valuesMax the maximum number to drop
      */
     void dropExpired(long nowMillis, int valuesMax) {
         for (int i = 0; i < valuesMax && !expiring.isEmpty(); i++) {
@@ -182,7 +186,7 @@ final class RetainedStore {
         }
     }
 
-    /** When the next retained message expires, or {@link Message#NEVER}. */
+    /** Returns the expiry time of the next retained message to expire, or {@link Message#NEVER}. */
     long expiryDueMillis() {
         return expiring.isEmpty() ? Message.NEVER : expiring.first().message().expiresAtMillis();
     }
@@ -191,17 +195,17 @@ final class RetainedStore {
         return values.size();
     }
 
-    /** Passes on all retained messages, sorted by topic level. */
+    /** Passes each retained message to the action, sorted by topic level. */
     void forEach(Consumer<RetainedValue> action) {
         index.forEach(action);
     }
 
-    /** An estimate of the bytes that all retained messages take. */
+    /** Returns the estimated size of all retained messages in bytes. */
     long bytes() {
         return bytes;
     }
 
-    /** Counts the changes of this store. */
+    /** Returns the store's version, which increases with each change. */
     long version() {
         return version;
     }

@@ -2,17 +2,24 @@ package io.covey.bucket;
 
 import io.covey.protocol.Message;
 
-/** The retained message of a topic. A newer one takes its place here, so that the indexes of {@link RetainedStore} change only with the topics. */
+/**
+ * The retained message of a topic. A newer message replaces it in place, so the indexes of {@link RetainedStore} change
+ * only when topics are added or removed.
+ */
 final class RetainedValue {
     private static final int VALUE_BYTES = 128;
 
-    /** The topic of the first message; later ones share it. */
+    /** The topic string of the first message, reused by later messages to save memory. */
     private final String topic;
 
     private Message message;
     private long version;
 
-    /** @param version the store's {@link RetainedStore#version()} when the message came */
+    /**
+     * Creates the value for a new topic.
+     *
+     * @param version the store's {@link RetainedStore#version()} when the message was stored
+     */
     RetainedValue(Message message, long version) {
         this.topic = message.topic();
         this.message = message;

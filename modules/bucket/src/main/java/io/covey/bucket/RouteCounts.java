@@ -9,15 +9,15 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * Tells after each batch which Topic Filters came or went: these are the bucket's routes. Subscriptions of QoS 0 do not count, since their messages go to the
- * connection's shard and not through a bucket.
+ * Tracks which Topic Filters each batch adds to or removes from the bucket's routes. QoS 0 subscriptions are excluded,
+ * since their messages go directly to the connection's shard.
  */
 final class RouteCounts {
     private final TopicTrie<Subscriber> subscribers;
-    /** The filters of Shared Subscriptions with members here. */
+    /** The filters of the Shared Subscription groups that are routed to this bucket. */
     private final TreeSet<String> shared = new TreeSet<>();
 
-    /** Filters that the present batch has changed, each with whether it was a route before the batch. */
+    /** The filters modified by the current batch, each mapped to whether it was a route before the batch. */
     private Map<String, Boolean> touched = new HashMap<>();
 
     private long version;
@@ -26,13 +26,13 @@ final class RouteCounts {
         this.subscribers = subscribers;
     }
 
-    /** Sets the version to that of a snapshot, after all subscriptions of the snapshot were added. */
+    /** Restores the version from a snapshot. Call it after all the snapshot's subscriptions have been added. */
     void restoreVersion(long restoredVersion) {
         version = restoredVersion;
         touched = new HashMap<>();
     }
 
-    /** The subscriptions to this filter are about to change. */
+    /** Records the state of a filter. Call it before modifying the filter's subscriptions. */
     void touch(String filter) {
         touched.putIfAbsent(filter, isRoute(filter));
     }
@@ -55,7 +55,7 @@ final class RouteCounts {
         return version;
     }
 
-    /** All filters, sorted. */
+    /** Returns all filters, sorted. */
     List<String> filters() {
         List<String> all = new ArrayList<>(shared);
         subscribers.forEachFilter(filter -> {
@@ -67,7 +67,7 @@ final class RouteCounts {
         return List.copyOf(all);
     }
 
-    /** The filters that came or went since the last call. Raises the version if there are any. */
+    /** Returns the filters added or removed since the last call, and increments the version if there are any. */
     RouteDelta takeDelta() {
         if (touched.isEmpty()) {
             return new RouteDelta(version, false, List.of(), List.of());
@@ -81,11 +81,11 @@ final class RouteCounts {
                 (after ? added : removed).add(filter.getKey());
             }
         }
-        touched = new HashMap<>(); // a map that had many entries would stay large
+        touched = new HashMap<>(); // a cleared map would keep its large table
         if (added.isEmpty() && removed.isEmpty()) {
             return new RouteDelta(version, false, List.of(), List.of());
         }
-        // The map has no fixed order, but all replicas must give the same answer.
+        // The map's order is undefined, but all replicas must return the same result.
         added.sort(null);
         removed.sort(null);
         version++;

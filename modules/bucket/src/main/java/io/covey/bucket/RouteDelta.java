@@ -3,10 +3,10 @@ package io.covey.bucket;
 import java.util.List;
 
 /**
- * How a batch changed the bucket's routes. These are the Topic Filters to which at least one persistent session is subscribed at QoS 1 or 2. For
- * subscriptions at QoS 0 the bucket queues nothing, so they need no route to it.
+ * The changes that a batch made to the bucket's routes: the Topic Filters with at least one persistent QoS 1 or 2
+ * subscription. QoS 0 messages are not queued in the bucket, so they need no route to it.
  *
- * @param version the version of the routes after the batch; it grows by one with each batch that changes them
+ * @param version the route version after the batch, incremented by each batch that changes the routes
  * @param changed whether this batch changed the routes
  */
 public record RouteDelta(long version, boolean changed, List<String> added, List<String> removed) {}

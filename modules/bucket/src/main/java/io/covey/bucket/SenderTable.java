@@ -10,11 +10,14 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the answer to each sender's last batch, for the case that the sender repeats the batch. Also remembers nodes that are gone, so that the
- * bucket applies no late batch of them. The shards of the present members and {@link #GONE_MAX} bound the table.
+ * Caches the result of each sender's last batch, which makes retries idempotent. Also records departed nodes, so that
+ * their late batches are rejected. Bounded by the number of shards in the cluster and {@link #GONE_MAX}.
  */
 final class SenderTable {
-    /** How many departed nodes are remembered. Late batches of earlier ones are refused because their senders are no members. */
+    /**
+     * The maximum number of departed nodes to record. Late batches from older ones are still rejected by the membership
+     * check.
+     */
     static final int GONE_MAX = 256;
 
     /** The last batch of one sender. */
@@ -36,7 +39,7 @@ final class SenderTable {
         return gone.contains(node);
     }
 
-    /** Remembers that a node is gone, and forgets the answers to its batches. */
+    /** Records that a node has left the cluster, and discards its cached results. */
     void markGone(long node) {
         senders.keySet().removeIf(sender -> sender.node() == node);
         gone.add(node);
@@ -47,17 +50,17 @@ final class SenderTable {
         }
     }
 
-    /** The nodes of all senders, with repeats. */
+    /** Returns the node of each sender, including duplicates. */
     LongStream nodes() {
         return senders.keySet().stream().mapToLong(ShardAddress::node);
     }
 
-    /** All senders, in the order of their first batches. */
+    /** Returns all senders, in the order of their first batches. */
     Map<ShardAddress, Last> senders() {
         return senders;
     }
 
-    /** The nodes that are gone, in the order in which they went. */
+    /** Returns the departed nodes, in order of departure. */
     Set<Long> gone() {
         return gone;
     }

@@ -6,7 +6,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Applies commands about a session that do not concern its queue: subscriptions, incoming QoS 2 messages, and questions. */
+/**
+ * Applies the session commands that do not modify the queue: subscription changes, incoming QoS 2 state, and queries.
+ */
 final class SessionCommands {
     private final MemoryAccount memoryAccount;
     private final SubscriptionIndex index;
@@ -91,7 +93,7 @@ final class SessionCommands {
         return new Result.Released(true, number, receipts.floor());
     }
 
-    /** Finds connections that have missed a message, or that have room for messages which still wait in the queue. */
+    /** Finds connections that have missed a message, or that have window space while messages are still waiting. */
     Result reconcile(Command.Reconcile reconcile) {
         List<String> behind = new ArrayList<>();
         List<String> fenced = new ArrayList<>();

@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Which sessions an operator looks for. Each condition that is given must be met.
+ * The criteria of a session search. A session must meet all of them.
  *
- * @param clientIds a pattern of client ids, in which {@code *} stands for any characters
- * @param only the client ids to choose from; empty for all
- * @param queued whether messages must wait
+ * @param clientIds a client id pattern in which {@code *} matches any characters
+ * @param only the client ids to restrict the search to, or empty for all
+ * @param queued whether the session must have waiting messages
  * @param dropped whether the queue must have dropped messages because of a limit
- * @param absentMillisMin for how long a session must have been without a connection, with {@link Presence#AWAY}
+ * @param absentMillisMin the minimum offline time, used with {@link Presence#AWAY}
  */
 public record SessionFilter(
         String clientIds, List<String> only, Presence presence, boolean queued, boolean dropped, long absentMillisMin) {
-    /** Whether a session has a connection. The order of these constants is part of the written form. */
+    /** Selects sessions by connection state. The ordinals are serialized, so do not reorder the constants. */
     public enum Presence {
         ANY,
         CONNECTED,
@@ -25,7 +25,7 @@ public record SessionFilter(
 
         private static final Presence[] ALL = values();
 
-        /** In lower case. */
+        /** Returns the constant's name in lower case. */
         public String word() {
             return name().toLowerCase(Locale.ROOT);
         }
@@ -35,7 +35,7 @@ public record SessionFilter(
         only = List.copyOf(only);
     }
 
-    /** The same conditions for these client ids only. */
+    /** Returns a copy of this filter that is restricted to the given client ids. */
     public SessionFilter among(List<String> ids) {
         return new SessionFilter(clientIds, ids, presence, queued, dropped, absentMillisMin);
     }

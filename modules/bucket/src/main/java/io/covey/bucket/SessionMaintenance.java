@@ -3,12 +3,14 @@ package io.covey.bucket;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Applies {@link MaintenanceCommand}s. Each of them looks at every session of the bucket, and changes a bounded number. */
+/**
+ * Applies {@link MaintenanceCommand}s. A command may scan every session of the bucket, but modifies a bounded number.
+ */
 final class SessionMaintenance {
-    /** Queue entries that one command drops at most. */
+    /** The maximum number of queue entries dropped per command. */
     static final int ENTRIES_MAX = 100_000;
 
-    /** Sessions that one command ends at most. */
+    /** The maximum number of sessions deleted per command. */
     static final int ENDS_MAX = 1_000;
 
     private final MemoryAccount memoryAccount;
@@ -74,7 +76,7 @@ final class SessionMaintenance {
         return new Result.RoomMade(all);
     }
 
-    /** Whether {@link MaintenanceCommand.KeepToLimits} would change anything. */
+    /** Returns whether {@link MaintenanceCommand.KeepToLimits} would change anything. */
     boolean isBeyond(BucketLimits limits, long expirySecondsMax) {
         for (SessionState session : sessions.sessions()) {
             DurableState durable = session.durable();

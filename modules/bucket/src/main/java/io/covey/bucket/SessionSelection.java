@@ -4,22 +4,22 @@ import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 
 /**
- * The sessions that an operator wants to see or to end.
+ * Selects the sessions to list or delete.
  *
- * @param clientIds a client id, or a pattern of client ids
- * @param pattern whether {@code *} in {@code clientIds} stands for any characters
- * @param absentMillisMin for how long a session must have been without a connection; {@link #ALSO_CONNECTED} selects all sessions
+ * @param clientIds a client id or a client id pattern
+ * @param pattern whether {@code *} in {@code clientIds} matches any characters
+ * @param absentMillisMin the minimum offline time, or {@link #ALSO_CONNECTED} to include connected sessions
  */
 public record SessionSelection(String clientIds, boolean pattern, long absentMillisMin) {
-    /** Selects sessions whether they have a connection or not. */
+    /** Selects both connected and offline sessions. */
     public static final long ALSO_CONNECTED = -1;
 
     private static final String ANY = "*";
 
-    /** All sessions. */
+    /** Selects all sessions. */
     public static final SessionSelection ALL = new SessionSelection("*", true, ALSO_CONNECTED);
 
-    /** All sessions without a connection. */
+    /** Selects all offline sessions. */
     public static final SessionSelection ABSENT = new SessionSelection("*", true, 0);
 
     boolean includes(SessionState session, long nowMillis) {
@@ -27,12 +27,15 @@ public record SessionSelection(String clientIds, boolean pattern, long absentMil
         return (absent || absentMillisMin == ALSO_CONNECTED) && names(session.clientId());
     }
 
-    /** Whether it means this client id, or this text. */
+    /** Returns whether the given string matches the client id or pattern. */
     public boolean names(String clientId) {
         return pattern ? clientIds.equals(ANY) || matches(clientId) : clientIds.equals(clientId);
     }
 
-    /** Matches the pattern. After a mismatch only the last {@code *} is tried again, so that the time is bounded by the product of both lengths. */
+    /**
+     * Matches the glob pattern. A mismatch backtracks only to the last {@code *}, so the time is bounded by the product
+     * of the two lengths.
+     */
     private boolean matches(String clientId) {
         int at = 0;
         int next = 0;

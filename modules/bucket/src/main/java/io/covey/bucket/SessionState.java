@@ -5,12 +5,13 @@ import io.covey.routing.ShardAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session of one client id: its connection, its end and its will.
+ * The session of one client id: its connection, expiry and will.
  *
- * <p>A connected session has an owner and never expires. A disconnected one has no owner; it has a will only until the will's delay has passed.
+ * <p>A connected session has an owner shard and never expires. An offline session has no owner, and keeps its will only
+ * until the Will Delay Interval has passed.
  */
 final class SessionState {
-    /** A Session Expiry Interval that never ends the session. */
+    /** The Session Expiry Interval that means "never expires". */
     static final long EXPIRY_NEVER_SECONDS = 0xFFFF_FFFFL;
 
     private static final int SESSION_BYTES = 256;
@@ -20,7 +21,9 @@ final class SessionState {
     private final long incarnation;
     private final @Nullable DurableState durable;
     private long epoch;
-    /** The ticket with which the last connection opened the session, or its epoch if it needed none ({@link Command.OpenSession}). */
+    /**
+     * The takeover ticket of the last connection, or its epoch if it needed no ticket ({@link Command.OpenSession}).
+     */
     private long ticket;
 
     private @Nullable ShardAddress owner;
@@ -34,10 +37,10 @@ final class SessionState {
     private long willDueAtMillis = Message.NEVER;
     private long disconnectedAtMillis = -1;
 
-    /** The time under which the {@link SessionTable} has scheduled this session. */
+    /** The deadline under which this session is filed in the {@link SessionTable}'s schedule. */
     private long scheduledAtMillis = Message.NEVER;
 
-    /** The bytes that the bucket's ledger counts for this session. */
+    /** The bytes currently charged to the memory account for this session. */
     private long accountedBytes;
 
     SessionState(String clientId, long incarnation, boolean durable, MemoryAccount memoryAccount) {
@@ -81,12 +84,17 @@ final class SessionState {
         user = Command.OpenSession.ANONYMOUS.equals(newUser) ? null : newUser;
     }
 
-    /** Returns whether the binding denies this user, where null means that binding is off. An expired session denies nobody. */
+    /**
+     * Returns whether the binding denies this user, where null means that binding is off. An expired session denies
+     * nobody.
+     */
     boolean denies(@Nullable String connecting, long nowMillis) {
         return user != null && connecting != null && !user.equals(connecting) && nowMillis < endsAtMillis();
     }
 
-    /** How many messages the connection may have before the client completes one; 0 without a connection. */
+    /**
+     * Returns the maximum number of unacknowledged messages that may be dispatched to the connection, or 0 if offline.
+     */
     int window() {
         return window;
     }
@@ -116,7 +124,7 @@ final class SessionState {
         scheduledAtMillis = atMillis;
     }
 
-    /** Gives the session to a new connection, whose will replaces the earlier one. */
+    /** Attaches a new connection, whose will replaces the previous one. */
     void connect(long newEpoch, Command.OpenSession open, int newWindow) {
         epoch = newEpoch;
         ticket = open.ticket() > Command.OpenSession.NO_TICKET ? open.ticket() : newEpoch;
@@ -147,12 +155,12 @@ final class SessionState {
         willDueAtMillis = Message.NEVER;
     }
 
-    /** Lets the will be published at this time, unless the client connects again before. */
+    /** Schedules the will for the given time. A reconnect before then cancels it. */
     void delayWillUntil(long dueAtMillis) {
         willDueAtMillis = dueAtMillis;
     }
 
-    /** Sets the connection to that of a snapshot. */
+    /** Restores the connection state from a snapshot. */
     void restoreConnection(
             long restoredEpoch, long restoredTicket, @Nullable ShardAddress restoredOwner, int restoredWindow) {
         epoch = restoredEpoch;
@@ -161,7 +169,7 @@ final class SessionState {
         window = restoredWindow;
     }
 
-    /** Sets the will, and all times, to those of a snapshot. */
+    /** Restores the will, the expiry and the timestamps from a snapshot. */
     void restoreEnd(
             @Nullable Will restoredWill,
             long restoredExpirySeconds,
@@ -173,33 +181,33 @@ final class SessionState {
         disconnectedAtMillis = restoredDisconnectedAtMillis;
     }
 
-    /** When a disconnected session ends, or {@link Message#NEVER}. */
+    /** Returns the expiry time of an offline session, or {@link Message#NEVER}. */
     long endsAtMillis() {
         return owner != null || expirySeconds == EXPIRY_NEVER_SECONDS // [MQTT-4.1.0-1]
                 ? Message.NEVER
                 : disconnectedAtMillis + 1000 * expirySeconds;
     }
 
-    /** When the session ends, its will is due or one of its messages expires, whatever comes first. */
+    /** Returns the session's next deadline: the earliest of session expiry, will publication and message expiry. */
     long dueAtMillis() {
         long due = Math.min(endsAtMillis(), willDueAtMillis);
         return durable == null ? due : Math.min(due, durable.queue().earliestExpiryMillis());
     }
 
-    /** Tells the ledger the present bytes of this session, without its queue. */
+    /** Updates the memory account with the current size of this session, excluding its queue. */
     void account(MemoryAccount memoryAccount) {
         long bytes = baseBytes(clientId, will, user) + (durable == null ? 0 : durable.bytes());
         memoryAccount.add(bytes - accountedBytes);
         accountedBytes = bytes;
     }
 
-    /** Takes this session's bytes out of the ledger, because the session ends. */
+    /** Releases this session's bytes from the memory account when the session is deleted. */
     void unaccount(MemoryAccount memoryAccount) {
         memoryAccount.add(-accountedBytes);
         accountedBytes = 0;
     }
 
-    /** An estimate of the bytes of a session without subscriptions. */
+    /** Returns the estimated size of a session without subscriptions, in bytes. */
     static long baseBytes(String clientId, @Nullable Will will, @Nullable String user) {
         return SESSION_BYTES
                 + 2L * clientId.length()

@@ -14,8 +14,8 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens and ends the sessions of a bucket and their connections, and publishes wills. Keeps the sessions oldest first, which is the order of their
- * incarnations. The ledger's bytes bound their number.
+ * Opens, closes and expires the sessions of a bucket, and publishes their wills. Sessions are kept in creation order,
+ * which is also the order of their incarnations. The {@link MemoryAccount} bounds their number.
  */
 final class SessionTable {
     private final MemoryAccount memoryAccount;
@@ -24,13 +24,16 @@ final class SessionTable {
     private final Predecessors predecessors;
     private final Map<String, SessionState> sessions = new LinkedHashMap<>();
 
-    /** Sessions that expire, publish a will or drop a message at a known time. That time must not change while the session is in this set. */
+    /**
+     * Sessions ordered by their next deadline (session expiry, will or message expiry). A session's deadline must not
+     * change while it is in this set.
+     */
     private final TreeSet<SessionState> schedule = new TreeSet<>(
             Comparator.comparingLong(SessionState::scheduledAtMillis).thenComparingLong(SessionState::incarnation));
 
     private long lastEpoch;
     private int connected;
-    /** How many sessions belong to a {@link SelfTestClient}; all of them have a connection. */
+    /** The number of {@link SelfTestClient} sessions, all of which are connected. */
     private int selfTests;
 
     SessionTable(MemoryAccount memoryAccount, SubscriptionIndex index, Outbox outbox) {
@@ -40,27 +43,30 @@ final class SessionTable {
         this.predecessors = new Predecessors(memoryAccount);
     }
 
-    /** The session of this client id, or null. */
+    /** Returns the session of this client id, or null. */
     @Nullable
     SessionState find(String clientId) {
         return sessions.get(clientId);
     }
 
-    /** The session of this client id, or null when a later connection has it [one owner]. */
+    /** Returns the session of this client id, or null if the epoch is stale [single session owner]. */
     @Nullable
     SessionState find(String clientId, long epoch) {
         SessionState session = sessions.get(clientId);
         return session != null && session.epoch() == epoch ? session : null;
     }
 
-    /** The durable part of this client id's session, or null when a later connection has the session or it is transient [one owner]. */
+    /**
+     * Returns the durable state of this client id's session, or null if the epoch is stale or the session is transient
+     * [single session owner].
+     */
     @Nullable
     DurableState findDurable(String clientId, long epoch) {
         SessionState session = find(clientId, epoch);
         return session == null ? null : session.durable();
     }
 
-    /** When the oldest message in any queue was published, or -1 when all queues are empty. */
+    /** Returns the publish time of the oldest queued message, or -1 if all queues are empty. */
     long oldestQueuedAtMillis() {
         long oldest = -1;
         for (SessionState session : sessions.values()) {
@@ -71,7 +77,7 @@ final class SessionTable {
         return oldest;
     }
 
-    /** Answers a CONNECT. */
+    /** Creates, resumes or takes over the session for a CONNECT. */
     Result open(Command.OpenSession open, long nowMillis) {
         SessionState present = sessions.get(open.clientId());
         if (present != null && present.denies(open.user(), nowMillis)) {
@@ -117,7 +123,7 @@ final class SessionTable {
                 durable == null ? List.of() : durable.progress());
     }
 
-    /** Refuses a new session for which there is no room; returns null where there is room. */
+    /** Returns a rejection if a new session would exceed a quota, otherwise null. */
     private @Nullable Result refuse(Command.OpenSession open) {
         QuotaReason shortage = sessions.size() >= memoryAccount.limits().sessionsMax()
                 ? QuotaReason.SESSIONS
@@ -130,8 +136,8 @@ final class SessionTable {
     }
 
     /**
-     * Makes a CONNECT wait until another shard has closed its connection, or refuses it because a later CONNECT has the session. Returns null where it
-     * may have the session now.
+     * Arbitrates a takeover. Returns Occupied if another shard must close its connection first, Fenced if a later
+     * CONNECT has won the session, or null if the CONNECT may proceed.
      */
     private @Nullable Result postpone(SessionState present, Command.OpenSession open) {
         ShardAddress owner = present.owner();
@@ -144,9 +150,9 @@ final class SessionTable {
     }
 
     /**
-     * Ends the session's earlier connection, and also the session when it has expired or the client wants a clean start.
+     * Disconnects the session's previous connection, and deletes the session if it has expired or Clean Start is set.
      *
-     * @return the session if the new connection continues it, or null
+     * @return the session if the new connection resumes it, otherwise null
      */
     private @Nullable SessionState endEarlierConnection(SessionState session, boolean cleanStart, long nowMillis) {
         if (session.owner() != null) {
@@ -162,11 +168,11 @@ final class SessionTable {
             end(session, Drop.Cause.CLEAN_START, nowMillis);
             return null;
         }
-        // Connecting in time cancels a will whose delay still runs [MQTT-3.1.3-9].
+        // Reconnecting within the Will Delay Interval cancels the will [MQTT-3.1.3-9].
         return session;
     }
 
-    /** Ends a connection; a repeat changes nothing. */
+    /** Records that a connection has closed. Idempotent. */
     Result close(Command.CloseSession close, long nowMillis) {
         SessionState session = find(close.clientId(), close.epoch());
         if (session == null) {
@@ -175,7 +181,7 @@ final class SessionTable {
         if (session.owner() == null) {
             return new Result.Closed(false);
         }
-        predecessors.forget(close.clientId()); // a connection reports its end only after all before it are closed
+        predecessors.forget(close.clientId()); // a connection reports its disconnect only after all older ones are closed
         DurableState durable = session.durable();
         if (durable != null && close.lastSentSequence() >= 0) {
             durable.queue().takeBack(close.lastSentSequence());
@@ -188,7 +194,7 @@ final class SessionTable {
         return new Result.Closed(!sessions.containsKey(close.clientId()));
     }
 
-    /** Ends the connections of a node that is gone. The node may have sent all messages that these connections had. */
+    /** Disconnects all sessions of a departed node. Every message dispatched to them counts as possibly sent. */
     void endConnectionsOf(long node, long nowMillis) {
         List<SessionState> orphans = new ArrayList<>();
         for (SessionState session : sessions.values()) {
@@ -211,7 +217,7 @@ final class SessionTable {
         }
     }
 
-    /** Forgets the connections before this one, since they are closed. */
+    /** Completes a takeover by removing the older connections, which are now closed. */
     Result settle(Command.Settle settle) {
         if (find(settle.clientId(), settle.epoch()) == null) {
             return EmptyResults.FENCED;
@@ -225,10 +231,10 @@ final class SessionTable {
     }
 
     /**
-     * Ends expired sessions, publishes wills whose delay has passed, and drops expired messages.
+     * Deletes expired sessions, publishes wills whose delay has passed, and drops expired messages.
      *
-     * @param sessionsMax how many sessions to look at
-     * @param entriesMax after how many queue entries to stop
+     * @param sessionsMax the maximum number of sessions to process
+     * @param entriesMax the number of scanned queue entries after which to stop
      */
     void finishDue(long nowMillis, int sessionsMax, int entriesMax) {
         int entries = 0;
@@ -247,18 +253,21 @@ final class SessionTable {
         }
     }
 
-    /** When {@link #finishDue} has something to do, or {@link Message#NEVER}. */
+    /** Returns the time at which {@link #finishDue} next has work, or {@link Message#NEVER}. */
     long finishDueMillis() {
         return schedule.isEmpty() ? Message.NEVER : schedule.first().scheduledAtMillis();
     }
 
-    /** Counts the session's bytes anew and schedules it anew. To be called after each change of a session. */
+    /** Updates the session's memory charge and deadline. Call it after every change to a session. */
     void update(SessionState session) {
         session.account(memoryAccount);
         reschedule(session);
     }
 
-    /** Schedules the session anew. Enough after changes of its queue only, since the queue counts its own bytes. */
+    /**
+     * Updates the session's deadline. This is sufficient if only the queue changed, since the queue does its own memory
+     * accounting.
+     */
     void reschedule(SessionState session) {
         long due = session.dueAtMillis();
         if (due == session.scheduledAtMillis()) {
@@ -271,12 +280,12 @@ final class SessionTable {
         }
     }
 
-    /** All sessions, oldest first. */
+    /** Returns all sessions, oldest first. */
     Collection<SessionState> sessions() {
         return sessions.values();
     }
 
-    /** The nodes that hold connections, with repeats. */
+    /** Returns the node of each connected session, including duplicates. */
     LongStream nodes() {
         return sessions.values().stream()
                 .map(SessionState::owner)
@@ -284,12 +293,12 @@ final class SessionTable {
                 .mapToLong(ShardAddress::node);
     }
 
-    /** How many sessions belong to nodes that test themselves. */
+    /** Returns the number of self-test sessions. */
     int selfTests() {
         return selfTests;
     }
 
-    /** How many sessions have a connection. */
+    /** Returns how many sessions have a connection. */
     int connected() {
         return connected;
     }
@@ -307,7 +316,7 @@ final class SessionTable {
         selfTests += SelfTestClient.matches(session.clientId()) ? 1 : 0;
     }
 
-    /** Adds a session from a snapshot, which has them oldest first. */
+    /** Restores a session from a snapshot, which lists them oldest first. */
     void add(SessionState session) {
         put(session);
         connected += session.owner() != null ? 1 : 0;
@@ -335,9 +344,9 @@ final class SessionTable {
     }
 
     /**
-     * Ends a disconnected session if it has expired; else publishes its will if the will's delay has passed.
+     * Deletes an offline session if it has expired, or otherwise publishes its will if the delay has passed.
      *
-     * @return whether the session goes on
+     * @return whether the session still exists
      */
     private boolean finishIfDue(SessionState session, long nowMillis) {
         if (session.endsAtMillis() <= nowMillis) {
@@ -352,12 +361,12 @@ final class SessionTable {
         return true;
     }
 
-    /** Ends a session that has no connection, because the operator wants so. */
+    /** Deletes an offline session at an operator's request. */
     void endAbsent(SessionState session, long nowMillis) {
         end(session, Drop.Cause.DELETED, nowMillis);
     }
 
-    /** Ends a session, and publishes its will even if the delay has not passed [MQTT-3.1.2-8]. */
+    /** Deletes a session, and publishes its will even if the delay has not passed [MQTT-3.1.2-8]. */
     private void end(SessionState session, Drop.Cause cause, long nowMillis) {
         publishWill(session, nowMillis);
         sessions.remove(session.clientId());

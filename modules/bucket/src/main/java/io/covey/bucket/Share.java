@@ -1,11 +1,15 @@
 package io.covey.bucket;
 
 /**
- * Counts the messages that a session has from the group of one Shared Subscription, and those that it has completed. The group learns from this when the
- * session has room for more. A share stays after UNSUBSCRIBE until its last message has left the queue.
+ * A session's state for one Shared Subscription: how many of the group's messages it has queued and completed. The
+ * group uses these counts for flow control. After UNSUBSCRIBE, the state stays until its last message has left the
+ * queue.
  */
 final class Share {
-    /** The group hears of completed messages in lots of this size, and when no message of the group is left in the queue. */
+    /**
+     * Completions are reported to the group in batches of this size, or when the queue has no more messages of the
+     * group.
+     */
     private static final long REPORTED_TOGETHER = 8;
 
     private final String filter;
@@ -24,7 +28,7 @@ final class Share {
         return filter;
     }
 
-    /** How many messages the session has completed, dropped or given back. */
+    /** Returns how many messages the session has completed, dropped or returned to the group. */
     long completed() {
         return completed;
     }
@@ -33,7 +37,7 @@ final class Share {
         return reported;
     }
 
-    /** Whether the queue has messages of the group. */
+    /** Returns whether the queue has messages of the group. */
     boolean hasEntries() {
         return entries > 0;
     }
@@ -42,18 +46,18 @@ final class Share {
         entries++;
     }
 
-    /** Counts a message that has left the queue as completed, whatever the reason. */
+    /** Counts a message that left the queue for any reason as completed. */
     void countEntryRemoved() {
         entries--;
         completed++;
     }
 
-    /** Counts a message as completed that never came into the queue, because it had expired. */
+    /** Counts a message as completed that expired before it could be queued. */
     void countCompleted() {
         completed++;
     }
 
-    /** Whether the group should hear now how much is completed. If so, that counts as reported. */
+    /** Returns whether a progress report to the group is due, and if so marks the current count as reported. */
     boolean markReportedIfDue() {
         boolean due = completed - reported >= REPORTED_TOGETHER || entries == 0 && completed > reported;
         reported = due ? completed : reported;
@@ -68,7 +72,7 @@ final class Share {
         snapshotIndex = index;
     }
 
-    /** Sets the counters to those of a snapshot. Entries count themselves when they are read. */
+    /** Restores the counters from a snapshot. The entry count is rebuilt as the queue is read. */
     void restoreCounters(long restoredCompleted, long restoredReported) {
         completed = restoredCompleted;
         reported = restoredReported;

@@ -8,21 +8,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command about the group of a Shared Subscription: its members and its queue [MQTT 5.0, 4.8.2]. The group has the whole filter as its name,
- * {@code $share/name/} included, and the name gives its partition ({@link Partitions#ofShared}). The members' sessions are in buckets of their own.
+ * A command for the members or the queue of a Shared Subscription group [MQTT 5.0, 4.8.2]. A group is identified by its
+ * full filter, including {@code $share/name/}, which also determines its partition ({@link Partitions#ofShared}). The
+ * members' sessions may be in other buckets.
  */
 public sealed interface SharedCommand extends Command.OfShared {
 
     /**
-     * Makes a connected client a member: it has subscribed, or has come back with its session. The answer is {@link Result.Done}, or
-     * {@link Result.Refused} when the bucket has no room for a new member.
+     * Adds a connected client to the group after it subscribes or resumes its session. Returns {@link Result.Done}, or
+     * {@link Result.Refused} if a new member would exceed a quota.
      *
-     * @param incarnation the number of the client's session
-     * @param epoch the epoch of the client's connection; after a join with a higher epoch this one changes nothing
+     * @param incarnation the id of the client's session
+     * @param epoch the epoch of the client's connection; the command is ignored after a join with a higher epoch
      * @param durable whether the session outlives the connection
-     * @param qos the QoS that the subscription was granted
-     * @param room how many messages the group may give this member before it completes one
-     * @param completed how many messages of the group the session has completed ({@link Result.ShareProgress}), or -1 where the sender does not know
+     * @param qos the granted QoS of the subscription
+     * @param room the member's window: the maximum number of unacknowledged messages assigned to it
+     * @param completed how many of the group's messages the session has completed ({@link Result.ShareProgress}), or -1
+     *     if unknown
      */
     record Join(
             String filter,
@@ -35,40 +37,44 @@ public sealed interface SharedCommand extends Command.OfShared {
             int room,
             long completed)
             implements SharedCommand {
-        /** Checks the filter here, because a bucket must not throw half-way through a batch. */
+        /** Validates the filter up front, because a bucket must not throw in the middle of a batch. */
         public Join {
             check(TopicFilters.isValidShared(filter), "filter");
             check(TopicFilters.levels(filter) <= Command.Subscribe.LEVELS_MAX, "levels");
             check(room >= 1, "room");
         }
 
-        /** Whether the member gets QoS 1 and 2 messages through its session's queue. */
+        /** Returns whether the member gets QoS 1 and 2 messages through its session's queue. */
         boolean isQueued() {
             return durable && qos != QoS.AT_MOST_ONCE;
         }
     }
 
-    /** Removes a member that has unsubscribed, or whose transient session has ended. Has no effect if the member has joined since with a higher epoch. */
+    /**
+     * Removes a member that has unsubscribed, or whose transient session has ended. Ignored if the member has since
+     * rejoined with a higher epoch.
+     */
     record Leave(String filter, String clientId, long incarnation, long epoch) implements SharedCommand {}
 
-    /** Tells that a member's connection has ended, but not its session. */
+    /** Reports that a member has disconnected while its session remains. */
     record Away(String filter, String clientId, long epoch) implements SharedCommand {}
 
-    /** Tells how many messages of the group a member's session has completed since it subscribed. */
+    /** Reports how many of the group's messages a member's session has completed since it subscribed. */
     record Progress(String filter, String clientId, long incarnation, long completed) implements SharedCommand {}
 
     /**
-     * Tells what became of messages that the group lent to a connection ({@link OutboxEffect.Offer}). Their outbox entries' numbers name them.
+     * Reports the outcome of messages offered directly to a connection ({@link OutboxEffect.Offer}), identified by
+     * their outbox entry numbers.
      *
-     * @param completed messages that the client has completed, or that no other member may get
-     * @param returned messages that another member is to get
+     * @param completed messages that the client has acknowledged, or that must not go to another member
+     * @param returned messages to redeliver to another member
      */
     record Settle(String filter, String clientId, long epoch, long[] completed, long[] returned)
             implements SharedCommand {}
 
     /**
-     * Queues a message of a group for one member. Goes to the bucket with the member's session, which answers with {@link Result.HandedOver}; a
-     * repeated command gets the same answer again.
+     * Queues a group's message in one member's session. Sent to the bucket of that session, which returns
+     * {@link Result.HandedOver}. A retry gets the same result.
      */
     record HandOver(String filter, String clientId, long incarnation, Message message, Origin origin)
             implements SharedCommand {
@@ -83,19 +89,20 @@ public sealed interface SharedCommand extends Command.OfShared {
     }
 
     /**
-     * Tells the group that a member's session refused the message of this outbox entry, so that another member gets it.
+     * Reports that a member's session declined the message of an outbox entry, so that the group assigns it to another
+     * member.
      *
-     * @param gone whether the session refused because it is no longer a member
-     * @param awayEpoch the epoch of the session's last connection if it refused for want of a connection; else -1
+     * @param gone whether the session declined because it is no longer a member
+     * @param awayEpoch the epoch of the session's last connection if it declined because it is offline, otherwise -1
      */
     record Decline(long number, boolean gone, long awayEpoch) implements SharedCommand {}
 
     /**
-     * Gives messages that a member has not completed back to their group.
+     * Returns a member's unacknowledged messages to their group.
      *
-     * @param messages the oldest first
-     * @param left whether the member's session has ended
-     * @param origin the number by which the group recognises this command in another batch, or null
+     * @param messages the messages, oldest first
+     * @param left whether the member's session was deleted
+     * @param origin the id that deduplicates this command across batches, or null
      */
     record GiveBack(
             String filter,

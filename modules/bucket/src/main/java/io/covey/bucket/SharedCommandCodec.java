@@ -8,7 +8,7 @@ import io.covey.protocol.QoS;
 import io.covey.routing.ShardAddress;
 import java.util.Objects;
 
-/** The binary form of {@link SharedCommand}s. Their tags differ from those in {@link CommandCodec}. */
+/** Serializes {@link SharedCommand}s. Their tags do not overlap with those in {@link CommandCodec}. */
 final class SharedCommandCodec {
     private static final int JOIN = 64;
     private static final int LEAVE = 65;

@@ -15,11 +15,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of one Shared Subscription, and the messages that wait for one of them [MQTT 5.0, 4.8.2]. The group gives each message to one member: it
- * hands the message over to the queue of the member's session, or lends it to the connection of a member that needs no queue.
+ * The members and the message queue of one Shared Subscription [MQTT 5.0, 4.8.2]. Each message goes to one member: it
+ * is either transferred to the member's session queue, or offered directly to the connection of a member that has no
+ * queue.
  *
- * <p>Bounds: {@link BucketLimits#queueMessagesMax} and {@link BucketLimits#queueBytesMax} for waiting messages, and each member's room for the messages
- * that it has. The group takes back what a member has not completed even when its queue is full, since the publisher has an acknowledgement.
+ * <p>Waiting messages are bounded by {@link BucketLimits#queueMessagesMax} and {@link BucketLimits#queueBytesMax}, and
+ * assigned messages by each member's window. Messages that a member returns are requeued even if the queue is full,
+ * since their publisher has already been acknowledged.
  */
 final class SharedGroup {
     private static final int GROUP_BYTES = 512;
@@ -31,10 +33,13 @@ final class SharedGroup {
     private final EntryRing waiting = new EntryRing();
     private final Map<String, SharedMember> members = new LinkedHashMap<>();
 
-    /** Members with room. The first one gets the next message, and then goes to the end. */
+    /** Members with window space, in round-robin order. */
     private final Set<SharedMember> ready = new LinkedHashSet<>();
 
-    /** Messages that connections have, by the numbers of their {@link OutboxEffect.Offer}s. */
+    /**
+     * Messages offered directly to connections and not yet settled, keyed by the outbox number of their
+     * {@link OutboxEffect.Offer}.
+     */
     private final TreeMap<Long, Loan> lent = new TreeMap<>();
 
     private long bytes;
@@ -43,7 +48,7 @@ final class SharedGroup {
     /** How many members get messages through the queue of their session. */
     private int queuedMembers;
 
-    /** A message that a connection has, with the QoS at which it sends the message. */
+    /** An unsettled message that was offered to a connection, with its delivery QoS. */
     record Loan(String clientId, long epoch, ShardAddress shard, QoS qos, QueuedMessage entry) {}
 
     SharedGroup(String filter, MemoryAccount memoryAccount, Outbox outbox) {
@@ -86,22 +91,25 @@ final class SharedGroup {
         return members.get(clientId);
     }
 
-    /** Whether some member's session keeps messages. Then nodes send all matching publishes of QoS 1 and 2 to this group. */
+    /**
+     * Returns whether any member has a persistent queue, in which case nodes route all matching QoS 1 and 2 publishes
+     * to this group.
+     */
     boolean isRouted() {
         return queuedMembers > 0;
     }
 
-    /** Whether some member can receive messages, now or when its session is continued. */
+    /** Returns whether any member can receive messages, now or after resuming its session. */
     boolean isServed() {
         return queuedMembers > 0 || members.values().stream().anyMatch(member -> member.shard != null);
     }
 
-    /** Whether messages wait although a member has room. Only a full outbox causes that. */
+    /** Returns whether messages are waiting although a member has window space, which only a full outbox can cause. */
     boolean isBlockedByOutbox() {
         return !waiting.isEmpty() && !ready.isEmpty();
     }
 
-    // Members.
+    // Adds or updates a member. A join with a stale epoch is ignored.
 
     void join(SharedCommand.Join join) {
         SharedMember present = members.get(join.clientId());
@@ -121,7 +129,7 @@ final class SharedGroup {
         add(new SharedMember(join));
     }
 
-    /** Adds a member, also from a snapshot. */
+    /** Adds a member. Also used to restore a snapshot. */
     void add(SharedMember member) {
         members.put(member.clientId, member);
         memoryAccount.add(member.bytes());
@@ -139,7 +147,7 @@ final class SharedGroup {
         }
     }
 
-    /** Notes that the member has no connection. */
+    /** Marks a member as offline. */
     void markAway(SharedMember member) {
         member.shard = null;
         updateReady(member);
@@ -148,7 +156,10 @@ final class SharedGroup {
         }
     }
 
-    /** Notes that a node is gone. Messages of QoS 1 that the group had lent to connections there go to other members [MQTT-4.8.2-5]. */
+    /**
+     * Handles the departure of a node. QoS 1 messages offered to its connections are redelivered to other members
+     * [MQTT-4.8.2-5].
+     */
     void removeNode(long node) {
         for (SharedMember member : List.copyOf(members.values())) {
             ShardAddress shard = member.shard;
@@ -177,7 +188,7 @@ final class SharedGroup {
         }
     }
 
-    /** Puts a member that has room at the end of {@link #ready}, or takes it out if it has none. */
+    /** Appends a member to {@link #ready} if it has window space, or removes it otherwise. */
     void updateReady(SharedMember member) {
         if (!member.isReady()) {
             ready.remove(member);
@@ -186,7 +197,7 @@ final class SharedGroup {
         }
     }
 
-    /** Lets members take messages again whose buckets had no room. */
+    /** Re-enables the members that were stalled because their session's bucket was full. */
     void forgetStalls() {
         for (SharedMember member : members.values()) {
             if (member.stalled) {
@@ -196,17 +207,18 @@ final class SharedGroup {
         }
     }
 
-    // Messages.
+    // Message queue operations.
 
-    /** Whether the limits allow one more waiting entry of this size. */
+    /** Returns whether the limits allow one more waiting entry of this size. */
     boolean admits(long entryBytes, BucketLimits limits) {
         return limits.queueAdmits(waiting.size(), bytes, entryBytes);
     }
 
     /**
-     * Drops and counts the oldest entries until there is room for one more of this size, if {@link QueueOverflow#DROP_OLDEST} is the rule.
+     * Drops the oldest entries until one more entry of this size fits, if the policy is
+     * {@link QueueOverflow#DROP_OLDEST}.
      *
-     * @return whether there is room now; if not, nothing was dropped
+     * @return whether the entry now fits; if not, nothing was dropped
      */
     boolean makeRoom(long entryBytes, BucketLimits limits) {
         boolean mayDrop = limits.queueOverflow() == QueueOverflow.DROP_OLDEST && limits.queueAdmits(0, 0, entryBytes);
@@ -232,12 +244,12 @@ final class SharedGroup {
         memoryAccount.drops().record(Drop.expired(filter, message));
     }
 
-    /** Whether no member has a connection. */
+    /** Returns whether no member has a connection. */
     boolean isAbsent() {
         return members.values().stream().allMatch(member -> member.shard == null);
     }
 
-    /** Drops the message that has waited longest. Returns false if none waits. */
+    /** Drops the oldest waiting message. Returns false if there is none. */
     boolean dropOldest(Drop.Cause cause, long limit) {
         if (waiting.isEmpty()) {
             return false;
@@ -253,7 +265,7 @@ final class SharedGroup {
         noteExpiry(entry);
     }
 
-    /** Adds a message that a member has given back, at the front. */
+    /** Requeues a message that a member has returned, at the front of the queue. */
     void putBack(Message message) {
         QueuedMessage entry = new QueuedMessage(new HeldMessage(message), message.qos(), message.retain(), NO_IDS);
         charge(entry);
@@ -304,9 +316,9 @@ final class SharedGroup {
     }
 
     /**
-     * Gives waiting messages to members with room, one member after the other.
+     * Assigns waiting messages round-robin to the members that have window space.
      *
-     * @return false if messages are left because the outbox is full
+     * @return false if messages remain because the outbox is full
      */
     boolean assign(long nowMillis) {
         while (!waiting.isEmpty()) {
@@ -344,7 +356,7 @@ final class SharedGroup {
         lent.put(number, new Loan(member.clientId, member.epoch, shard, qos, entry));
     }
 
-    /** Removes messages that a connection has completed, and lets those wait again that it has returned. */
+    /** Removes the offered messages that a connection has completed, and requeues those that it has returned. */
     void settle(SharedCommand.Settle settle) {
         for (long number : settle.completed()) {
             Loan loan = lent.remove(number);
@@ -396,7 +408,7 @@ final class SharedGroup {
         }
     }
 
-    /** Adds a loan from a snapshot. */
+    /** Restores an unsettled offer from a snapshot. */
     void add(long number, Loan loan) {
         loan.entry.held().hold(memoryAccount);
         memoryAccount.add(loan.entry.ownBytes());
@@ -404,7 +416,7 @@ final class SharedGroup {
         lent.put(number, loan);
     }
 
-    /** Sets the order of {@link #ready} to that of a snapshot. */
+    /** Restores the round-robin order of {@link #ready} from a snapshot. */
     void restoreReady(List<String> clientIds) {
         ready.clear();
         for (String clientId : clientIds) {
@@ -415,7 +427,8 @@ final class SharedGroup {
     /** Drops all messages, because the last member has left. */
     void end() {
         clearWaiting();
-        // Connections still deliver lent messages. Those that they return are reported then.
+        // Connections still deliver the messages offered to them. Any that they return are reported as dropped at that
+        // point.
         lent.values().forEach(loan -> drop(loan.entry));
         lent.clear();
         memoryAccount.add(-baseBytes(filter));

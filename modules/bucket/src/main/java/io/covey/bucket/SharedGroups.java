@@ -7,7 +7,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The groups of Shared Subscriptions in this bucket, oldest first. A group begins with its first member and ends with its last. */
+/**
+ * The Shared Subscription groups of this bucket, oldest first. A group is created when its first member joins and
+ * deleted when its last member leaves.
+ */
 final class SharedGroups {
     private static final int[] NO_IDS = {};
 
@@ -98,7 +101,7 @@ final class SharedGroups {
         updateRouteOrEnd(group, routed);
     }
 
-    /** Adds or removes the group's route after its members have changed, and ends the group if it has none left. */
+    /** Adds or removes the group's route after a membership change, and deletes the group if it is empty. */
     private void updateRouteOrEnd(SharedGroup group, boolean wasRouted) {
         if (group.isRouted() && !wasRouted) {
             routes.addShared(group.filter());
@@ -125,7 +128,7 @@ final class SharedGroups {
 
     private void decline(SharedCommand.Decline decline, long nowMillis) {
         if (!(outbox.find(decline.number()) instanceof OutboxEffect.HandOver over)) {
-            return; // the command came before
+            return; // duplicate command
         }
         outbox.finish(new long[] {decline.number()});
         SharedGroup group = groups.get(over.filter());
@@ -149,11 +152,11 @@ final class SharedGroups {
         if (decline.gone()) {
             remove(group, member);
         } else if (decline.awayEpoch() < 0) {
-            member.stalled = true; // until the next tick
+            member.stalled = true; // until the next Tick
             stalled = true;
             group.updateReady(member);
         } else if (member.epoch <= decline.awayEpoch()) {
-            group.markAway(member); // the group had not yet heard that the member's connection ended
+            group.markAway(member); // the group has not seen the member's disconnect yet
         } else {
             group.updateReady(member);
         }
@@ -196,7 +199,7 @@ final class SharedGroups {
         blockedByOutbox |= !group.assign(nowMillis);
     }
 
-    /** Goes on to give messages to members if the outbox has room again. */
+    /** Resumes assigning messages to members once the outbox has capacity again. */
     void resume(long nowMillis) {
         if (blockedByOutbox && outbox.admitsShared()) {
             blockedByOutbox = false;
@@ -208,7 +211,7 @@ final class SharedGroups {
         }
     }
 
-    /** The groups with these filters that have a member who can receive messages. */
+    /** Returns the groups with the given filters that have a member able to receive messages. */
     List<SharedGroup> findServed(List<String> filters) {
         if (filters.isEmpty()) {
             return List.of();
@@ -259,7 +262,7 @@ final class SharedGroups {
         }
     }
 
-    /** Notes that a node is gone, and with it the connections that it had. */
+    /** Removes the connections of a departed node from all groups. */
     void removeNode(long node, long nowMillis) {
         for (SharedGroup group : List.copyOf(groups.values())) {
             boolean routed = group.isRouted();
@@ -269,7 +272,7 @@ final class SharedGroups {
         }
     }
 
-    /** Drops expired messages, and tries members again whose buckets had no room. */
+    /** Drops expired messages, and retries members that were stalled by a full bucket. */
     void tick(long nowMillis) {
         boolean retrying = stalled;
         stalled = false;
@@ -284,19 +287,19 @@ final class SharedGroups {
         }
     }
 
-    /** All groups, oldest first. */
+    /** Returns all groups, oldest first. */
     Collection<SharedGroup> groups() {
         return groups.values();
     }
 
-    /** Adds an empty group for a snapshot. The caller fills the group and then calls {@link #finishRestore}. */
+    /** Creates an empty group while restoring a snapshot. The caller fills it and then calls {@link #finishRestore}. */
     SharedGroup restore(String filter) {
         SharedGroup group = new SharedGroup(filter, memoryAccount, outbox);
         groups.put(filter, group);
         return group;
     }
 
-    /** Adds the route of a group that a snapshot has filled. */
+    /** Adds the route and recomputes the flags of a group restored from a snapshot. */
     void finishRestore(SharedGroup group) {
         if (group.isRouted()) {
             routes.addShared(group.filter());

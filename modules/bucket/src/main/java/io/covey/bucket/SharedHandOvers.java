@@ -7,12 +7,15 @@ import io.covey.routing.Subscription;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Takes messages of groups into the queues of members' sessions, and gives messages back to the groups when a member cannot complete them. */
+/**
+ * Transfers Shared Subscription messages into members' session queues, and returns them to their group if a member
+ * cannot complete them.
+ */
 final class SharedHandOvers {
-    /** How many messages one outbox entry gives back at most, so that batches stay small. */
+    /** The maximum number of messages returned per outbox entry, which keeps batches small. */
     static final int GIVE_BACK_MESSAGES_MAX = 64;
 
-    /** How many bytes of messages one outbox entry gives back at most; a larger message goes alone. */
+    /** The maximum bytes returned per outbox entry. A larger message gets an entry of its own. */
     private static final long GIVE_BACK_BYTES_MAX = 256 << 10;
 
     private final MemoryAccount memoryAccount;
@@ -27,8 +30,8 @@ final class SharedHandOvers {
 
     Result handOver(SharedCommand.HandOver over, long nowMillis) {
         Origin origin = over.origin();
-        // A repeat must get the same answer as the first time: otherwise two members get the message, or none. So a
-        // refusal is remembered too, under an origin of its own.
+        // A retry must get the same result as the first attempt, or the message reaches two members or none. So a
+        // rejection is recorded too, under a separate origin.
         Origin refusal = new Origin(origin.source() + "!", origin.incarnation(), origin.number(), origin.floor());
         if (origins.isRepeat(origin)) {
             return new Result.HandedOver(true, false, -1, List.of());
@@ -59,7 +62,10 @@ final class SharedHandOvers {
         return new Result.HandedOver(false, gone, awayEpoch, List.of());
     }
 
-    /** Queues the message even if the queue is at its limits, since the member's room in the group bounds such messages. */
+    /**
+     * Queues the message even if the queue is full, since the member's window in the group already bounds such
+     * messages.
+     */
     private List<Result.Recipient> queue(
             Message message, DurableState durable, Subscriber subscriber, Share share, long nowMillis) {
         SessionState session = durable.session();
@@ -87,7 +93,10 @@ final class SharedHandOvers {
         return deliveries;
     }
 
-    /** Gives messages that were never sent back to their groups, because the connection has ended. Sent ones stay for the client's next connection. */
+    /**
+     * Returns unsent messages to their groups after a disconnect. Sent messages stay queued for the client's next
+     * connection.
+     */
     static void giveBackUnsent(DurableState durable, Outbox outbox) {
         if (!durable.hasShares()) {
             return;
@@ -101,7 +110,10 @@ final class SharedHandOvers {
         }
     }
 
-    /** Leaves all groups because the session ends, and gives them back the messages that it has not completed at QoS 1 [MQTT-4.8.2-5]. */
+    /**
+     * Leaves all groups when the session is deleted, and returns its unsent messages and unacknowledged QoS 1 messages
+     * to them [MQTT-4.8.2-5].
+     */
     static void giveBackAll(DurableState durable, Outbox outbox) {
         if (!durable.hasShares()) {
             return;
@@ -114,7 +126,10 @@ final class SharedHandOvers {
         }
     }
 
-    /** Gives messages back in parts. The newest part goes first, because the group puts each part before all messages that wait. */
+    /**
+     * Returns messages to their group in chunks. The newest chunk goes first, because the group puts each chunk at the
+     * front of its queue.
+     */
     private static void giveBack(
             DurableState durable, Share share, List<Message> messages, boolean left, Outbox outbox) {
         int end = messages.size();

@@ -4,25 +4,28 @@ import io.covey.protocol.QoS;
 import io.covey.routing.ShardAddress;
 import org.jspecify.annotations.Nullable;
 
-/** A member of a group: the session of a client with this Shared Subscription. Counts how many of the group's messages the member has. */
+/** A session that belongs to a Shared Subscription group. Tracks its unacknowledged messages for flow control. */
 final class SharedMember {
     private static final int MEMBER_BYTES = 192;
 
     final String clientId;
     final long incarnation;
     long epoch;
-    /** The shard that has the member's connection, or null while the member has none. */
+    /** The shard of the member's connection, or null while the member is offline. */
     @Nullable
     ShardAddress shard;
 
     boolean durable;
     QoS qos;
     int room;
-    /** How many messages the group has given to this member. */
+    /** The number of messages that the group has assigned to this member. */
     long assigned;
-    /** How many of them the member has completed, as far as the group knows. */
+    /** The number of assigned messages that the member has reported as completed. */
     long completed;
-    /** Whether the bucket of the member's session had no room. The member then gets nothing until it completes a message, or until the next Tick. */
+    /**
+     * Whether the bucket of the member's session was full. A stalled member gets no messages until it completes one, or
+     * until the next Tick.
+     */
     boolean stalled;
 
     SharedMember(SharedCommand.Join join) {
@@ -38,9 +41,9 @@ final class SharedMember {
         this.qos = qos;
     }
 
-    /** Takes the values of a new join by the same session. */
+    /** Updates the member when the same session joins again. */
     void update(SharedCommand.Join join) {
-        // Messages that were lent to an earlier connection do not count for the new one.
+        // Messages offered to an earlier connection do not count against the new connection's window.
         boolean lentAnew = !join.isQueued() && join.epoch() > epoch;
         epoch = join.epoch();
         shard = join.shard();
@@ -55,7 +58,7 @@ final class SharedMember {
         }
     }
 
-    /** Notes that the member has completed at least this many messages. */
+    /** Records that the member has completed at least this many messages. */
     void raiseCompleted(long count) {
         completed = Math.max(completed, count);
         assigned = Math.max(assigned, completed);
@@ -65,7 +68,7 @@ final class SharedMember {
         return durable && qos != QoS.AT_MOST_ONCE;
     }
 
-    /** Whether the group may give this member a message now. */
+    /** Returns whether the group may give this member a message now. */
     boolean isReady() {
         return shard != null && !stalled && assigned - completed < room;
     }

@@ -11,18 +11,23 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Fills an empty bucket with what {@link SnapshotWriter} wrote. A snapshot has no indexes, schedules or sums of bytes: they come from adding the data. */
+/**
+ * Restores a bucket from the output of {@link SnapshotWriter}. Indexes, schedules and size totals are not stored; they
+ * are rebuilt from the data.
+ */
 final class SnapshotReader {
     private final ByteReader in;
     private final int format;
     private final List<HeldMessage> messages = new ArrayList<>();
 
-    /** The shares of the session that is being read; its queue entries name them by index. */
+    /** The Shared Subscriptions of the session being read, which its queue entries reference by index. */
     private final List<Share> shares = new ArrayList<>();
 
     /**
-     * @param format the version of the snapshot's form: version 1 has no predecessors, versions 1 and 2 have no tickets, and only versions from 4 on have limits of
-     *     single queues
+     * Creates a reader.
+     *
+     * @param format the snapshot's format version: predecessors exist from version 2, tickets from version 3, and
+     *     per-session queue limits from version 4
      */
     SnapshotReader(ByteReader in, int format) {
         this.in = in;
@@ -131,7 +136,7 @@ final class SnapshotReader {
         return Receipts.of(Lists.read(in, ResultCodec::readReceipt), nextNumber);
     }
 
-    /** Reads a queue entry, or null where one was released before an earlier one. */
+    /** Reads a queue entry, or null for a slot that was released out of order. */
     @Nullable
     QueuedMessage entry() {
         int flags = in.u8();

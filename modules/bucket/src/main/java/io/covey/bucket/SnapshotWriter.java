@@ -8,16 +8,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a whole bucket. Equal buckets give equal bytes. A message that several queues share is written with the first of its entries; later entries have
- * only its index.
+ * Writes a snapshot of a bucket. Equal buckets produce identical bytes. A message shared by several queues is written
+ * once, and later entries reference it by index.
  */
 final class SnapshotWriter {
-    /** The newest version of the form, used only if the snapshot has back-references to payloads or a session that is bound to a user. This release also reads the earlier ones. */
+    /**
+     * The newest format version, used only if the snapshot has back-references to payloads or a session that is bound
+     * to a user. Older versions remain readable.
+     */
     static final int FORMAT = 5;
 
     private static final int FORMAT_WITH_QUEUE_LIMITS = 4;
 
-    /** Stands where no session has limits of its own, so that earlier releases can read the bucket. */
+    /** The format version used if no session has its own queue limits, so that older releases can read the snapshot. */
     private static final int FORMAT_WITHOUT_QUEUE_LIMITS = 3;
 
     private final ByteWriter out;

@@ -5,12 +5,15 @@ import io.covey.routing.ShardRoute;
 import io.covey.routing.Subscribed;
 import io.covey.routing.Subscription;
 
-/** One session's subscription to one filter, as the trie of subscriptions contains it. */
+/** One session's subscription to one filter, as stored in the subscription trie. */
 final class Subscriber implements Subscribed {
     /** An estimate of the bytes that a subscription takes in the session's map and in the trie, without its filter. */
     private static final int SUBSCRIPTION_BYTES = 192;
 
-    /** The identifiers that most clients use, as arrays that all deliveries share. The first one is that of no identifier. */
+    /**
+     * Preallocated arrays for the most common Subscription Identifiers, shared by all deliveries. Index 0 is the empty
+     * array.
+     */
     private static final int[][] COMMON_IDS = new int[128][];
 
     static {
@@ -44,7 +47,7 @@ final class Subscriber implements Subscribed {
         return filterHash;
     }
 
-    /** Whether messages go through the session's queue. Those of QoS 0 go to the connection's shard. */
+    /** Returns the route flags of this subscription: none for QoS 0, whose messages bypass the session's queue. */
     @Override
     public int wants() {
         return subscription.qos() == QoS.AT_MOST_ONCE ? 0 : ShardRoute.WANTS_QOS_ABOVE_0;
@@ -54,18 +57,20 @@ final class Subscriber implements Subscribed {
         return subscription;
     }
 
-    /** The Subscription Identifier, or an empty array. Deliveries share the array, so nobody may modify it. */
+    /**
+     * Returns the Subscription Identifier as an array of length 0 or 1. The array is shared and must not be modified.
+     */
     int[] ids() {
         int id = subscription.subscriptionId();
         return id < COMMON_IDS.length ? COMMON_IDS[id] : new int[] {id};
     }
 
-    /** Takes the options of a new SUBSCRIBE to the same filter [MQTT-3.8.4-3]. */
+    /** Replaces the options after a new SUBSCRIBE to the same filter [MQTT-3.8.4-3]. */
     void replace(Subscription other) {
         subscription = other;
     }
 
-    /** An estimate of the bytes that a subscription to this filter takes. */
+    /** Returns an estimate of the bytes that a subscription to this filter takes. */
     static long bytesOf(String filter) {
         return SUBSCRIPTION_BYTES + 2L * filter.length();
     }

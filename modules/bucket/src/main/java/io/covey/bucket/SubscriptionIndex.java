@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Finds the persistent sessions of a bucket whose subscriptions match a topic. If several subscriptions of one session match, they are merged, so that
- * the session gets the message once [MQTT-3.3.4-2]. Also counts the filters that are the bucket's routes.
+ * Finds the persistent sessions of a bucket whose subscriptions match a topic. If several subscriptions of one session
+ * match, they are merged, so that the session gets the message once [MQTT-3.3.4-2]. Also counts the filters that are
+ * the bucket's routes.
  */
 final class SubscriptionIndex implements Consumer<Subscriber> {
     private static final Comparator<DurableState> BY_INCARNATION = Comparator.comparingLong(DurableState::incarnation);
@@ -24,17 +25,20 @@ final class SubscriptionIndex implements Consumer<Subscriber> {
     private int size;
     private int sharedSize;
 
-    /** How many subscriptions there are. */
+    /** Returns the number of non-shared subscriptions. */
     int size() {
         return size;
     }
 
-    /** How many Shared Subscriptions the sessions have. This index only counts them; {@link SharedGroups} finds their members. */
+    /**
+     * Returns how many Shared Subscriptions the sessions have. This index only counts them; {@link SharedGroups} finds
+     * their members.
+     */
     int sharedSize() {
         return sharedSize;
     }
 
-    /** Adds to the number of Shared Subscriptions; a negative number subtracts. */
+    /** Adjusts the count of Shared Subscriptions by a positive or negative number. */
     void countShared(int added) {
         sharedSize += added;
     }
@@ -49,7 +53,7 @@ final class SubscriptionIndex implements Consumer<Subscriber> {
         size++;
     }
 
-    /** Hands over each subscription that matches the topic. */
+    /** Passes each subscription that matches the topic to the consumer. */
     void match(String topic, Consumer<Subscriber> each) {
         trie.match(topic, each);
     }
@@ -72,10 +76,11 @@ final class SubscriptionIndex implements Consumer<Subscriber> {
     }
 
     /**
-     * Finds the sessions that must queue a message to this topic. {@link DurableState#match} then has the merged subscriptions of each. The oldest session
-     * comes first: all replicas must queue in the same order, and their tries may differ in theirs.
+     * Finds the sessions that must queue a message for this topic, and leaves each one's merged subscriptions in
+     * {@link DurableState#match}. Sessions are sorted oldest first, because all replicas must queue in the same order
+     * although their tries may iterate differently.
      *
-     * @return a list that the next call changes
+     * @return a list that the next call overwrites
      */
     List<DurableState> match(String topic, String publishingClientId) {
         matched.clear();
@@ -100,7 +105,7 @@ final class SubscriptionIndex implements Consumer<Subscriber> {
         }
     }
 
-    /** Removes sessions that get the message at QoS 0, since that goes to their connections and not through a queue. */
+    /** Removes sessions that receive the message at QoS 0, which bypasses the queue. */
     private void removeQos0Only() {
         int kept = 0;
         for (int i = 0; i < matched.size(); i++) {

@@ -5,8 +5,9 @@ import io.covey.routing.Subscription;
 import java.util.Arrays;
 
 /**
- * Merges the subscriptions of one session that match a topic: the highest QoS [MQTT-3.3.4-2], all Subscription Identifiers [MQTT-3.3.4-3..4], and Retain
- * As Published if any of them has it. Each session has one such object and uses it for all messages, which saves garbage.
+ * Merges the subscriptions of one session that match a topic: the highest QoS [MQTT-3.3.4-2], all Subscription
+ * Identifiers [MQTT-3.3.4-3..4], and Retain As Published if any of them has it. Each session has one such object and
+ * uses it for all messages, which saves garbage.
  */
 final class SubscriptionMatch {
     private static final int[] NO_IDS = {};
@@ -17,10 +18,10 @@ final class SubscriptionMatch {
     private int[] ids = NO_IDS;
 
     /**
-     * Adds a subscription that matches the topic.
+     * Merges a subscription that matches the topic.
      *
-     * @param number the number of this search; with a new number, subscriptions of earlier searches are forgotten
-     * @return whether this is the session's first subscription in this search
+     * @param number the id of the current search; a new id resets the merged state
+     * @return whether this is the session's first match in this search
      */
     boolean add(Subscriber subscriber, long number) {
         Subscription subscription = subscriber.subscription();
@@ -39,17 +40,19 @@ final class SubscriptionMatch {
         return false;
     }
 
-    /** The highest QoS of the subscriptions. */
+    /** Returns the highest QoS of the subscriptions. */
     QoS qos() {
         return qos;
     }
 
-    /** Whether RETAIN is forwarded as published [MQTT-3.3.1-12..13]. */
+    /** Returns whether RETAIN is forwarded as published [MQTT-3.3.1-12..13]. */
     boolean retainAsPublished() {
         return retainAsPublished;
     }
 
-    /** All Subscription Identifiers, ascending, with repeats; not to be modified. */
+    /**
+     * Returns all Subscription Identifiers in ascending order, including duplicates. The array must not be modified.
+     */
     int[] ids() {
         return ids;
     }
@@ -60,7 +63,7 @@ final class SubscriptionMatch {
         }
         int[] merged = Arrays.copyOf(left, left.length + right.length);
         System.arraycopy(right, 0, merged, left.length, right.length);
-        // Sorted, because all replicas must queue the same, and their tries may differ in order.
+        // Sort, because all replicas must queue identical entries although their tries may iterate differently.
         Arrays.sort(merged);
         return merged;
     }

@@ -3,7 +3,8 @@ package io.covey.bucket;
 import java.util.Comparator;
 
 /**
- * Sorts topics like strings, but with the separator {@code /} before every other character. So all topics below {@code a} follow {@code a} directly.
+ * Sorts topics like strings, but with the separator {@code /} before every other character. So all topics below
+ * {@code a} follow {@code a} directly.
  */
 public final class TopicOrder implements Comparator<String> {
     public static final TopicOrder LEVEL_BY_LEVEL = new TopicOrder();
@@ -16,9 +17,9 @@ public final class TopicOrder implements Comparator<String> {
     }
 
     /**
-     * Where two topics begin to differ, or the length of the shorter one.
+     * Returns the index of the first differing character, or the length of the shorter topic.
      *
-     * @param from how many characters are known to be equal
+     * @param from the length of the prefix that is known to be equal
      */
     static int mismatch(String left, String right, int from) {
         int common = Math.min(left.length(), right.length());
@@ -29,7 +30,7 @@ public final class TopicOrder implements Comparator<String> {
         return i;
     }
 
-    /** Compares two topics that begin to differ at this index. */
+    /** Compares two topics, given the index of their first differing character. */
     static int compareFrom(String left, String right, int mismatch) {
         if (mismatch == left.length() || mismatch == right.length()) {
             return left.length() - right.length();

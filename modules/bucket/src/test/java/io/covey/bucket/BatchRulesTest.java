@@ -77,7 +77,7 @@ class BatchRulesTest {
         return new ApplyContext(node, term, true, member -> true, TIME);
     }
 
-    @Test // [acknowledged means kept]
+    @Test // [durable before ack]
     void theGenerationFollowsTheTermAlsoWhereTheOwnerStays() {
         owner.apply(open(SHARD_A, 1, "a"), applyContext(1, 1_700_000_000_000L));
         BucketVersion first = owner.version();
@@ -94,7 +94,7 @@ class BatchRulesTest {
         assertThat(owner.version().number()).isEqualTo(4);
     }
 
-    @Test // [acknowledged means kept]
+    @Test // [durable before ack]
     void theHeirsFirstBatchIsNewerThanAllThatAnOwnerAppliedAloneBeforeItWasCutOff() {
         Bucket first = new Bucket(BucketLimits.DEFAULT);
         BatchOutcome.Applied common = applied(first.apply(open(SHARD_A, 1, "a"), applyContext(1, 10)));

@@ -49,7 +49,7 @@ class DeliveryTest {
     }
 
     @Test
-    void anOfflineSessionFindsItsMessagesInOrderWhenItReturns() { // [order is kept]
+    void anOfflineSessionFindsItsMessagesInOrderWhenItReturns() { // [message ordering]
         bucket.close("c", connectAndSubscribe(2, QoS.EXACTLY_ONCE));
         bucket.publish("a", "one");
         assertThat(bucket.publish("a/b", "two").recipients()).isEmpty();
@@ -90,7 +90,7 @@ class DeliveryTest {
     }
 
     @Test
-    void nothingOvertakesWhatWaits() { // [order is kept]
+    void nothingOvertakesWhatWaits() { // [message ordering]
         long epoch = connectAndSubscribe(2, QoS.AT_LEAST_ONCE);
         publish(1, 6);
         bucket.run(new Command.Acknowledge("c", epoch, new long[] {1, 2, 3, 4}, new long[0]));
@@ -270,7 +270,7 @@ class DeliveryTest {
     }
 
     @Test
-    void fetchTellsWhatWasHandedFromASequenceOn() { // [store first]
+    void fetchTellsWhatWasHandedFromASequenceOn() { // [persist before delivery]
         long epoch = connectAndSubscribe(2, QoS.AT_LEAST_ONCE);
         publish(1, 5);
         bucket.acknowledge("c", epoch, 3);

@@ -10,7 +10,7 @@ import io.covey.protocol.QoS;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What happens at each bound [everything is bounded], and when messages expire. */
+/** What happens at each bound [bounded resources], and when messages expire. */
 class LimitsTest {
     private static TestBucket bucket(int queueMessagesMax, long queueBytesMax, long bucketBytesMax) {
         return new TestBucket(new BucketLimits(queueMessagesMax, queueBytesMax, bucketBytesMax, 2));

@@ -72,7 +72,7 @@ class SessionTest {
         assertThat(second.sessionPresent()).isTrue();
     }
 
-    @Test // [one owner]
+    @Test // [single session owner]
     void earlierConnectionsAreNamedUntilTheyAreKnownToBeClosedAlsoWhenTheOneThatWaitedForThemIsGone() {
         Result.Opened first = bucket.connect("c");
         bucket.sender = SHARD_B;
@@ -96,7 +96,7 @@ class SessionTest {
         assertThat(bucket.connect("c").predecessors()).isEmpty();
     }
 
-    @Test // [one owner]
+    @Test // [single session owner]
     void earlierConnectionsOfATransientSessionAreNamedToo() {
         Result.Opened first = bucket.open("c", true, 0);
         bucket.sender = SHARD_B;
@@ -156,7 +156,7 @@ class SessionTest {
         assertThat(again.predecessors()).containsExactly(new Result.Predecessor(SHARD_A, opened.epoch()));
     }
 
-    @Test // [one owner]
+    @Test // [single session owner]
     void ofThoseThatWaitedTheOneThatCameLastHasTheSession() {
         for (long expirySeconds : new long[] {0, NEVER_EXPIRES}) {
             Result.Opened opened = bucket.run(first(SHARD_A, expirySeconds));
@@ -184,7 +184,7 @@ class SessionTest {
     }
 
     @Test
-    void everyCommandOfASupersededConnectionIsFenced() { // [one owner]
+    void everyCommandOfASupersededConnectionIsFenced() { // [single session owner]
         long old = bucket.connect("c").epoch();
         bucket.subscribe("c", old, "a", QoS.AT_LEAST_ONCE);
         bucket.publish("a", "one");

@@ -6,14 +6,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an authenticator says when it was asked: the end of an authentication or one step of it [MQTT 5.0, 4.12].
+ * An authenticator's result: the final outcome of an authentication, or one step of an enhanced authentication
+ * [MQTT 5.0, 4.12].
  *
- * @param reason Success, Continue authentication (only where the CONNECT named an Authentication Method), or why the client is refused
- * @param data Authentication Data for the client, or null; not to be modified
- * @param permissions what the client may do from now on; matters with Success only
- * @param validMillis how long the client may stay connected unless it authenticates again, or {@link #FOR_EVER}; matters with Success only
- * @param why what was wrong and what to do, for the operator's log and never for the client; empty where the reason says it all
- * @param credential what the client authenticated with; not part of {@link #equals}
+ * @param reason Success, Continue authentication (only if the CONNECT had an Authentication Method), or the reason for
+ *     refusing the client
+ * @param data Authentication Data for the client, or null; must not be modified
+ * @param permissions the client's permissions; used only with Success
+ * @param validMillis how long the client may stay connected without re-authenticating, or {@link #FOR_EVER}; used only
+ *     with Success
+ * @param why the cause and remedy of a failure, for the log and never for the client; empty if the reason code is
+ *     sufficient
+ * @param credential the credential that the client used; not part of {@link #equals}
  * @param sessionUser the user to bind the session to: empty for an anonymous client, null if sessions are not bound
  */
 public record AuthenticationStep(
@@ -24,10 +28,10 @@ public record AuthenticationStep(
         String why,
         Credential credential,
         @Nullable String sessionUser) {
-    /** The authentication holds as long as the connection. */
+    /** The validity of an authentication that lasts for the whole connection. */
     public static final long FOR_EVER = Long.MAX_VALUE;
 
-    /** The client is who it says it is, and may do everything. */
+    /** A successful authentication with unrestricted permissions. */
     public static final AuthenticationStep SUCCESS = new AuthenticationStep(ReasonCode.SUCCESS, null);
 
     public AuthenticationStep {
@@ -36,28 +40,28 @@ public record AuthenticationStep(
         }
     }
 
-    /** Success, as long as the connection lasts. */
+    /** Returns a successful result that does not expire. */
     public static AuthenticationStep success(Permissions permissions) {
         return success(null, permissions, FOR_EVER);
     }
 
-    /** Success, with data for the client, for a time. */
+    /** Returns a successful result with Authentication Data and a limited validity. */
     public static AuthenticationStep success(byte @Nullable [] data, Permissions permissions, long validMillis) {
         return new AuthenticationStep(
                 ReasonCode.SUCCESS, data, permissions, validMillis, "", Credential.IRREVOCABLE, null);
     }
 
-    /** A step of a client that may do everything. */
+    /** Creates a step with unrestricted permissions and no expiry. */
     public AuthenticationStep(ReasonCode reason, byte @Nullable [] data) {
         this(reason, data, Permissions.ALL, FOR_EVER, "", Credential.IRREVOCABLE, null);
     }
 
-    /** The end without data: Success, or the reason to refuse with. */
+    /** Returns a final result without data: Success, or a refusal with the given reason. */
     public static AuthenticationStep of(ReasonCode reason) {
         return reason == ReasonCode.SUCCESS ? SUCCESS : new AuthenticationStep(reason, null);
     }
 
-    /** The client is refused, for a reason that the operator's log tells in words. */
+    /** Returns a refusal with an explanation for the log. */
     public static AuthenticationStep refused(ReasonCode reason, String why) {
         return new AuthenticationStep(reason, null, Permissions.ALL, FOR_EVER, why, Credential.IRREVOCABLE, null);
     }
@@ -67,7 +71,7 @@ public record AuthenticationStep(
         return new AuthenticationStep(reason, data, permissions, validMillis, why, used, user);
     }
 
-    /** The client is asked for more. */
+    /** Returns a challenge, which continues an enhanced authentication. */
     public static AuthenticationStep challenge(byte @Nullable [] data) {
         return new AuthenticationStep(ReasonCode.CONTINUE_AUTHENTICATION, data);
     }
@@ -88,7 +92,7 @@ public record AuthenticationStep(
         return Objects.hash(reason, Arrays.hashCode(data), permissions, validMillis, why, sessionUser);
     }
 
-    /** Without the data, which are nobody's to read. */
+    /** Omits the Authentication Data, which is secret. */
     @Override
     public String toString() {
         return "AuthenticationStep[" + reason + "]";

@@ -2,7 +2,7 @@ package io.covey.connection;
 
 import java.util.List;
 
-/** Names clients by patterns of their ids, in which an asterisk stands for any characters. */
+/** Selects clients by glob patterns on their client ids, in which an asterisk matches any characters. */
 public record ClientIdPatterns(List<String> patterns) {
     public static final ClientIdPatterns NONE = new ClientIdPatterns(List.of());
 
@@ -10,7 +10,7 @@ public record ClientIdPatterns(List<String> patterns) {
         patterns = List.copyOf(patterns);
     }
 
-    /** Whether a pattern matches the whole client id. */
+    /** Returns whether a pattern matches the whole client id. */
     public boolean match(String clientId) {
         for (int i = 0; i < patterns.size(); i++) {
             if (matches(patterns.get(i), clientId)) {
@@ -32,7 +32,7 @@ public record ClientIdPatterns(List<String> patterns) {
             } else if (p < pattern.length() && pattern.charAt(p) == text.charAt(t)) {
                 p++;
                 t++;
-            } else if (lastAsterisk >= 0) { // the asterisk stands for one character more
+            } else if (lastAsterisk >= 0) { // backtrack: let the asterisk match one more character
                 p = lastAsterisk + 1;
                 t = ++resume;
             } else {

@@ -13,7 +13,7 @@ import io.covey.protocol.PublishHead;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 
-/** Sends packets to one client, except those beyond its Maximum Packet Size [MQTT-3.1.2-24]. */
+/** Sends packets to one client, and enforces its Maximum Packet Size [MQTT-3.1.2-24]. */
 final class ClientOutput {
     private static final int PROPERTY_BYTES_PER_SUBSCRIPTION_ID_MAX = 5;
     private static final int LENGTH_GROWTH_BYTES_MAX = 6;
@@ -27,12 +27,12 @@ final class ClientOutput {
         this.terms = terms;
     }
 
-    /** Lets nothing through from now on: the network connection is gone. */
+    /** Discards all further output, because the network connection is closed. */
     void mute() {
         muted = true;
     }
 
-    /** Sends CONNACK or AUTH, if it fits. */
+    /** Sends a CONNACK or AUTH, or returns false if it exceeds the client's Maximum Packet Size. */
     boolean sendIfItFits(ControlPacket packet) {
         if (terms.maximumPacketBytes() != ConnectionParameters.NO_PACKET_LIMIT
                 && encodedBytes(packet) > terms.maximumPacketBytes()) {
@@ -42,7 +42,7 @@ final class ClientOutput {
         return true;
     }
 
-    /** Sends a packet of a few bytes, which fits wherever CONNACK did. */
+    /** Sends a small packet without a size check. Any client that accepted the CONNACK can accept it. */
     void send(ControlPacket packet) {
         if (!muted) {
             output.send(packet);
@@ -50,9 +50,10 @@ final class ClientOutput {
     }
 
     /**
-     * Sends SUBACK or UNSUBACK.
+     * Sends a SUBACK or UNSUBACK.
      *
-     * @throws ProtocolViolation if the client does not take a packet of this size, for there is no other answer
+     * @throws ProtocolViolation if it exceeds the client's Maximum Packet Size, since there is no smaller valid
+     *     response
      */
     void sendAnswer(ControlPacket packet, int reasons) {
         // One byte of type, up to four of Remaining Length, Packet Identifier, no properties and the reasons.
@@ -65,7 +66,7 @@ final class ClientOutput {
         send(packet);
     }
 
-    /** Sends DISCONNECT with a reason, to clients of MQTT 5.0; earlier ones have no such packet from the server. */
+    /** Sends a DISCONNECT to an MQTT 5.0 client. Does nothing for MQTT 3, in which servers cannot send DISCONNECT. */
     void sendDisconnect(ReasonCode reason, String reasonString) {
         if (!terms.isV5()) {
             return;
@@ -83,7 +84,10 @@ final class ClientOutput {
         send(packet);
     }
 
-    /** Sends a client of MQTT 5.0 to another server by DISCONNECT 0x9C. Leaves out the server's name when the client does not take so large a packet. */
+    /**
+     * Redirects an MQTT 5.0 client with DISCONNECT 0x9C. Omits the Server Reference if the packet would exceed the
+     * client's Maximum Packet Size.
+     */
     void sendRedirect(String reference) {
         Disconnect named = new Disconnect(ReasonCode.USE_ANOTHER_SERVER, Handshake.reference(reference));
         if (encodedBytes(named) <= terms.maximumPacketBytes()) { // [MQTT-3.1.2-24]
@@ -99,7 +103,9 @@ final class ClientOutput {
         return out.size();
     }
 
-    /** Whether a PUBLISH of this message is within the client's Maximum Packet Size, with room for some more bytes. */
+    /**
+     * Returns whether the PUBLISH for this delivery, plus {@code extraBytes}, fits the client's Maximum Packet Size.
+     */
     boolean fits(Delivery delivery, int extraBytes) {
         long max = terms.maximumPacketBytes();
         if (max == ConnectionParameters.NO_PACKET_LIMIT) {

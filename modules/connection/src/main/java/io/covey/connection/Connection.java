@@ -19,17 +19,18 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of one client's network connection: MQTT 3.1, 3.1.1 and 5.0 from CONNECT to the end. Inputs are calls, outputs go to
- * {@link ConnectionEffects}. Owned by its shard's loop.
+ * The protocol state machine of one client connection, for MQTT 3.1, 3.1.1 and 5.0. Inputs are method calls, and
+ * outputs go to {@link ConnectionEffects}. Confined to its shard's event loop.
  *
- * <p>Every {@code nowMillis} is cluster time in milliseconds and never goes back from one input of a connection to the next; timers and
- * message times use the same clock.
+ * <p>Every {@code nowMillis} is the cluster time in milliseconds, and never decreases between inputs. Timers and
+ * message timestamps use the same clock.
  *
- * <p>This class moves through the {@link ConnectionPhase}s and ends the connection. {@link PendingConnect} handles what comes before CONNACK, {@link LiveSession}
- * what comes after it. Inputs after the end are ignored, because answers of the broker may still be on their way.
+ * <p>This class drives the {@link ConnectionPhase}s and closes the connection. {@link PendingConnect} handles
+ * everything before CONNACK, and {@link LiveSession} everything after it. Inputs after the close are ignored, because
+ * broker replies may still be in flight.
  */
 public final class Connection {
-    /** What a CONNACK without properties takes in MQTT 5.0. */
+    /** The size of an MQTT 5.0 CONNACK without properties. */
     private static final int CONNACK_BYTES_MIN = 5;
 
     private final PacketOutput output;
@@ -42,20 +43,24 @@ public final class Connection {
 
     private ConnectionPhase phase = ConnectionPhase.AWAITING_CONNECT;
 
-    /** From CONNECT to CONNACK. Stays when the connection ends while the broker opens the session, since the end is reported after that. */
+    /**
+     * The state between CONNECT and CONNACK. It is kept if the connection closes while the session is being opened,
+     * because the disconnect is reported afterwards.
+     */
     private @Nullable PendingConnect admission;
 
     private @Nullable LiveSession live;
     private List<SharedReceipt> uncompletedShared = List.of();
     private boolean writable = true;
 
-    /** The Will about which the client's permissions decide once more when the connection ends. */
+    /** The Will to authorize again when the connection closes, or null. */
     private @Nullable GuardedWill will;
 
     /**
-     * A new connection that awaits CONNECT. It calls no effect yet; its first deadline is {@link #nextDeadlineMillis}.
+     * Creates a connection that awaits CONNECT. It triggers no effects; its first deadline is
+     * {@link #nextDeadlineMillis}.
      *
-     * @param uniqueIds numbers that no one else draws, for Assigned Client Identifiers
+     * @param uniqueIds supplies unique numbers for Assigned Client Identifiers
      */
     public Connection(
             PacketOutput output,
@@ -73,7 +78,10 @@ public final class Connection {
         this.keepAlive = new KeepAlive(settings.times().connectSecondsMax(), nowMillis);
     }
 
-    /** A packet arrived. Packets that come before the session is loaded are kept, up to a bound; reading pauses beyond it. */
+    /**
+     * Handles an incoming packet. Packets that arrive before the session is open are buffered, and reading pauses when
+     * the buffer is full.
+     */
     public void packet(ControlPacket packet, long nowMillis) {
         switch (phase) {
             case AWAITING_CONNECT -> first(packet, nowMillis);
@@ -106,16 +114,16 @@ public final class Connection {
         effects.authenticate(first, admission.terms().clientId()); // [MQTT-3.1.4-2]
     }
 
-    /** A packet came before CONNACK. */
+    /** Handles a packet that arrives between CONNECT and CONNACK. */
     private void early(ControlPacket packet, long nowMillis) {
         PendingConnect client = admission();
         EnhancedExchange exchange = client.exchange();
         if (exchange == null || packet.type() == PacketType.DISCONNECT && phase == ConnectionPhase.OPENING) {
-            if (client.keep(packet)) { // [MQTT-3.1.4-6]: not looked at before CONNECT is accepted
+            if (client.keep(packet)) { // [MQTT-3.1.4-6]: not processed until the CONNECT is accepted
                 gate.hold(ReadingGate.OPENING);
             }
         } else if (packet.type() == PacketType.DISCONNECT) {
-            close(); // the client gives up
+            close(); // the client aborts the authentication
         } else {
             try {
                 exchange.beforeConnAck(packet, phase == ConnectionPhase.OPENING, effects);
@@ -127,9 +135,10 @@ public final class Connection {
     }
 
     /**
-     * What arrived is no valid packet.
+     * Handles input that is not a valid packet.
      *
-     * @param version what the first CONNECT speaks, as far as the decoder understood it; decides whether a bad CONNECT gets a CONNACK
+     * @param version the protocol version of the CONNECT, if the decoder got that far; determines whether an invalid
+     *     CONNECT gets a CONNACK
      */
     public void violated(ProtocolViolation violation, @Nullable ProtocolVersion version, long nowMillis) {
         switch (phase) {
@@ -146,7 +155,7 @@ public final class Connection {
         }
     }
 
-    /** Refuses a CONNECT that is not as the specification wants it, in the words of its version. */
+    /** Refuses an invalid CONNECT, with a CONNACK if its protocol version has a suitable code. */
     // [MQTT-3.1.4-1]
     private void refuseConnect(ReasonCode reason, @Nullable ProtocolVersion version, long clientMaximumBytes) {
         if (Handshake.isAnswered(reason, version)) {
@@ -170,7 +179,7 @@ public final class Connection {
         close(); // [MQTT-3.2.2-7]
     }
 
-    /** Closes; nothing that comes after has an effect. */
+    /** Closes the connection. All later inputs are ignored. */
     private void close() {
         if (phase == ConnectionPhase.OPENING) {
             admission().end();
@@ -183,7 +192,9 @@ public final class Connection {
         output.close();
     }
 
-    /** Answer to {@link ConnectionEffects#authenticate} and {@link ConnectionEffects#authenticateFurther}. */
+    /**
+     * Handles the result of {@link ConnectionEffects#authenticate} or {@link ConnectionEffects#authenticateFurther}.
+     */
     public void authenticated(AuthenticationStep step, long nowMillis) {
         switch (phase) {
             case AUTHENTICATING -> authenticatedAtConnect(step, nowMillis);
@@ -215,7 +226,7 @@ public final class Connection {
         effects.open(client.openRequest(nowMillis));
     }
 
-    /** Answer to {@link ConnectionEffects#open}. */
+    /** Handles the result of {@link ConnectionEffects#open}. */
     public void opened(Result.Opened opened, long nowMillis) {
         PendingConnect client = admission;
         if (client == null) {
@@ -281,7 +292,7 @@ public final class Connection {
         }
     }
 
-    /** Reports the end of a connection that ended before its session was open. */
+    /** Reports the disconnect of a connection that closed before its session was open. */
     private void endLate(PendingConnect client, Result.Opened opened) {
         admission = null;
         boolean persistent = client.terms().persistent();
@@ -289,12 +300,15 @@ public final class Connection {
         effects.ended(new EndOfConnection(-1, false, lastSent)); // its CONNECT was refused, so it has no will
     }
 
-    /** Whether the session that was asked for is still wanted: not where CONNECT was refused meanwhile, nor where the client left after nothing but that. */
+    /**
+     * Returns whether the requested session is still needed. It is not if the CONNECT has since been refused, or the
+     * client disconnected without sending further packets.
+     */
     public boolean wantsSession() {
         return phase == ConnectionPhase.OPENING && !admission().isForsaken();
     }
 
-    /** The session cannot be opened: CONNACK with this reason. */
+    /** Refuses the connection with the given CONNACK reason, because the session could not be opened. */
     public void refused(ReasonCode reason, long nowMillis) {
         if (phase == ConnectionPhase.OPENING) {
             refuse(reason);
@@ -329,7 +343,7 @@ public final class Connection {
                 Math.min(expirySeconds, settings.expiry().sessionSecondsMax()));
     }
 
-    /** Ends the connection for the client's violation [MQTT-4.13.1-1]. */
+    /** Closes the connection because the client violated the protocol [MQTT-4.13.1-1]. */
     private void fail(ProtocolViolation violation) {
         effects.reportViolation(violation);
         live().output.sendDisconnect(violation.reason(), Objects.requireNonNullElse(violation.getMessage(), ""));
@@ -358,31 +372,42 @@ public final class Connection {
         effects.report(ConnectionEvent.DISCONNECTED, reason);
     }
 
-    /** Answer to {@link PublishHandler#publish}. PUBACK and PUBREC leave in the order of the PUBLISHes [MQTT-4.6.0-2..3]. */
+    /**
+     * Handles the result of {@link PublishHandler#publish}. PUBACK and PUBREC are sent in the order of the PUBLISH
+     * packets [MQTT-4.6.0-2..3].
+     */
     public void published(long token, ReasonCode reason, long nowMillis) {
         if (phase == ConnectionPhase.CONNECTED) {
             endWhere(live().inbound.published(token, reason));
         }
     }
 
-    /** Answer to {@link PublishHandler#release}: PUBCOMP, with 0x92 where the identifier was unknown. */
+    /**
+     * Handles the result of {@link PublishHandler#release} by sending PUBCOMP, with 0x92 if the Packet Identifier was
+     * unknown.
+     */
     public void released(int packetId, boolean found, long nowMillis) {
         if (phase == ConnectionPhase.CONNECTED) {
             live().inbound.released(packetId, found);
         }
     }
 
-    /** Answer to {@link ConnectionEffects#subscribe}: one reason per subscription asked for. */
+    /**
+     * Handles the result of {@link ConnectionEffects#subscribe}, which has one reason code per requested subscription.
+     */
     public void subscribed(int packetId, List<ReasonCode> reasons, long nowMillis) {
         answered(packetId, true, reasons);
     }
 
-    /** Answer to {@link ConnectionEffects#unsubscribe}: one reason per filter asked for. */
+    /** Handles the result of {@link ConnectionEffects#unsubscribe}, which has one reason code per requested filter. */
     public void unsubscribed(int packetId, List<ReasonCode> reasons, long nowMillis) {
         answered(packetId, false, reasons);
     }
 
-    /** Changes a subscription for an operator, who hears the outcome unless the connection ends before. */
+    /**
+     * Changes a subscription on behalf of an operator. {@code done} gets the outcome unless the connection closes
+     * first.
+     */
     public void change(SubscriptionChange change, Consumer<ReasonCode> done) {
         if (phase == ConnectionPhase.CONNECTED) {
             live().requests.change(change, done);
@@ -401,7 +426,8 @@ public final class Connection {
     }
 
     /**
-     * Sends a message that is not in a bucket's queue: to a transient session, or of QoS 0 to any session.
+     * Delivers a message that bypasses the bucket's queue: any message for a transient session, or QoS 0 for any
+     * session.
      */
     public void deliver(Delivery delivery, long nowMillis) {
         if (phase == ConnectionPhase.CONNECTED) {
@@ -410,15 +436,20 @@ public final class Connection {
     }
 
     /**
-     * Sends a message of a Shared Subscription that is not in a bucket's queue: to a transient session, or of QoS 0 to any session.
+     * Delivers a Shared Subscription message that bypasses the bucket's queue: any message for a transient session, or
+     * QoS 0 for any session.
      *
-     * @return false when there was no room, so that another member has to get the message; the receipt is not used then
+     * @return false if the client has no capacity, in which case the receipt is unused and another member must get the
+     *     message
      */
     public boolean deliverShared(SharedReceipt receipt, Delivery delivery, long nowMillis) {
         return phase == ConnectionPhase.CONNECTED && live().deliveries.deliverShared(receipt, delivery, nowMillis);
     }
 
-    /** Like {@link #deliverShared}, but always finds room, because the lender bounds how much it lends; false only when the connection is over. */
+    /**
+     * Like {@link #deliverShared}, but ignores the queue limits, because the group already bounds its offers. Returns
+     * false only if the connection is closed.
+     */
     public boolean deliverLent(SharedReceipt receipt, Delivery delivery, long nowMillis) {
         if (phase != ConnectionPhase.CONNECTED) {
             return false;
@@ -427,12 +458,15 @@ public final class Connection {
         return true;
     }
 
-    /** Whether a message would leave at once. Shared Subscriptions prefer such members. */
+    /** Returns whether a message could be sent immediately. Shared Subscriptions prefer such members. */
     public boolean takesMore() {
         return phase == ConnectionPhase.CONNECTED && live().deliveries.takesMore();
     }
 
-    /** Takes, after the end, the messages of Shared Subscriptions that the client has not completed, in order. */
+    /**
+     * Returns and clears the Shared Subscription messages that the client had not acknowledged when the connection
+     * closed, in order.
+     */
     public List<SharedReceipt> takeUncompletedShared() {
         List<SharedReceipt> taken = uncompletedShared;
         uncompletedShared = List.of();
@@ -440,8 +474,9 @@ public final class Connection {
     }
 
     /**
-     * A message of the persistent session's queue has come from the publisher's shard. When earlier ones are missing, the message waits some milliseconds for
-     * them in a bounded buffer; then they are fetched from the bucket. A message that came before is ignored [store first].
+     * Handles a hint: a message of the persistent session's queue, sent directly by the publisher's shard. If earlier
+     * sequences are missing, it is buffered for a few milliseconds before they are fetched from the bucket. Duplicates
+     * are ignored [persist before delivery].
      */
     public void hinted(long sequence, Delivery delivery, long nowMillis) {
         if (phase == ConnectionPhase.CONNECTED) {
@@ -451,21 +486,24 @@ public final class Connection {
         }
     }
 
-    /** Entries of the persistent session's queue that the bucket handed out, in order; those that came before are ignored. */
+    /**
+     * Handles entries that the bucket has dispatched from the persistent session's queue, in order. Duplicates are
+     * ignored.
+     */
     public void handed(List<QueueEntry> entries, long nowMillis) {
         if (phase == ConnectionPhase.CONNECTED) {
             live().sequencer.handed(entries, nowMillis);
         }
     }
 
-    /** Answer to {@link ConnectionEffects#received}: PUBREL may leave. */
+    /** Handles the result of {@link ConnectionEffects#received} by sending PUBREL. */
     public void receivedRecorded(long sequence, long nowMillis) {
         if (phase == ConnectionPhase.CONNECTED) {
             live().deliveries.receivedRecorded(sequence);
         }
     }
 
-    /** The client takes bytes again, or does not: while it does not, queues wait. */
+    /** Handles a change in the socket's writability. Messages stay queued while it is not writable. */
     public void writable(boolean writable, long nowMillis) {
         this.writable = writable;
         if (phase == ConnectionPhase.CONNECTED) {
@@ -474,14 +512,15 @@ public final class Connection {
     }
 
     /**
-     * Checks keep-alive, connect time-out, the end of the authentication and gaps. Called at least once a second, or when {@link #nextDeadlineMillis} has come and as
-     * {@link ConnectionEffects#wakeAt} asks; a call that comes too early does nothing.
+     * Checks the timers for keep-alive, the connect timeout, authentication expiry and sequence gaps. Call it at least
+     * once a second, or at {@link #nextDeadlineMillis} and whenever {@link ConnectionEffects#wakeAt} requests it. An
+     * early call does nothing.
      */
     public void tick(long nowMillis) {
         if (phase == ConnectionPhase.CONNECTED) {
             live().sequencer.tick(nowMillis);
             if (gate.isHeldByBroker()) {
-                keepAlive.heard(nowMillis); // what the client has sent is not read
+                keepAlive.heard(nowMillis); // reading is paused, so silence does not mean that the client is dead
             }
             if (nowMillis >= live().validUntilMillis()) {
                 endWith(ReasonCode.MAXIMUM_CONNECT_TIME);
@@ -502,7 +541,7 @@ public final class Connection {
         }
     }
 
-    /** The network connection was lost. */
+    /** Handles the loss of the network connection. */
     public void lost(long nowMillis) {
         switch (phase) {
             case AWAITING_CONNECT, AUTHENTICATING -> close();
@@ -512,7 +551,10 @@ public final class Connection {
         }
     }
 
-    /** Another connection has taken the session: DISCONNECT 0x8E and close; the session's end is not reported. */
+    /**
+     * Closes the connection with DISCONNECT 0x8E after a session takeover. The disconnect is not reported to the
+     * bucket.
+     */
     public void takenOver(long nowMillis) {
         if (phase == ConnectionPhase.CONNECTED) {
             live().output.sendDisconnect(ReasonCode.SESSION_TAKEN_OVER, ""); // [MQTT-3.1.4-3]
@@ -521,8 +563,9 @@ public final class Connection {
     }
 
     /**
-     * The broker ends the connection (shutting down, administrative): DISCONNECT with this reason, or where it shuts down and the operator has named
-     * another server, 0x9C and that name; the end is reported, with the will.
+     * Closes the connection on the broker's initiative, such as a shutdown or an administrative action. Sends
+     * DISCONNECT with the given reason, or redirects with 0x9C on shutdown if a Server Reference is configured. The
+     * disconnect is reported, and the will is published.
      */
     public void shutDown(ReasonCode reason, long nowMillis) {
         switch (phase) {
@@ -549,7 +592,7 @@ public final class Connection {
         }
     }
 
-    /** Whether the client is told where to go instead: what ends here goes on elsewhere. */
+    /** Returns whether to redirect the client to the configured Server Reference for this reason. */
     private boolean redirects(ReasonCode reason) {
         return (reason == ReasonCode.SERVER_SHUTTING_DOWN || reason == ReasonCode.SERVER_BUSY)
                 && !settings.information().serverReference().isEmpty()
@@ -557,8 +600,9 @@ public final class Connection {
     }
 
     /**
-     * The node lost its lease: close at once, acknowledge and report nothing [serves while it belongs]. The client is told that this server cannot go on for now: by 0x9C
-     * where the operator has named another one, else 0x89, since 0x88 is for CONNACK only (3.14.2.1), and there it is used.
+     * Closes the connection immediately after the node has lost its lease, without acknowledging or reporting anything
+     * [lease required to serve]. A connected client gets DISCONNECT 0x9C if a Server Reference is configured, otherwise
+     * 0x89, since 0x88 is valid only in CONNACK (3.14.2.1). A connecting client gets CONNACK 0x88.
      */
     public void abandon() {
         if (phase == ConnectionPhase.CONNECTED) {
@@ -580,14 +624,14 @@ public final class Connection {
         }
     }
 
-    /** The next sequence that this connection expects from the bucket; 0 while no session is open. */
+    /** Returns the next sequence that this connection expects from the bucket; 0 while no session is open. */
     public long nextSequence() {
         return live == null ? 0 : live.sequencer.nextSequence();
     }
 
     /**
-     * When {@link #tick} has something to do at the latest, or {@link Long#MAX_VALUE}. It mostly moves into the future, which is not told;
-     * when it moves nearer, {@link ConnectionEffects#wakeAt} tells.
+     * Returns the latest time at which {@link #tick} must be called, or {@link Long#MAX_VALUE}. The deadline can move
+     * later without notice; {@link ConnectionEffects#wakeAt} is called if it moves earlier.
      */
     public long nextDeadlineMillis() {
         if (phase == ConnectionPhase.CLOSED) {
@@ -597,12 +641,12 @@ public final class Connection {
         return Math.min(keepAlive.deadlineMillis(), own);
     }
 
-    /** What the management interface shows of the connection, or null before the session is open. */
+    /** Returns a snapshot of the connection for the management API, or null before the session is open. */
     public @Nullable ConnectionView view() {
         return live == null ? null : live.view();
     }
 
-    /** What the client may do, or null before the session is open. */
+    /** Returns the client's permissions, or null before the session is open. */
     public @Nullable Permissions permissions() {
         return live == null ? null : live.deliveries.permissions();
     }

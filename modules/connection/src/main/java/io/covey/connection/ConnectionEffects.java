@@ -11,68 +11,84 @@ import io.covey.routing.Subscription;
 import java.util.List;
 
 /**
- * What a {@link Connection} wants done, besides sending packets ({@link PacketOutput}) and publishing ({@link PublishHandler}). The calls of one
- * input come in order and return at once. Answers come back as inputs of the connection, never from inside the call.
+ * The side effects that a {@link Connection} requests from the broker, other than sending packets
+ * ({@link PacketOutput}) and publishing ({@link PublishHandler}). Calls are made in order and must not block. Results
+ * come back as inputs of the connection, never from within the call.
  */
 public interface ConnectionEffects {
     /**
-     * Asks whether the client may connect; answered by {@link Connection#authenticated}. A CONNECT with an Authentication Method begins an
-     * exchange, in which a method that is not known is answered by 0x8C.
+     * Starts authenticating the client; the result goes to {@link Connection#authenticated}. A CONNECT with an
+     * Authentication Method starts an enhanced authentication, and an unknown method is refused with 0x8C.
      *
-     * @param clientId the client's own, or the one that the broker has assigned
+     * @param clientId the client's own id, or the one that the broker has assigned
      */
     void authenticate(Connect connect, String clientId);
 
     /**
-     * Hands on the client's next AUTH, its answer to a challenge (0x18) or the beginning of another authentication of the connection (0x19);
-     * answered by {@link Connection#authenticated}. Never while an earlier question is unanswered.
+     * Forwards the client's AUTH: a response to a challenge (0x18) or a re-authentication request (0x19). The result
+     * goes to {@link Connection#authenticated}. Never called while an earlier step is pending.
      */
     void authenticateFurther(Auth packet);
 
-    /** Asks for the session; answered by {@link Connection#opened} or {@link Connection#refused}. */
+    /** Opens the session; the result goes to {@link Connection#opened} or {@link Connection#refused}. */
     void open(OpenRequest request);
 
-    /** Subscribes; answered by {@link Connection#subscribed} once the subscriptions are live everywhere [SUBACK means live]. Filters are valid. */
+    /**
+     * Adds subscriptions, whose filters are already validated. {@link Connection#subscribed} is called once they are
+     * active on all nodes [routes active before SUBACK].
+     */
     void subscribe(int packetId, List<Subscription> subscriptions);
 
     /**
-     * Asks whether a message that was published as a retained one is not to be sent now: a read of retained messages and the way of normal ones may
-     * both bring it at the time of a SUBSCRIBE.
+     * Returns whether a message published with RETAIN must be skipped as a duplicate. Around a SUBSCRIBE, it can arrive
+     * both from the retained store and as a live publish.
      */
     boolean isSurplus(Message message);
 
-    /** Unsubscribes; answered by {@link Connection#unsubscribed}. */
+    /** Removes subscriptions; the result goes to {@link Connection#unsubscribed}. */
     void unsubscribe(int packetId, List<String> filters);
 
-    /** The client is done with this sequence of its persistent session: PUBACK, PUBCOMP or a PUBREC that refuses. */
+    /**
+     * Records that the client has completed this sequence of its persistent session with PUBACK, PUBCOMP or a PUBREC
+     * with an error.
+     */
     void acknowledged(long sequence);
 
-    /** PUBREC came for this sequence of a persistent session; answered by {@link Connection#receivedRecorded}, in the order asked. */
+    /**
+     * Records the PUBREC for this sequence of a persistent session. {@link Connection#receivedRecorded} is called once
+     * it is stored, in request order.
+     */
     void received(long sequence);
 
-    /** Sequences from this one on were handed but did not arrive; answered by {@link Connection#handed}. */
+    /**
+     * Fetches dispatched messages that did not arrive, from this sequence onward. The result goes to
+     * {@link Connection#handed}.
+     */
     void fetch(long fromSequence);
 
     /**
-     * A message of QoS 0 is to wait until the client reads on.
+     * Reserves memory for a message that is buffered for a slow consumer.
      *
-     * @return false where what waits so for all clients together leaves no room; otherwise {@link #letGo} follows
+     * @return false if the limit shared by all clients is reached; otherwise {@link #letGo} must follow
      */
     boolean hold(Message message);
 
-    /** The message does not wait any more. */
+    /** Releases the memory that {@link #hold} reserved for a message. */
     void letGo(Message message);
 
-    /** Asks for a {@link Connection#tick} at this time or soon after, in addition to those already asked for. */
+    /** Requests a {@link Connection#tick} at or soon after this time, in addition to earlier requests. */
     void wakeAt(long millis);
 
-    /** The connection is over; called exactly once for a connection that was opened, unless it was taken over or the node lost its lease. */
+    /**
+     * Reports the disconnect. Called exactly once for a connection with an open session, unless it was taken over or
+     * the node lost its lease.
+     */
     void ended(EndOfConnection end);
 
-    /** Something that metrics or the log want to know. */
+    /** Reports an event for metrics and logging. */
     void report(ConnectionEvent event, ReasonCode reason);
 
-    /** A message for the client was dropped: {@link #report}, with the message. */
+    /** Like {@link #report}, for a dropped outgoing message. */
     default void reportDropped(ConnectionEvent event, ReasonCode reason, Message message) {
         report(event, reason);
     }
@@ -80,17 +96,17 @@ public interface ConnectionEffects {
     /** Reports for the log that messages which were published at QoS 1 or 2 will not reach the client. */
     void reportLoss(Drop drop);
 
-    /** A message of the client was refused: {@link #report}, with what it was. */
+    /** Like {@link #report}, for a rejected incoming PUBLISH, with its topic and QoS. */
     default void reportRefused(ConnectionEvent event, ReasonCode reason, String topic, QoS qos) {
         report(event, reason);
     }
 
-    /** A SUBSCRIBE has got a filter that the client does not get: {@link ConnectionEvent#SUBSCRIPTION_REFUSED}, with the filter. */
+    /** Reports {@link ConnectionEvent#SUBSCRIPTION_REFUSED} with the rejected filter. */
     default void reportNotSubscribed(ReasonCode reason, String filter) {
         report(ConnectionEvent.SUBSCRIPTION_REFUSED, reason);
     }
 
-    /** The client did what the specification forbids: {@link ConnectionEvent#VIOLATION}, with what it was. */
+    /** Reports {@link ConnectionEvent#VIOLATION} with the details of the violation. */
     default void reportViolation(ProtocolViolation violation) {
         report(ConnectionEvent.VIOLATION, violation.reason());
     }

@@ -1,22 +1,22 @@
 package io.covey.connection;
 
-/** What a connection reports for metrics and logs. */
+/** An event that a connection reports for metrics and logging. */
 public enum ConnectionEvent {
     /** CONNACK with success was sent. */
     CONNECTED,
-    /** CONNECT was refused with this reason. */
+    /** The CONNECT was refused. */
     CONNECT_REFUSED,
-    /** The connection ended, for this reason. */
+    /** The connection was closed. */
     DISCONNECTED,
     /** The client violated the protocol. */
     VIOLATION,
-    /** The client published what it may not; the connection goes on. */
+    /** A PUBLISH or Will was rejected. */
     PUBLISH_REFUSED,
-    /** The client published more in a second than it may, and was told that the message is refused. */
+    /** A QoS 1 or 2 PUBLISH exceeded the client's rate limit and was rejected with a reason code. */
     RATE_REFUSED,
-    /** The same at QoS 0, where the client cannot be told: the message was dropped. */
+    /** A QoS 0 PUBLISH exceeded the client's rate limit and was dropped silently. */
     RATE_DROPPED,
-    /** A QoS 0 message was dropped because the client does not read. */
+    /** A QoS 0 message was dropped because the client is a slow consumer. */
     DROPPED_SLOW_READER,
     /** A message was dropped because a transient session's queue was full. */
     DROPPED_QUEUE_FULL,
@@ -24,14 +24,18 @@ public enum ConnectionEvent {
     DROPPED_EXPIRED,
     /** A message was dropped because it is larger than the client's Maximum Packet Size. */
     DROPPED_TOO_LARGE,
-    /** A subscription was refused: for want of room, the client's own or that of its bucket; because the client may not have it; or for a filter that is not valid. */
+    /**
+     * A subscription was rejected because a quota was exceeded, the client is not authorized, or the filter is invalid.
+     */
     SUBSCRIPTION_REFUSED,
-    /** A client asked to continue a session but let it end with the connection (Clean Start 0, no expiry). */
+    /**
+     * A client connected with Clean Start 0 but no Session Expiry Interval, so its session ends with the connection.
+     */
     SESSION_WITHOUT_EXPIRY,
-    /** A message was dropped because the client may not receive it. */
+    /** A message was dropped because the client is not authorized to receive it. */
     DROPPED_NOT_AUTHORIZED;
 
-    /** Whether a message was dropped. */
+    /** Returns whether this event reports a dropped outgoing message. */
     public boolean isDrop() {
         return name().startsWith("DROPPED_");
     }

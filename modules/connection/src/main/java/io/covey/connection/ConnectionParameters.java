@@ -3,22 +3,22 @@ package io.covey.connection;
 import io.covey.protocol.ProtocolVersion;
 
 /**
- * What client and broker have agreed on at CONNECT.
+ * The parameters negotiated at CONNECT.
  *
- * @param bridge whether the client set the private bridge bit: RETAIN is kept towards it
+ * @param bridge whether the client set the non-standard bridge bit, which preserves the RETAIN flag on its deliveries
  * @param clientId the client's own id or the assigned one
  * @param assigned whether the broker assigned the client id
- * @param keepAliveSeconds in force, 0 for none
- * @param serverKeepAlive whether the broker replaced the client's Keep Alive
- * @param expiryAskedSeconds the Session Expiry Interval that CONNECT asked for, 0 where it did not
- * @param expirySeconds the Session Expiry Interval in force, 0 to 0xFFFFFFFF
- * @param receiveMaximum QoS 1 and 2 messages that may be unacknowledged towards the client
- * @param maximumPacketBytes the largest packet that the client takes, or {@link #NO_PACKET_LIMIT}
- * @param topicAliasMaximum aliases that the client takes
- * @param problemInformation whether the client wants Reason Strings in any packet
- * @param responseInformation whether the client asks for Response Information
- * @param persistent whether the session's queue lives in a bucket: it outlives its connection, or goes on from an earlier one even though it
- *     ends with this one
+ * @param keepAliveSeconds the effective Keep Alive, 0 for none
+ * @param serverKeepAlive whether the broker overrode the client's Keep Alive
+ * @param expiryAskedSeconds the Session Expiry Interval requested in CONNECT, 0 if absent
+ * @param expirySeconds the effective Session Expiry Interval, 0 to 0xFFFFFFFF
+ * @param receiveMaximum the maximum number of unacknowledged QoS 1 and 2 messages sent to the client
+ * @param maximumPacketBytes the client's Maximum Packet Size, or {@link #NO_PACKET_LIMIT}
+ * @param topicAliasMaximum the client's Topic Alias Maximum
+ * @param problemInformation whether the client accepts Reason Strings in any packet
+ * @param responseInformation whether the client requested Response Information
+ * @param persistent whether the session's queue is stored in a bucket, because the session outlives this connection or
+ *     was resumed from an earlier one
  */
 record ConnectionParameters(
         ProtocolVersion version,
@@ -35,15 +35,15 @@ record ConnectionParameters(
         boolean problemInformation,
         boolean responseInformation,
         boolean persistent) {
-    /** {@link #maximumPacketBytes} of a client that names none. */
+    /** The {@link #maximumPacketBytes} of a client that sets no Maximum Packet Size. */
     static final long NO_PACKET_LIMIT = Long.MAX_VALUE;
 
-    /** Whether packets carry properties and reason codes. */
+    /** Returns whether packets carry properties and reason codes. */
     boolean isV5() {
         return version.isV5();
     }
 
-    /** These terms for a session that an earlier connection began. */
+    /** Returns a copy for a resumed session, which is always persistent. */
     ConnectionParameters continued() {
         return new ConnectionParameters(
                 version,

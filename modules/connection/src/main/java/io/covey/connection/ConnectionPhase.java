@@ -1,10 +1,10 @@
 package io.covey.connection;
 
 /**
- * How far a connection is. It moves down this list only, and from each phase to {@link #CLOSED}.
+ * The lifecycle phase of a connection. Phases only advance, and any phase can move to {@link #CLOSED}.
  *
  * <pre>
- * AWAITING_CONNECT --CONNECT passes the checks--> AUTHENTICATING --authenticated--> OPENING --opened, CONNACK--> CONNECTED
+ * AWAITING_CONNECT --valid CONNECT--> AUTHENTICATING --authenticated--> OPENING --opened, CONNACK--> CONNECTED
  * </pre>
  */
 enum ConnectionPhase {

@@ -3,16 +3,16 @@ package io.covey.connection;
 import io.covey.protocol.ProtocolVersion;
 
 /**
- * What the management interface shows of a connection at one moment.
+ * A snapshot of a connection for the management API.
  *
- * @param connectedAtMillis cluster time of CONNACK
- * @param keepAliveSeconds the Keep Alive in force, 0 for none
- * @param expirySeconds the Session Expiry Interval in force
- * @param receiveMaximum how many QoS 1 and 2 messages may be unacknowledged towards the client
- * @param inFlight how many are
- * @param waiting messages in memory that wait for room in that window or for the client to read
- * @param publishesPending publishes from the client that are in work
- * @param writable whether the client takes bytes
+ * @param connectedAtMillis the cluster time of the CONNACK
+ * @param keepAliveSeconds the effective Keep Alive, 0 for none
+ * @param expirySeconds the effective Session Expiry Interval
+ * @param receiveMaximum the maximum number of unacknowledged QoS 1 and 2 messages sent to the client
+ * @param inFlight the current number of unacknowledged messages
+ * @param waiting the messages buffered until the window has space or the socket is writable
+ * @param publishesPending the client's publishes that the broker is still processing
+ * @param writable whether the socket accepts more data
  */
 public record ConnectionView(
         String clientId,

@@ -20,14 +20,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends messages to one client and handles its acknowledgements. PUBLISHes leave strictly by sequence, within the client's Receive Maximum and while the
- * client reads.
+ * Sends messages to one client and handles its acknowledgements. PUBLISH packets are sent strictly in sequence order,
+ * within the client's Receive Maximum and only while the socket is writable.
  *
- * <p>Messages of a persistent session come with a sequence of its bucket. Those of a transient session get a sequence when they are sent. A message that
- * the client refuses (PUBACK or PUBREC with an error) is complete like one that the client takes [MQTT-4.4.0-2].
+ * <p>Messages of a persistent session carry a sequence assigned by the bucket. Those of a transient session get one
+ * when they are sent. A message that the client rejects (PUBACK or PUBREC with an error) counts as completed
+ * [MQTT-4.4.0-2].
  */
 final class Deliveries {
-    /** The sequence of a waiting message that gets one when it is sent. */
+    /** The placeholder sequence of a queued message that is numbered only when it is sent. */
     private static final long NOT_NUMBERED = -1;
 
     private final ConnectionEffects effects;
@@ -42,14 +43,17 @@ final class Deliveries {
     private @Nullable ArrayDeque<QueueEntry> waiting;
     /** Bytes in the queue of a transient session. A persistent session's queue is bounded by its bucket. */
     private long waitingBytes;
-    /** The entries of a transient session's queue whose large messages count towards the shard's limit. Null before the first. */
+    /**
+     * The entries of a transient session's queue whose large messages count towards the shard's limit. Null before the
+     * first.
+     */
     private @Nullable Set<QueueEntry> counted;
 
-    /** QoS 0 that waits for the client to read on. */
+    /** The QoS 0 messages buffered while the socket is not writable. */
     private @Nullable UnreadQueue unread;
 
     private boolean writable = true;
-    /** The highest sequence that was sent, or passed over. */
+    /** The highest sequence that was sent or skipped. */
     private long lastSent;
 
     Deliveries(
@@ -67,15 +71,15 @@ final class Deliveries {
                 Math.min(settings.topicAliases().toClientMax(), terms.topicAliasMaximum()),
                 settings.topicAliases().charactersMax());
         this.persistent = terms.persistent();
-        this.lastSent = persistent ? 0 : -1; // a transient session counts by itself, from 0
+        this.lastSent = persistent ? 0 : -1; // a transient session numbers its own messages, from 0
     }
 
-    /** What the client may receive from now on, also of what waits for it. */
+    /** Replaces the client's permissions. They also apply to messages that are already queued. */
     void permit(Permissions granted) {
         permissions = granted;
     }
 
-    /** What the client may do. */
+    /** Returns the client's permissions. */
     Permissions permissions() {
         return permissions;
     }
@@ -88,7 +92,7 @@ final class Deliveries {
         return waiting == null ? 0 : waiting.size();
     }
 
-    /** How many messages of QoS 0 wait for the client to read on. */
+    /** Returns the number of QoS 0 messages buffered while the socket is not writable. */
     int unread() {
         return unread == null ? 0 : unread.size();
     }
@@ -97,14 +101,14 @@ final class Deliveries {
         return writable;
     }
 
-    /** The highest sequence of a persistent session that was sent or passed over; 0 for a transient one. */
+    /** Returns the highest sequence of a persistent session that was sent or skipped, or 0 for a transient session. */
     long lastSentSequence() {
         return persistent ? lastSent : 0;
     }
 
     /**
-     * The highest sequence that earlier connections sent, by what the bucket tells. Such a message counts as sent, even if this connection has no room to
-     * send it again.
+     * Returns the highest sequence that earlier connections may have sent, based on the bucket's entries. Those
+     * messages count as sent even if this connection never resends them.
      */
     static long sentBefore(List<QueueEntry> entries, long nextSequence) {
         for (int i = 0; i < entries.size(); i++) {
@@ -116,7 +120,10 @@ final class Deliveries {
         return nextSequence - 1;
     }
 
-    /** Goes on with a session: PUBREL where PUBREC had come, and all other messages again in their order [MQTT-4.4.0-1] [MQTT-4.6.0-1]. */
+    /**
+     * Resumes a session: resends PUBREL for messages that had a PUBREC, and all other messages in their original order
+     * [MQTT-4.4.0-1] [MQTT-4.6.0-1].
+     */
     void resume(List<QueueEntry> entries, long nextSequence, long nowMillis) {
         if (persistent) {
             lastSent = sentBefore(entries, nextSequence);
@@ -134,7 +141,7 @@ final class Deliveries {
         sendWaiting(nowMillis);
     }
 
-    /** Sends the next message of the persistent session's queue, or lets it wait for room. */
+    /** Sends the next message of a persistent session, or queues it until the window has space. */
     void next(long sequence, Delivery delivery, long nowMillis) {
         window.add(sequence);
         if (waiting() == 0 && hasRoom()) {
@@ -144,14 +151,14 @@ final class Deliveries {
         }
     }
 
-    /** The same for an entry that the bucket has handed out. */
+    /** Sends the next entry that the bucket has dispatched, or queues it until the window has space. */
     void next(QueueEntry entry, long nowMillis) {
         window.add(entry.sequence());
         await(entry);
         sendWaiting(nowMillis);
     }
 
-    /** Sends a message of a transient session, or of QoS 0. */
+    /** Delivers a message to a transient session, or a QoS 0 message to any session. */
     void deliver(Delivery delivery, long nowMillis) {
         if (delivery.qos() == QoS.AT_MOST_ONCE) {
             deliverAtMostOnce(delivery, nowMillis);
@@ -168,8 +175,8 @@ final class Deliveries {
     }
 
     /**
-     * Queues a message for a transient session. Returns false if it is large and the shard has no memory for it: the limits of single queues do not bound
-     * their sum.
+     * Queues a message for a transient session. Returns false if it is large and the shard has no memory for it: the
+     * limits of single queues do not bound their sum.
      */
     private boolean queueTransient(Delivery delivery, @Nullable SharedReceipt receipt) {
         QueueEntry entry = new QueueEntry(NOT_NUMBERED, delivery, QueueEntry.State.HANDED, false);
@@ -197,9 +204,9 @@ final class Deliveries {
     }
 
     /**
-     * Sends a message of a Shared Subscription to a transient session, or at QoS 0.
+     * Delivers a Shared Subscription message to a transient session, or at QoS 0.
      *
-     * @return false when there was no room, so that another member has to get the message
+     * @return false if the client has no capacity, so that another member must get the message
      */
     boolean deliverShared(SharedReceipt receipt, Delivery delivery, long nowMillis) {
         if (delivery.qos() == QoS.AT_MOST_ONCE) {
@@ -216,7 +223,7 @@ final class Deliveries {
         return true;
     }
 
-    /** Like {@link #deliverShared}, but always finds room, because the lender bounds how much it lends. */
+    /** Like {@link #deliverShared}, but ignores the queue limits, because the group already bounds its offers. */
     void deliverLent(SharedReceipt receipt, Delivery delivery, long nowMillis) {
         if (delivery.qos() == QoS.AT_MOST_ONCE) {
             deliverAtMostOnce(delivery, nowMillis);
@@ -232,12 +239,15 @@ final class Deliveries {
         }
     }
 
-    /** Whether a message would be sent at once. */
+    /** Returns whether a message could be sent immediately. */
     boolean takesMore() {
         return waiting() == 0 && hasRoom();
     }
 
-    /** Ends the deliveries; returns the messages that other members of Shared Subscriptions have to get. */
+    /**
+     * Releases all buffered messages on disconnect, and returns the Shared Subscription messages to redeliver to other
+     * members.
+     */
     List<SharedReceipt> end() {
         if (unread != null) {
             unread.clear();
@@ -260,8 +270,9 @@ final class Deliveries {
     }
 
     /**
-     * Makes room for a message in a transient session's queue; false when there is none. Where the operator wants that, the oldest messages are dropped, but
-     * none that other members of a Shared Subscription could get.
+     * Returns whether a message fits into a transient session's queue, after dropping the oldest messages if the
+     * overflow policy allows it. Shared Subscription messages are never dropped, since other members could receive
+     * them.
      */
     private boolean makeRoom(Message message) {
         boolean mayDrop = settings.queue().overflow() == QueueOverflow.DROP_OLDEST
@@ -406,7 +417,7 @@ final class Deliveries {
         }
     }
 
-    /** PUBACK came, with whatever reason. One for an unknown Packet Identifier is nothing to act on. */
+    /** Handles a PUBACK with any reason code. An unknown Packet Identifier is ignored. */
     void pubAck(int packetId, long nowMillis) {
         long sequence = window.sequenceOf(packetId);
         switch (window.state(sequence)) {
@@ -419,14 +430,14 @@ final class Deliveries {
         }
     }
 
-    /** PUBREC came. */
+    /** Handles a PUBREC. */
     void pubRec(PubRec packet, long nowMillis) {
         int packetId = packet.packetId();
         boolean refused = packet.reason().isError();
         long sequence = window.sequenceOf(packetId);
         switch (window.state(sequence)) {
             case OutboundWindow.FREE -> {
-                if (!refused) { // so that the client can forget it
+                if (!refused) { // reply anyway, so that the client can release the Packet Identifier
                     sendPubRel(packetId, terms.isV5() ? ReasonCode.PACKET_IDENTIFIER_NOT_FOUND : ReasonCode.SUCCESS);
                 }
             }
@@ -453,7 +464,7 @@ final class Deliveries {
         }
     }
 
-    /** PUBREC is written down: PUBREL may leave, in the order of the PUBRECs [MQTT-4.6.0-4]. */
+    /** Sends PUBREL once the bucket has stored the PUBREC, in the order of the PUBREC packets [MQTT-4.6.0-4]. */
     void receivedRecorded(long sequence) {
         if (window.state(sequence) == OutboundWindow.RECORDING) {
             release(sequence);
@@ -469,7 +480,7 @@ final class Deliveries {
         output.send(new PubRel(packetId, reason, Properties.EMPTY));
     }
 
-    /** PUBCOMP came, with whatever reason. */
+    /** Handles a PUBCOMP with any reason code. */
     void pubComp(PubComp packet, long nowMillis) {
         long sequence = window.sequenceOf(packet.packetId());
         switch (window.state(sequence)) {
@@ -486,10 +497,10 @@ final class Deliveries {
         return new ProtocolViolation(ReasonCode.PROTOCOL_ERROR, clause, message);
     }
 
-    /** The client takes bytes again, or does not. */
+    /** Handles a change in the socket's writability. */
     void writable(boolean now, long nowMillis) {
         writable = now;
-        sendWaiting(nowMillis); // first, so that a stream of QoS 0 cannot keep the rest back
+        sendWaiting(nowMillis); // QoS 1 and 2 go first, so that a stream of QoS 0 cannot starve them
         sendUnread(nowMillis);
     }
 }

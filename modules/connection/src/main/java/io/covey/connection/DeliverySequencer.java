@@ -7,20 +7,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts the messages of a persistent session's queue into order. They come as hints from publishers' shards, and those may be early, repeated or lost
- * [store first].
+ * Reorders the messages of a persistent session's queue. They arrive as hints from the publishers' shards, which can be
+ * out of order, duplicated or lost [persist before delivery].
  *
- * <p>A hint that runs ahead waits in a small buffer. When the gap before it is still open after {@link #GAP_MILLIS}, what is missing is
- * fetched.
+ * <p>An early hint waits in a small buffer. If the gap before it is still open after {@link #GAP_MILLIS}, the missing
+ * messages are fetched from the bucket.
  */
 final class DeliverySequencer {
-    /** How long a gap may stay open before it is fetched. */
+    /** How long to wait for a missing message before fetching it. */
     static final long GAP_MILLIS = 10;
 
-    /** After how long a fetch that did not close the gap is repeated. */
+    /** The retry interval for a fetch that did not close the gap. */
     static final long FETCH_AGAIN_MILLIS = 1000;
 
-    /** How many sequences ahead a hint is kept; one beyond is fetched later. A power of two. */
+    /** The size of the reorder buffer, a power of two. Hints further ahead are discarded and fetched later. */
     static final int AHEAD_MAX = 64;
 
     private static final @Nullable QueueEntry[] NONE = {};
@@ -33,7 +33,9 @@ final class DeliverySequencer {
     private long fetchAtMillis = KeepAlive.NONE;
 
     /**
-     * @param nextSequence the first that the bucket has not handed out yet
+     * Creates a sequencer.
+     *
+     * @param nextSequence the first sequence that the bucket has not dispatched yet
      */
     DeliverySequencer(ConnectionEffects effects, Deliveries deliveries, long nextSequence) {
         this.effects = effects;
@@ -42,17 +44,17 @@ final class DeliverySequencer {
         this.highestKnown = nextSequence - 1;
     }
 
-    /** The next sequence expected. */
+    /** Returns the next sequence expected. */
     long nextSequence() {
         return next;
     }
 
-    /** When a gap is to be fetched, or {@link KeepAlive#NONE}. */
+    /** Returns the time of the next fetch, or {@link KeepAlive#NONE} if there is no gap. */
     long deadlineMillis() {
         return fetchAtMillis;
     }
 
-    /** The bucket has handed out messages up to this sequence, which came before this connection could take them. */
+    /** Fetches the messages up to this sequence, whose hints arrived before the session was open. */
     void known(long sequence, long nowMillis) {
         if (sequence > highestKnown) {
             highestKnown = sequence;
@@ -60,7 +62,7 @@ final class DeliverySequencer {
         }
     }
 
-    /** A hint came. */
+    /** Handles a hint: delivers it if it is next, buffers it if it is early, and ignores a duplicate. */
     void hinted(long sequence, Delivery delivery, long nowMillis) {
         if (sequence == next) {
             next++;
@@ -71,7 +73,7 @@ final class DeliverySequencer {
         }
     }
 
-    /** Entries came from the bucket. */
+    /** Handles entries dispatched by the bucket. */
     void handed(List<QueueEntry> entries, long nowMillis) {
         for (int i = 0; i < entries.size(); i++) {
             QueueEntry entry = entries.get(i);
@@ -101,7 +103,7 @@ final class DeliverySequencer {
         }
     }
 
-    /** Hands on the messages that came early and are next now. */
+    /** Delivers the buffered messages that are now in sequence. */
     private void advance(long nowMillis) {
         while (next <= highestKnown) {
             QueueEntry entry = ahead.length == 0 ? null : ahead[index(next)];
@@ -125,7 +127,7 @@ final class DeliverySequencer {
         effects.wakeAt(millis);
     }
 
-    /** Fetches what is missing when it is time to. */
+    /** Fetches the missing messages if the gap has timed out. */
     void tick(long nowMillis) {
         if (nowMillis >= fetchAtMillis) {
             fetch(nowMillis);

@@ -6,18 +6,18 @@ import io.covey.protocol.Publish;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/** Packets that came before the session was open, in order. Takes no memory until the first. */
+/** Buffers the packets that arrive before the session is open, in order. Allocated lazily. */
 final class EarlyPackets {
-    /** Packets at which reading pauses. */
+    /** The number of buffered packets at which reading pauses. */
     static final int PACKETS_MAX = 32;
 
-    /** Bytes of payload at which reading pauses. */
+    /** The buffered payload size at which reading pauses. */
     static final int PAYLOAD_BYTES_MAX = 64 * 1024;
 
     private @Nullable ArrayDeque<ControlPacket> packets;
     private long payloadBytes;
 
-    /** Adds a packet, also beyond the bounds: what had been read when reading paused is not thrown away. */
+    /** Adds a packet even if the buffer is full, because packets that were already read must not be lost. */
     void add(ControlPacket packet) {
         if (packets == null) {
             packets = new ArrayDeque<>(4);
@@ -32,18 +32,18 @@ final class EarlyPackets {
         return packets == null || packets.isEmpty();
     }
 
-    /** Whether reading is to pause. */
+    /** Returns whether reading must pause. */
     boolean isFull() {
         return packets != null && packets.size() >= PACKETS_MAX || payloadBytes >= PAYLOAD_BYTES_MAX;
     }
 
-    /** Removes the oldest packet; null where there is none. */
+    /** Removes and returns the oldest packet, or null if there is none. */
     @Nullable
     ControlPacket poll() {
         return packets == null ? null : packets.poll();
     }
 
-    /** Forgets all. */
+    /** Discards all packets. */
     void clear() {
         packets = null;
         payloadBytes = 0;

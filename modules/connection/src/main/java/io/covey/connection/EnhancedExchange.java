@@ -11,8 +11,8 @@ import io.covey.protocol.ReasonCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The exchange of AUTH packets with one client [MQTT 5.0, 4.12]: whose turn it is, and which properties they carry. Exists only when CONNECT named an
- * Authentication Method.
+ * The state of one client's enhanced authentication [MQTT 5.0, 4.12]: which side sends the next AUTH packet, and with
+ * which properties. Exists only if the CONNECT had an Authentication Method.
  *
  * <pre>
  * BROKER --Continue: AUTH 0x18 to the client--> CLIENT --AUTH 0x18--> BROKER
@@ -36,17 +36,17 @@ final class EnhancedExchange {
         this.method = method;
     }
 
-    /** The exchange that a CONNECT begins, or null where it names no method. */
+    /** Returns a new exchange for a CONNECT, or null if it has no Authentication Method. */
     static @Nullable EnhancedExchange of(Connect connect) {
         String method = connect.properties().string(Property.AUTHENTICATION_METHOD);
         return method == null ? null : new EnhancedExchange(method);
     }
 
     /**
-     * A packet came before CONNACK.
+     * Handles a packet that arrives before CONNACK.
      *
-     * @param authenticated whether CONNACK is on its way
-     * @throws ProtocolViolation if it is anything but the client's answer to a challenge
+     * @param authenticated whether the authentication has already succeeded
+     * @throws ProtocolViolation unless the packet is the client's response to a challenge
      */
     void beforeConnAck(ControlPacket packet, boolean authenticated, ConnectionEffects effects) {
         if (packet.type() != PacketType.AUTH || authenticated) {
@@ -58,7 +58,7 @@ final class EnhancedExchange {
     /**
      * Passes the client's AUTH to the authenticator.
      *
-     * @throws ProtocolViolation if its method is another one or it is not its turn
+     * @throws ProtocolViolation if its method differs from the CONNECT's, or no AUTH is expected
      */
     void received(Auth packet, ConnectionEffects effects) {
         if (!method.equals(packet.properties().string(Property.AUTHENTICATION_METHOD))) {
@@ -73,13 +73,16 @@ final class EnhancedExchange {
         effects.authenticateFurther(packet);
     }
 
-    /** The authenticator has answered with Continue or Success. */
+    /** Advances the exchange after the authenticator has returned Continue or Success. */
     void answered(AuthenticationStep step) {
         turn = step.reason() == ReasonCode.CONTINUE_AUTHENTICATION ? Turn.CLIENT : Turn.DONE;
         lastData = step.data();
     }
 
-    /** Tells the client by AUTH what the authenticator has answered; false if it does not take a packet of that size. */
+    /**
+     * Sends the authenticator's result in an AUTH packet. Returns false if that exceeds the client's Maximum Packet
+     * Size.
+     */
     boolean tell(AuthenticationStep step, ClientOutput output) {
         answered(step);
         Properties.Builder properties = Properties.builder();
@@ -87,7 +90,7 @@ final class EnhancedExchange {
         return output.sendIfItFits(new Auth(step.reason(), properties.build())); // [MQTT-4.12.0-2] [MQTT-3.15.2-1]
     }
 
-    /** Adds the Authentication Method, and the data of the authenticator's last answer, to AUTH or CONNACK [MQTT-4.12.0-5]. */
+    /** Adds the Authentication Method and the latest Authentication Data to an AUTH or CONNACK [MQTT-4.12.0-5]. */
     void addTo(Properties.Builder properties) {
         properties.add(Property.AUTHENTICATION_METHOD, method);
         byte[] data = lastData;

@@ -8,16 +8,16 @@ import io.covey.protocol.Publish;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Turns what a client sends into the {@link Message} that is forwarded. Holds no state. */
+/** Converts a client's PUBLISH or Will into the {@link Message} that the broker forwards. */
 final class Forwarding {
     private static final long MILLIS_PER_SECOND = 1000;
 
     private Forwarding() {}
 
     /**
-     * The message of a PUBLISH; its Message Expiry Interval counts from now.
+     * Converts a PUBLISH into a message whose Message Expiry Interval starts now.
      *
-     * @param expiryMaxSeconds the operator's cap of it
+     * @param expiryMaxSeconds the configured maximum of that interval
      */
     static Message message(Publish packet, String topic, long expiryMaxSeconds, long nowMillis) {
         Properties properties = packet.properties();
@@ -32,7 +32,10 @@ final class Forwarding {
                 expirySeconds < 0 ? Message.NEVER : nowMillis + expirySeconds * MILLIS_PER_SECOND);
     }
 
-    /** The Message Expiry Interval under the operator's cap, which also counts where none was asked for; -1 for none. */
+    /**
+     * Returns the Message Expiry Interval capped at the configured maximum, which also applies if none was requested;
+     * -1 for no expiry.
+     */
     static long expirySeconds(Properties properties, long maxSeconds) {
         long asked = properties.isEmpty() ? -1 : properties.number(Property.MESSAGE_EXPIRY_INTERVAL, -1);
         if (maxSeconds == Handshake.NEVER_EXPIRES_SECONDS) {
@@ -41,7 +44,7 @@ final class Forwarding {
         return asked < 0 ? maxSeconds : Math.min(asked, maxSeconds);
     }
 
-    /** The message of a Will, whose expiry begins when it is published. */
+    /** Converts a Will into a message without expiry, since its interval starts only when it is published. */
     static Message message(Connect.Will will, long nowMillis) {
         return new Message(
                 will.topic(),

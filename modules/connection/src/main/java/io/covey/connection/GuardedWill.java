@@ -2,7 +2,10 @@ package io.covey.connection;
 
 import io.covey.protocol.QoS;
 
-/** What decides whether a client may publish its Will when its connection ends, since its permissions may change until then. */
+/**
+ * The attributes needed to authorize a Will again when its connection closes, since the client's permissions may have
+ * changed.
+ */
 record GuardedWill(String topic, QoS qos, boolean retain) {
     boolean isAllowedBy(Permissions permissions) {
         return permissions.mayPublish(topic, qos, retain);

@@ -14,12 +14,12 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Checks a CONNECT, settles the terms of the connection, and makes the CONNACK. Holds no state. */
+/** Validates a CONNECT, negotiates the connection parameters, and builds the CONNACK. */
 final class Handshake {
-    /** The Session Expiry Interval of a session that never ends. */
+    /** The Session Expiry Interval that means "never expires". */
     static final long NEVER_EXPIRES_SECONDS = 0xFFFF_FFFFL;
 
-    /** The size of a CONNACK without its Server Reference, at most. */
+    /** The maximum size of a CONNACK, excluding its Server Reference. */
     private static final int CONNACK_BYTES_BEFORE_REFERENCE = 13;
 
     private static final int RECEIVE_MAXIMUM_DEFAULT = 65_535;
@@ -52,9 +52,9 @@ final class Handshake {
     private Handshake() {}
 
     /**
-     * Checks a CONNECT and settles the terms.
+     * Validates a CONNECT and negotiates the connection parameters.
      *
-     * @throws ProtocolViolation where it is to be refused, with the reason for CONNACK
+     * @throws ProtocolViolation if it must be refused, with the reason code for CONNACK
      */
     static ConnectionParameters terms(Connect connect, SessionSettings settings, LongSupplier uniqueIds) {
         checkAuthentication(connect);
@@ -88,7 +88,7 @@ final class Handshake {
                 expirySeconds > 0);
     }
 
-    /** The largest packet that the client takes, or {@link ConnectionParameters#NO_PACKET_LIMIT}. */
+    /** Returns the client's Maximum Packet Size, or {@link ConnectionParameters#NO_PACKET_LIMIT}. */
     static long maximumPacketBytes(Connect connect) {
         return connect.properties().number(Property.MAXIMUM_PACKET_SIZE, ConnectionParameters.NO_PACKET_LIMIT);
     }
@@ -106,15 +106,14 @@ final class Handshake {
         if (clientId.isEmpty()) {
             boolean mayBeAssigned =
                     switch (connect.version()) {
-                        case V3_1 -> false; // MQTT 3.1 wants at least one character
+                        case V3_1 -> false; // MQTT 3.1 requires at least one character
                         case V3_1_1 -> connect.cleanStart(); // [MQTT311-3.1.3-7] [MQTT311-3.1.3-8] [MQTT311-3.1.3-6]
                         case V5 -> true; // [MQTT-3.1.3-6]
                     };
             if (!mayBeAssigned) {
                 throw invalidClientId("an empty client id");
             }
-        } else if (TextLength.exceeds(clientId, settings.packets().clientIdBytesMax())) { // [MQTT-3.1.3-5]
-            // MQTT 3.1 ends at 23 characters; its clients are used to brokers that take more, as 3.1.1 lets them.
+        } else if (TextLength.exceeds(clientId, settings.packets().clientIdBytesMax())) { // [MQTT-3.1.3-5] MQTT 3.1 allows only 23 characters, but its clients expect brokers to accept more, as 3.1.1 permits.
             throw invalidClientId("a client id that is too long");
         }
     }
@@ -130,15 +129,16 @@ final class Handshake {
         }
     }
 
-    /** What the client's permissions say of its Will, or null where it has none that is kept. */
+    /** Returns the attributes needed to authorize the Will, or null if there is no Will to store. */
     static @Nullable GuardedWill guardedWill(Connect connect, SessionSettings settings) {
         Connect.Will will = keptWill(connect, settings);
         return will == null ? null : new GuardedWill(will.topic(), will.qos(), will.retain());
     }
 
     /**
-     * The Keep Alive in force. The operator's maximum replaces a longer one only for clients of MQTT 5.0, because CONNACK cannot tell earlier ones: they would go
-     * on at their own interval and lose the connection again and again. It also replaces an absent one, since nothing else would end a dead connection.
+     * Returns the effective Keep Alive. The configured maximum overrides a longer value only for MQTT 5.0, because an
+     * MQTT 3 CONNACK cannot announce it and those clients would keep timing out. It always overrides a Keep Alive of 0,
+     * since nothing else would detect a dead connection.
      */
     private static int keepAliveSeconds(Connect connect, SessionSettings settings) {
         int asked = connect.keepAliveSeconds();
@@ -160,7 +160,7 @@ final class Handshake {
         return Math.min(asked, settings.expiry().sessionSecondsMax());
     }
 
-    /** The request for the client's session. */
+    /** Builds the request that opens the client's session. */
     static OpenRequest openRequest(
             Connect connect, ConnectionParameters terms, SessionSettings settings, boolean withWill, long nowMillis) {
         Connect.Will will = withWill ? keptWill(connect, settings) : null;
@@ -174,8 +174,8 @@ final class Handshake {
     }
 
     /**
-     * The Will, or null when its topic is one of the broker's own. Mosquitto's bridges have such a Will below $SYS: they are accepted, and their Will is
-     * ignored.
+     * Returns the Will, or null if its topic is reserved for the broker. Mosquitto bridges set a Will under $SYS, so
+     * such clients are accepted and their Will is ignored.
      */
     private static Connect.@Nullable Will keptWill(Connect connect, SessionSettings settings) {
         Connect.Will will = connect.will();
@@ -190,7 +190,7 @@ final class Handshake {
     }
 
     /**
-     * The CONNACK of an accepted CONNECT.
+     * Returns the CONNACK of an accepted CONNECT.
      *
      * @param exchange the enhanced authentication that has succeeded, or null
      */
@@ -230,7 +230,10 @@ final class Handshake {
         return new ConnAck(sessionPresent, ReasonCode.SUCCESS, properties.build());
     }
 
-    /** The CONNACK of a refused CONNECT; a reason that CONNACK may not carry becomes the nearest one that it may. */
+    /**
+     * Builds the CONNACK for a refused CONNECT. A reason code that CONNACK does not allow is mapped to the closest
+     * allowed one.
+     */
     static ConnAck refused(ReasonCode reason) {
         ReasonCode allowed = CONNACK_REASONS.contains(reason)
                 ? reason
@@ -240,7 +243,10 @@ final class Handshake {
         return new ConnAck(false, allowed, Properties.EMPTY); // [MQTT-3.2.2-6]
     }
 
-    /** The CONNACK that sends a client to another server. Leaves out the server's name when the client does not take so large a packet. */
+    /**
+     * Builds the CONNACK that redirects a client. Omits the Server Reference if the packet would exceed the client's
+     * Maximum Packet Size.
+     */
     static ConnAck redirected(String reference, ConnectionParameters terms) {
         int bytes = CONNACK_BYTES_BEFORE_REFERENCE + reference.getBytes(StandardCharsets.UTF_8).length;
         return bytes > terms.maximumPacketBytes() // [MQTT-3.1.2-24]
@@ -248,12 +254,15 @@ final class Handshake {
                 : new ConnAck(false, ReasonCode.USE_ANOTHER_SERVER, reference(reference));
     }
 
-    /** The Server Reference as properties. */
+    /** Returns a property list with only the given Server Reference. */
     static Properties reference(String reference) {
         return Properties.builder().add(Property.SERVER_REFERENCE, reference).build();
     }
 
-    /** The reason of the DISCONNECT after an authentication that failed; what only CONNACK may say becomes Not authorized. */
+    /**
+     * Returns the DISCONNECT reason for a failed re-authentication. Codes that only CONNACK allows are mapped to Not
+     * authorized.
+     */
     static ReasonCode disconnected(ReasonCode reason) {
         return switch (reason) {
             case UNSUPPORTED_PROTOCOL_VERSION,
@@ -267,10 +276,10 @@ final class Handshake {
     }
 
     /**
-     * Whether a CONNECT that violates the specification is answered by CONNACK before the connection is closed: in MQTT 5.0 always, before
-     * it only where there is a return code for it; the rest is closed without a word ([MQTT311-3.1.4-1]).
+     * Returns whether an invalid CONNECT gets a CONNACK before the close. MQTT 5.0 always does; MQTT 3 only if it has a
+     * matching return code ([MQTT311-3.1.4-1]).
      *
-     * @param version null while it is unknown
+     * @param version the protocol version, or null if unknown
      */
     static boolean isAnswered(ReasonCode reason, @Nullable ProtocolVersion version) {
         return version == ProtocolVersion.V5 // [MQTT311-3.2.2-6]

@@ -8,8 +8,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Topic Aliases that a client has set up on its connection [MQTT-3.3.2-7]. Takes no memory until the first, and what their Topic Names take together is
- * bounded: 64 of the longest would be 4 MiB for a connection that says nothing more.
+ * The Topic Aliases that a client has defined on its connection [MQTT-3.3.2-7]. Allocated lazily. The total length of
+ * their Topic Names is bounded, because 64 maximum-length names would pin 4 MiB per connection.
  */
 final class InboundAliases {
     private static final int CAPACITY_MIN = 4;
@@ -20,10 +20,10 @@ final class InboundAliases {
     private final int charactersMax;
     private @Nullable String[] topics = NONE;
 
-    /** Of the Topic Names of all aliases. */
+    /** The total length of the Topic Names of all aliases. */
     private int characters;
 
-    /** Where there are no aliases, nothing can change, and all connections share one object. */
+    /** The immutable instance shared by all connections that have aliases disabled. */
     private static final InboundAliases OFF = new InboundAliases(0, 0);
 
     static InboundAliases of(int aliasMaximum, int charactersMax) {
@@ -36,9 +36,9 @@ final class InboundAliases {
     }
 
     /**
-     * The Topic Name of a PUBLISH, its own or that of its alias.
+     * Resolves the Topic Name of a PUBLISH, and records its alias if it defines one.
      *
-     * @throws ProtocolViolation if the alias is out of range or unknown, or its Topic Name too much with those of the others
+     * @throws ProtocolViolation if the alias is out of range or unknown, or the total length limit is exceeded
      */
     String topic(Publish packet) {
         if (packet.properties().isEmpty()) {

@@ -13,19 +13,20 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles what one client publishes: checks each PUBLISH, resolves Topic Aliases, keeps the client to the Receive Maximum, and acknowledges in the order of
- * arrival.
+ * Handles one client's incoming publishes: validates each PUBLISH, resolves Topic Aliases, enforces the Receive
+ * Maximum, and acknowledges in arrival order.
  *
- * <p>A Packet Identifier of QoS 2 goes through these states; a session that outlives its connection leaves RECEIVED by way of the bucket.
+ * <p>A QoS 2 Packet Identifier goes through these states. RELEASING applies only to persistent sessions, which store it
+ * in the bucket.
  *
  * <pre>
  * free --PUBLISH--> PUBLISHING --done, PUBREC--> RECEIVED --PUBREL--> (RELEASING --released-->) PUBCOMP, free
  * PUBLISHING --PUBREL--> RELEASED_EARLY --done, PUBREC--> as PUBREL in RECEIVED
- * PUBLISHING, RELEASED_EARLY --refused, PUBREC with the reason--> free
+ * PUBLISHING, RELEASED_EARLY --rejected, PUBREC with the reason--> free
  * </pre>
  *
- * <p>A publish that the broker refuses is told to clients of MQTT 5.0 only. For earlier ones the connection ends [MQTT311-4.8.0-2], so that
- * they still hold the message and send it again on their next one; where they may not publish at all they get a positive acknowledgement
+ * <p>Only MQTT 5.0 can report a rejected publish. An MQTT 3 client is disconnected instead [MQTT311-4.8.0-2], so that
+ * it keeps the message and resends it after reconnecting. If it is not authorized, it gets a positive acknowledgement
  * [MQTT311-3.3.5-2].
  */
 final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
@@ -35,7 +36,10 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
     private static final int RECEIVED = 4;
     private static final int RELEASING = 5;
 
-    /** An acknowledgement without a publish of its own, which leaves when the publish with this token has been acknowledged. */
+    /**
+     * The acknowledgement of a rejected or duplicate PUBLISH, deferred until the earlier publish with token
+     * {@code afterToken} is acknowledged.
+     */
     private record TurnInOrder(long afterToken, int packetId, QoS qos, ReasonCode reason) {}
 
     private final ConnectionEffects effects;
@@ -49,7 +53,10 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
     private final PublishChecks checks;
     private final @Nullable PublishQuota quota;
 
-    /** In MQTT 5.0 the identifiers of all publishes that are not acknowledged to the end; before it those of QoS 2 only. */
+    /**
+     * The Packet Identifiers of publishes that are not fully acknowledged: all of them in MQTT 5.0, only QoS 2 in MQTT
+     * 3.
+     */
     private final PacketIdStates packetIds = new PacketIdStates();
 
     private final PendingPublishes pending = new PendingPublishes();
@@ -82,27 +89,27 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
                 : null;
     }
 
-    /** What the client may publish from now on. */
+    /** Replaces the permissions that authorize the client's publishes. */
     void permit(Permissions granted) {
         checks.permit(granted);
     }
 
-    /** Whether the client may publish its Will now. */
+    /** Returns whether the client may publish its Will now. */
     boolean mayPublish(GuardedWill will) {
         return checks.mayPublish(will);
     }
 
-    /** Publishes that are in work. */
+    /** Returns the number of publishes that the broker is still processing. */
     int pending() {
         return pending.size();
     }
 
-    /** Whether a publish that is not acknowledged to the end uses the Packet Identifier. */
+    /** Returns whether a publish that is not fully acknowledged uses the Packet Identifier. */
     boolean uses(int packetId) {
         return packetIds.state(packetId) != PacketIdStates.FREE;
     }
 
-    /** PUBLISH came. */
+    /** Handles an incoming PUBLISH. */
     void publish(Publish packet, long nowMillis) {
         String topic = aliases.topic(packet);
         ReasonCode refusal = checks.refusal(packet, topic);
@@ -122,8 +129,8 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
     }
 
     /**
-     * Says in the acknowledgement why a message is refused. Where there is none that could, one that nobody may publish is dropped, as peers
-     * do, and for the rest the connection ends.
+     * Rejects a PUBLISH with a reason code in its acknowledgement. If no acknowledgement can carry one, an unauthorized
+     * message is dropped, as in other brokers, and any other rejection closes the connection.
      */
     private void refuse(Publish packet, String topic, ReasonCode reason) {
         boolean tells = packet.qos() != QoS.AT_MOST_ONCE && (terms.isV5() || isAcknowledgedBeforeV5(reason));
@@ -139,7 +146,7 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
         }
     }
 
-    /** Whether this connection has the message already [MQTT-4.3.3-10]. */
+    /** Returns whether this is a resend of a QoS 2 message that the connection already has [MQTT-4.3.3-10]. */
     private boolean isReceivedAgain(Publish packet) {
         return packet.qos() == QoS.EXACTLY_ONCE && packetIds.state(packet.packetId()) != PacketIdStates.FREE;
     }
@@ -177,14 +184,14 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
                 checkQuota();
                 receive(packet, topic, nowMillis);
             }
-            // A repeat: the PUBREC that is due, or another one, answers it [MQTT-4.3.3-10].
+            // A duplicate: it is acknowledged by the pending PUBREC, or by a new one [MQTT-4.3.3-10].
             case PUBLISHING, RELEASED_EARLY -> {}
             case RECEIVED -> acknowledgeInOrder(packet, ReasonCode.SUCCESS);
             default -> {
                 if (terms.isV5()) {
                     acknowledgeInOrder(packet, ReasonCode.PACKET_IDENTIFIER_IN_USE);
                 } else {
-                    receive(packet, topic, nowMillis); // PUBREL went before, so this is a new message
+                    receive(packet, topic, nowMillis); // its PUBREL has already arrived, so this is a new message
                 }
             }
         }
@@ -214,9 +221,9 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
     }
 
     /**
-     * The broker is done with a publish, or refuses it.
+     * Records the outcome of a publish, and sends the acknowledgements that are now next in order.
      *
-     * @return why the connection is to end, or null
+     * @return the reason for closing the connection, or null
      */
     @Nullable
     ReasonCode published(long token, ReasonCode reason) {
@@ -282,7 +289,7 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
         return !reason.isError() || reason == ReasonCode.NOT_AUTHORIZED; // [MQTT311-3.3.5-2]
     }
 
-    /** Acknowledges a PUBLISH that is not published, after all those that came before it. */
+    /** Acknowledges a PUBLISH that is not forwarded, after all earlier ones. */
     private void acknowledgeInOrder(Publish packet, ReasonCode reason) {
         TurnInOrder turn = new TurnInOrder(pending.newestToken(), packet.packetId(), packet.qos(), reason);
         if (pending.size() == 0) {
@@ -312,12 +319,12 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
         if (turn.qos == QoS.AT_LEAST_ONCE) {
             sendPubAck(turn.packetId, turn.reason);
         } else if (turn.reason.isError() || packetIds.state(turn.packetId) == RECEIVED) {
-            // A repeat is not answered any more once its PUBREL has come.
+            // A duplicate needs no PUBREC once its PUBREL has arrived.
             sendPubRec(turn.packetId, turn.reason);
         }
     }
 
-    /** PUBREL came. */
+    /** Handles an incoming PUBREL. */
     void pubRel(PubRel packet) {
         int packetId = packet.packetId();
         if (packetIds.state(packetId) == PUBLISHING) {
@@ -336,7 +343,8 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
             sendPubComp(packetId, received); // [MQTT-4.3.3-11]
             return;
         }
-        // Also where this connection does not know it: an earlier connection of the session may have received it.
+        // Go to the bucket even if this connection does not know the identifier: an earlier connection may have
+        // received the PUBLISH.
         if (received) {
             packetIds.put(packetId, RELEASING);
         }
@@ -345,7 +353,7 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
         publishes.release(packetId);
     }
 
-    /** The bucket has forgotten a Packet Identifier of QoS 2, or did not know it. */
+    /** Sends PUBCOMP after the bucket has released a QoS 2 Packet Identifier, or did not find it. */
     void released(int packetId, boolean found) {
         releasesPending--;
         if (packetIds.state(packetId) == RELEASING) {

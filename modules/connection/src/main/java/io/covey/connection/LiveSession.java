@@ -17,7 +17,7 @@ import io.covey.protocol.Unsubscribe;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A connection whose session is open: hands each packet to the part that handles it. */
+/** The state of a connection after CONNACK. Dispatches each packet to its handler. */
 final class LiveSession {
     private static final PingResp PING_RESP = new PingResp();
 
@@ -59,12 +59,12 @@ final class LiveSession {
         sequencer = new DeliverySequencer(effects, deliveries, opened.nextSequence());
     }
 
-    /** When the client has to have authenticated again, or {@link KeepAlive#NONE}. */
+    /** Returns the time by which the client must re-authenticate, or {@link KeepAlive#NONE}. */
     long validUntilMillis() {
         return validUntilMillis;
     }
 
-    /** What the client may do from now on. */
+    /** Replaces the client's permissions. */
     void permit(Permissions granted) {
         inbound.permit(granted);
         requests.permit(granted);
@@ -72,13 +72,13 @@ final class LiveSession {
     }
 
     /**
-     * A packet other than DISCONNECT came.
+     * Handles any packet except DISCONNECT.
      *
-     * @throws ProtocolViolation if it ends the connection
+     * @throws ProtocolViolation if the connection must be closed
      */
     void packet(ControlPacket packet, long nowMillis) {
         if (!deliveries.isWritable() && isAnswered(packet)) {
-            // A client that does not read would make us collect answers without bound.
+            // Apply back-pressure: responses to a client that does not read would otherwise accumulate without bound.
             gate.hold(ReadingGate.OUTPUT);
         }
         switch (packet.type()) {
@@ -98,7 +98,9 @@ final class LiveSession {
         }
     }
 
-    /** Authenticates the client again. Other packets go on meanwhile, under the authentication that the client has. */
+    /**
+     * Handles an AUTH for re-authentication. Other packets are still processed meanwhile, with the current permissions.
+     */
     private void authenticateAgain(Auth packet) {
         if (exchange == null) { // [MQTT-4.12.0-7]
             throw protocolError("MQTT-4.12.0-7", "AUTH without an Authentication Method in CONNECT");
@@ -107,9 +109,9 @@ final class LiveSession {
     }
 
     /**
-     * The authenticator has answered the client's AUTH.
+     * Handles the authenticator's result for a re-authentication.
      *
-     * @return why the connection is to end, or null
+     * @return the reason for closing the connection, or null
      */
     @Nullable
     ReasonCode authenticated(AuthenticationStep step, long nowMillis) {
@@ -127,7 +129,7 @@ final class LiveSession {
         return told ? null : ReasonCode.PACKET_TOO_LARGE;
     }
 
-    /** Asks for a tick at the end of the authentication. */
+    /** Schedules a tick for when the authentication expires. */
     void wakeInTime() {
         if (validUntilMillis != KeepAlive.NONE) {
             effects.wakeAt(validUntilMillis);

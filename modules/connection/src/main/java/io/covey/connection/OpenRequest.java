@@ -5,11 +5,11 @@ import io.covey.protocol.Connect;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A CONNECT that passed all checks.
+ * A request to open the session for a validated, authenticated CONNECT.
  *
  * @param clientId the client's own id or the assigned one
- * @param expirySeconds the Session Expiry Interval in force, 0 to 0xFFFFFFFF
- * @param receiveMaximum how many unacknowledged QoS 1 and 2 messages the client takes
+ * @param expirySeconds the effective Session Expiry Interval, 0 to 0xFFFFFFFF
+ * @param receiveMaximum how many unacknowledged QoS 1 and 2 messages the client accepts
  */
 public record OpenRequest(
         Connect connect,
@@ -18,7 +18,7 @@ public record OpenRequest(
         long expirySeconds,
         int receiveMaximum,
         @Nullable Will will) {
-    /** Whether the session outlives its connection. */
+    /** Returns whether the session outlives its connection. */
     public boolean persistent() {
         return expirySeconds > 0;
     }

@@ -4,14 +4,15 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The Topic Aliases that the broker sets up towards a client: the first topics get one each and keep it, within what the client takes
- * [MQTT-3.1.2-26] and the operator allows, also in characters of all topics together. Takes no memory until the first.
+ * The Topic Aliases that the broker assigns when sending to a client. The first topics each get a permanent alias,
+ * within the client's Topic Alias Maximum [MQTT-3.1.2-26] and the configured limits on count and total length.
+ * Allocated lazily.
  */
 final class OutboundAliases {
-    /** Characters of a Topic Name up to which an alias, three bytes, saves nothing. */
+    /** Topic Names up to this length get no alias, since an alias itself takes three bytes. */
     private static final int TOPIC_CHARACTERS_WITHOUT_GAIN = 3;
 
-    /** What a Topic Alias adds to a packet beside its Topic Name. */
+    /** The encoded size of the Topic Alias property. */
     static final int PROPERTY_BYTES = 3;
 
     private static final Map<String, Integer> NONE = Map.of();
@@ -22,7 +23,7 @@ final class OutboundAliases {
 
     private int characters;
 
-    /** Where there are no aliases, nothing can change, and all connections share one object. */
+    /** The immutable instance shared by all connections that have aliases disabled. */
     private static final OutboundAliases OFF = new OutboundAliases(0, 0);
 
     static OutboundAliases of(int aliasMaximum, int charactersMax) {
@@ -34,12 +35,15 @@ final class OutboundAliases {
         this.charactersMax = charactersMax;
     }
 
-    /** Whether there are none for this client. */
+    /** Returns whether aliases are disabled for this client. */
     boolean isOff() {
         return aliasMaximum == 0; // [MQTT-3.1.2-27]
     }
 
-    /** What {@link PacketOutput#sendPublish} takes: 0 for no alias, negative for a known one, positive for one that is new. */
+    /**
+     * Returns the alias argument for {@link PacketOutput#sendPublish}: 0 for none, negative for an established alias,
+     * positive for a new one.
+     */
     int aliasOf(String topic, boolean mayBeNew) {
         if (topic.length() <= TOPIC_CHARACTERS_WITHOUT_GAIN) {
             return 0;

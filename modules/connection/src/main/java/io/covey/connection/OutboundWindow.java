@@ -5,31 +5,31 @@ import io.covey.protocol.QoS;
 import java.util.Arrays;
 
 /**
- * What has been handed to a connection and is not done, by sequence number: a ring of states from the lowest open sequence on, without
- * garbage. Packet Identifiers follow from the sequence, so the ring spans fewer than 65,535.
+ * The delivery state of a connection's outgoing messages, in an allocation-free ring buffer indexed by sequence. Packet
+ * Identifiers are derived from the sequence, so the ring spans at most 65,535 entries.
  *
  * <pre>
  * UNSENT --PUBLISH--> AWAITING_PUBACK --PUBACK--> FREE
  * UNSENT --PUBLISH--> AWAITING_PUBREC --PUBREC--> RECORDING --recorded, PUBREL--> AWAITING_PUBCOMP --PUBCOMP--> FREE
  * </pre>
  *
- * From each state back to FREE where a message is passed over or PUBREC refuses it; transient sessions leave out RECORDING.
+ * <p>A message also becomes FREE if it is skipped or its PUBREC has an error. Transient sessions skip RECORDING.
  */
 final class OutboundWindow { // [MQTT311-4.3.2-1] [MQTT311-4.3.3-1]
-    /** Done, or never handed. */
+    /** The sequence is completed or was never dispatched. */
     static final byte FREE = 0;
-    /** In memory, not sent on this connection. */
+    /** The message is queued but has not been sent on this connection. */
     static final byte UNSENT = 1;
     /** PUBLISH at QoS 1 was sent. */
     static final byte AWAITING_PUBACK = 2;
     /** PUBLISH at QoS 2 was sent. */
     static final byte AWAITING_PUBREC = 3;
-    /** PUBREC came and the bucket is writing it down. */
+    /** PUBREC has arrived, and the bucket is storing it. */
     static final byte RECORDING = 4;
     /** PUBREL was sent. */
     static final byte AWAITING_PUBCOMP = 5;
 
-    /** What {@link #sequenceOf} returns for a Packet Identifier that is not in use. */
+    /** Returned by {@link #sequenceOf} for a Packet Identifier that is not in use. */
     static final long NONE = -1;
 
     private static final int PACKET_IDS = 65_535;
@@ -41,7 +41,7 @@ final class OutboundWindow { // [MQTT311-4.3.2-1] [MQTT311-4.3.3-1]
     private long end;
     private int inFlight;
 
-    /** How many messages were sent and are not done. */
+    /** Returns the number of messages that were sent but not fully acknowledged. */
     int inFlight() {
         return inFlight;
     }
@@ -56,12 +56,12 @@ final class OutboundWindow { // [MQTT311-4.3.2-1] [MQTT311-4.3.3-1]
         return count;
     }
 
-    /** Whether another sequence would get a Packet Identifier that is in use. */
+    /** Returns whether another sequence would get a Packet Identifier that is in use. */
     boolean isExhausted() {
         return end - base >= PACKET_IDS;
     }
 
-    /** Adds a sequence above all others, as UNSENT. */
+    /** Adds a sequence in state UNSENT. It must be higher than all earlier ones. */
     void add(long sequence) {
         if (base == end) {
             base = sequence;
@@ -77,24 +77,24 @@ final class OutboundWindow { // [MQTT311-4.3.2-1] [MQTT311-4.3.3-1]
         states[index(sequence)] = UNSENT;
     }
 
-    /** Notes that PUBLISH was sent. */
+    /** Records that the PUBLISH was sent. */
     void published(long sequence, QoS qos) {
         states[index(sequence)] = qos == QoS.EXACTLY_ONCE ? AWAITING_PUBREC : AWAITING_PUBACK;
         inFlight++;
     }
 
-    /** Notes that PUBREC came on an earlier connection, so that only PUBREL is sent. */
+    /** Records that an earlier connection received the PUBREC, so that only PUBREL is resent. */
     void publishedBefore(long sequence) {
         states[index(sequence)] = AWAITING_PUBCOMP;
         inFlight++;
     }
 
-    /** Notes that PUBREC came or PUBREL was sent. */
+    /** Sets the state of a sequence after its PUBREC has arrived or its PUBREL was sent. */
     void moveTo(long sequence, byte state) {
         states[index(sequence)] = state;
     }
 
-    /** Forgets a sequence. */
+    /** Frees a sequence and its Packet Identifier. */
     void release(long sequence) {
         int index = index(sequence);
         if (states[index] != UNSENT) {
@@ -106,12 +106,12 @@ final class OutboundWindow { // [MQTT311-4.3.2-1] [MQTT311-4.3.3-1]
         }
     }
 
-    /** The state of a sequence. */
+    /** Returns the state of a sequence. */
     byte state(long sequence) {
         return sequence < base || sequence >= end ? FREE : states[index(sequence)];
     }
 
-    /** The sequence that uses this Packet Identifier, or {@link #NONE}. */
+    /** Returns the sequence that uses this Packet Identifier, or {@link #NONE}. */
     long sequenceOf(int packetId) {
         int ahead = packetId - QueueEntry.packetId(base);
         long sequence = base + (ahead < 0 ? ahead + PACKET_IDS : ahead);

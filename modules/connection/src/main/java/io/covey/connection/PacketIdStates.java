@@ -1,9 +1,10 @@
 package io.covey.connection;
 
 /**
- * A small state for each Packet Identifier that is in use; without garbage, and without memory while none is. At most 65,535 entries.
+ * A primitive map from Packet Identifier to a small state value, with at most 65,535 entries. Allocated lazily.
  *
- * <p>Open addressing with linear probing: a slot holds the identifier in its low 16 bits and the state above; 0 is empty.
+ * <p>Uses open addressing with linear probing: a slot holds the identifier in its low 16 bits and the state above them;
+ * 0 is empty.
  */
 final class PacketIdStates {
     /** The state of an identifier that is not in use. */
@@ -17,18 +18,18 @@ final class PacketIdStates {
     private int[] slots = EMPTY;
     private int size;
 
-    /** How many identifiers are in use. */
+    /** Returns how many identifiers are in use. */
     int size() {
         return size;
     }
 
-    /** The identifier's state, or {@link #FREE}. */
+    /** Returns the identifier's state, or {@link #FREE}. */
     int state(int packetId) {
         return size == 0 ? FREE : slots[find(packetId)] >>> ID_BITS;
     }
 
     /**
-     * Takes the identifier into use or changes its state.
+     * Adds the identifier or updates its state.
      *
      * @param state 1 to 255
      */
@@ -54,7 +55,7 @@ final class PacketIdStates {
         }
         size--;
         int mask = slots.length - 1;
-        // What was pushed behind the hole by collisions moves up, so that no search ends at it.
+        // Backward-shift deletion: move displaced entries into the hole, so that no probe sequence stops there.
         for (int i = hole + 1 & mask; slots[i] != 0; i = i + 1 & mask) {
             int home = home(slots[i] & ID_MASK);
             if ((i - home & mask) >= (i - hole & mask)) {
@@ -74,7 +75,7 @@ final class PacketIdStates {
         return index;
     }
 
-    /** Clients count identifiers up, so their low bits spread well by themselves. */
+    /** Returns the identifier's home slot. Clients assign identifiers sequentially, so the low bits need no mixing. */
     private int home(int packetId) {
         return packetId & slots.length - 1;
     }

@@ -3,7 +3,7 @@ package io.covey.connection;
 import io.covey.protocol.ControlPacket;
 import io.covey.protocol.Delivery;
 
-/** Where a {@link Connection} sends packets: the client's network connection. */
+/** The network side of a {@link Connection}, through which it sends packets to the client. */
 public interface PacketOutput {
     /** Sends a packet that is not a PUBLISH. */
     void send(ControlPacket packet);
@@ -16,7 +16,7 @@ public interface PacketOutput {
      */
     void sendPublish(Delivery delivery, int packetId, boolean dup, int topicAlias);
 
-    /** Turns reading from the client off and on: back-pressure. */
+    /** Pauses or resumes reading from the client, for back-pressure. */
     void reading(boolean on);
 
     /** Closes the network connection after what was sent has been flushed. Nothing is sent after it. */

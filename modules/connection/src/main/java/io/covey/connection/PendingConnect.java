@@ -10,8 +10,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection from CONNECT to CONNACK: who the client is, how the client proves that, and the packets that come meanwhile. {@link LiveSession} follows
- * it.
+ * The state of a connection between CONNECT and CONNACK: its parameters, its authentication, and the packets that
+ * arrive meanwhile. {@link LiveSession} takes over after CONNACK.
  */
 final class PendingConnect {
     private final Connect connect;
@@ -26,10 +26,10 @@ final class PendingConnect {
     private long hinted;
 
     /**
-     * Takes a CONNECT.
+     * Validates a CONNECT.
      *
-     * @param uniqueIds numbers that no one else draws, for Assigned Client Identifiers
-     * @throws ProtocolViolation where it is to be refused, with the reason for CONNACK
+     * @param uniqueIds supplies unique numbers for Assigned Client Identifiers
+     * @throws ProtocolViolation if it must be refused, with the reason code for CONNACK
      */
     PendingConnect(Connect connect, SessionSettings settings, LongSupplier uniqueIds) {
         this.settings = settings;
@@ -42,30 +42,32 @@ final class PendingConnect {
         return terms;
     }
 
-    /** The enhanced authentication, or null where CONNECT named no Authentication Method. */
+    /** Returns the enhanced authentication state, or null if the CONNECT had no Authentication Method. */
     @Nullable
     EnhancedExchange exchange() {
         return exchange;
     }
 
-    /** What the client may do, once it is authenticated. */
+    /** Returns the client's permissions, which are valid once it is authenticated. */
     Permissions permissions() {
         return permissions;
     }
 
-    /** When the authentication ends, or {@link KeepAlive#NONE}. */
+    /** Returns the time at which the authentication expires, or {@link KeepAlive#NONE}. */
     long validUntilMillis() {
         return validUntilMillis;
     }
 
-    /** Asks the client for more by AUTH; false if it does not take a packet of that size. */
+    /** Sends a challenge in an AUTH packet. Returns false if that exceeds the client's Maximum Packet Size. */
     boolean challenge(AuthenticationStep step, PacketOutput output) {
         // [MQTT-4.12.0-6]
         return Objects.requireNonNull(exchange, "CONNECT named no Authentication Method")
                 .tell(step, new ClientOutput(output, terms));
     }
 
-    /** Takes the decision of the authenticator; returns why the client is refused, or null. */
+    /**
+     * Applies the authenticator's final result. Returns the reason for refusing the client, or null if it is accepted.
+     */
     @Nullable
     ReasonCode decided(AuthenticationStep step, long nowMillis) {
         if (step.reason().isError()) {
@@ -85,51 +87,54 @@ final class PendingConnect {
         return willDenied;
     }
 
-    /** The Will about which the client's permissions decide; null where there is none, or where the client may do everything. */
+    /** Returns the Will to authorize, or null if there is none, it was denied, or the client is unrestricted. */
     @Nullable
     GuardedWill guardedWill() {
         return permissions == Permissions.ALL || willDenied ? null : Handshake.guardedWill(connect, settings);
     }
 
-    /** What the broker is asked to open. */
+    /** Builds the request that opens the client's session. */
     OpenRequest openRequest(long nowMillis) {
         // A denied Will is not stored, because the bucket would publish it unchecked if this node failed.
         return Handshake.openRequest(connect, terms, settings, !willDenied, nowMillis);
     }
 
-    /** Notes that an earlier connection began the session. */
+    /** Marks the session as resumed from an earlier connection. */
     void continues() {
         terms = terms.continued();
     }
 
-    /** The CONNACK of the session that was opened. */
+    /** Builds the successful CONNACK. */
     ConnAck accepted(boolean sessionPresent) {
         return Handshake.accepted(terms, settings, sessionPresent, exchange);
     }
 
-    /** Whether the client asked for what an earlier connection had begun. */
+    /** Returns whether the client asked to resume an existing session (Clean Start 0). */
     boolean asksToContinue() {
         return !connect.cleanStart();
     }
 
-    /** Keeps a packet until CONNACK is sent; returns whether reading has to pause. */
+    /** Buffers a packet until CONNACK is sent, and returns whether reading must pause. */
     boolean keep(ControlPacket packet) {
         backlog.add(packet);
         return backlog.isFull();
     }
 
-    /** Removes the oldest packet that was kept; null where there is none. */
+    /** Removes and returns the oldest buffered packet, or null if there is none. */
     @Nullable
     ControlPacket poll() {
         return backlog.poll();
     }
 
-    /** Drops the packets that were kept, because the connection has ended. */
+    /** Discards the buffered packets when the connection closes. */
     void end() {
         backlog.clear();
     }
 
-    /** Notes that the client has gone while the broker opens its session. The packets that it had sent are still handled. */
+    /**
+     * Records that the network connection was lost while the session was being opened. Buffered packets are still
+     * processed.
+     */
     void lost() {
         lost = true;
     }
@@ -138,17 +143,17 @@ final class PendingConnect {
         return lost;
     }
 
-    /** Whether the client has gone and left no packet to be handled. */
+    /** Returns whether the network connection was lost and no buffered packets remain. */
     boolean isForsaken() {
         return lost && backlog.isEmpty();
     }
 
-    /** Notes that a message of the session's queue came before the connection could take it. */
+    /** Records the sequence of a hint that arrived before the session was open. */
     void hinted(long sequence) {
         hinted = Math.max(hinted, sequence);
     }
 
-    /** The highest sequence that was hinted; 0 for none. */
+    /** Returns the highest sequence that arrived as a hint, or 0 if none did. */
     long hinted() {
         return hinted;
     }

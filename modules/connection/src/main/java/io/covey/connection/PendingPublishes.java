@@ -6,8 +6,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The publishes of one client that are in work, in the order of their arrival: a ring by token, without garbage. Its size is bounded by
- * {@link SessionSettings.InFlight} and what had been read already when reading was turned off.
+ * One client's unacknowledged publishes in arrival order, in an allocation-free ring buffer indexed by token. Bounded
+ * by {@link SessionSettings.InFlight}, plus whatever was already read when reading paused.
  */
 final class PendingPublishes {
     private static final int QOS_SHIFT = 16;
@@ -24,17 +24,17 @@ final class PendingPublishes {
     private int size;
     private long bytes;
 
-    /** Bytes of all that {@link #size} counts. */
+    /** Returns the total size of the pending publishes in bytes. */
     long bytes() {
         return bytes;
     }
 
-    /** How many are in work or wait for their turn to be acknowledged. */
+    /** Returns the number of publishes that are being processed or waiting to be acknowledged in order. */
     int size() {
         return size;
     }
 
-    /** The token of the newest publish, 0 when there was none. */
+    /** Returns the token of the newest publish, or 0 if there has been none. */
     long newestToken() {
         return firstToken + size - 1;
     }
@@ -52,7 +52,7 @@ final class PendingPublishes {
         return token;
     }
 
-    /** Notes the outcome of a publish that is in work. */
+    /** Records the outcome of a pending publish. */
     void complete(long token, ReasonCode reason) {
         if (token < firstToken || token >= firstToken + size || outcomes[index(token)] != null) {
             throw new IllegalArgumentException("no publish in work has the token " + token);
@@ -60,23 +60,23 @@ final class PendingPublishes {
         outcomes[index(token)] = reason;
     }
 
-    /** The token of the oldest publish. */
+    /** Returns the token of the oldest publish. */
     long oldestToken() {
         return firstToken;
     }
 
-    /** The outcome of the oldest publish, or null while it is in work or there is none. */
+    /** Returns the outcome of the oldest publish, or null if it is still being processed or there is none. */
     @Nullable
     ReasonCode oldestOutcome() {
         return size == 0 ? null : outcomes[index(firstToken)];
     }
 
-    /** The Packet Identifier of the oldest publish. */
+    /** Returns the Packet Identifier of the oldest publish. */
     int oldestPacketId() {
         return publishes[index(firstToken)] & ID_MASK;
     }
 
-    /** The level of the oldest publish. */
+    /** Returns the QoS of the oldest publish. */
     QoS oldestQos() {
         return QoS.of(publishes[index(firstToken)] >>> QOS_SHIFT);
     }

@@ -4,14 +4,15 @@ import io.covey.protocol.QoS;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one authenticated client may publish and subscribe to: the port for access control. An authenticator hands it over together with
- * Success, at CONNECT and whenever the client authenticates again.
+ * Authorizes the publishes and subscriptions of one authenticated client. The authenticator supplies it with each
+ * successful authentication or re-authentication.
  *
- * <p>Asked on the loop of the connection's shard, for each PUBLISH from and to the client and each Topic Filter of a SUBSCRIBE, so it answers at once and from memory:
- * whoever has to look rules up elsewhere does so while it authenticates. Its answers may change over time; they hold for what comes next.
+ * <p>It is called on the shard's event loop for each incoming and outgoing PUBLISH and each Topic Filter of a
+ * SUBSCRIBE, so it must not block. Rules from an external source must be loaded during authentication. Decisions may
+ * change over time, and apply to later operations.
  */
 public interface Permissions {
-    /** Everything; asked for nothing. */
+    /** Allows everything. Callers may skip their checks for this instance. */
     Permissions ALL = new Permissions() {
         @Override
         public boolean mayPublish(String topic, QoS qos, boolean retain) {
@@ -30,48 +31,56 @@ public interface Permissions {
     };
 
     /**
-     * Whether the client may publish this, as a PUBLISH or as its Will. Where not, it is told 0x87 Not authorized, as far as its version of MQTT can
-     * tell it.
+     * Returns whether the client may publish to the topic, in a PUBLISH or as its Will. A denied client gets 0x87 (Not
+     * authorized) if its MQTT version supports that.
      *
      * @param topic a valid Topic Name
      */
     boolean mayPublish(String topic, QoS qos, boolean retain);
 
     /**
-     * Whether the client may subscribe. Where not, SUBACK says 0x87 (0x80 before MQTT 5.0) for this filter.
+     * Returns whether the client may subscribe. A denied filter gets 0x87 in SUBACK (0x80 before MQTT 5.0).
      *
-     * @param filter a valid Topic Filter; that of a Shared Subscription without {@code $share/} and the name of the share
-     * @param qos the level that the client asks for
-     * @param shared whether this is a Shared Subscription. A message that its member may not receive is lost for the other members, too
+     * @param filter a valid Topic Filter, without {@code $share/} and the Share Name
+     * @param qos the requested QoS
+     * @param shared whether this is a Shared Subscription. A message that the selected member may not receive is lost
+     *     for the whole group
      */
     boolean maySubscribe(String filter, QoS qos, boolean shared);
 
     /**
-     * Whether a message of one of the client's subscriptions may be sent to the client. Where not, the message is dropped, counted, and complete like one
-     * that the client has acknowledged.
+     * Returns whether a message on this topic may be delivered to the client. A denied message is dropped, counted, and
+     * treated as acknowledged.
      */
     boolean mayReceive(String topic);
 
     /**
-     * Tells an operator whether the client may subscribe to a topic. Unlike {@link #maySubscribe}, the question is not noted as something that the client did.
+     * Explains to an operator why the client may not subscribe to a topic. Unlike {@link #maySubscribe}, it is not
+     * recorded as an action of the client.
      *
-     * @return null if it may; else the rule that forbids it, or the empty string
+     * @return null if allowed; otherwise the denying rule, or the empty string
      */
     default @Nullable String whyNotSubscribe(String topic) {
         return maySubscribe(topic, QoS.AT_MOST_ONCE, false) ? null : "";
     }
 
-    /** The same about messages of the topic on their way to the client. */
+    /**
+     * Explains to an operator why the client may not receive a topic.
+     *
+     * @return null if allowed; otherwise the denying rule, or the empty string
+     */
     default @Nullable String whyNotReceive(String topic) {
         return mayReceive(topic) ? null : "";
     }
 
-    /** Whether the connection ends when the client publishes what it may not; otherwise the message is dropped. */
+    /** Returns whether an unauthorized publish closes the connection. Otherwise only the message is dropped. */
     default boolean endsRefusedPublisher() {
         return false;
     }
 
-    /** Returns whether a client whose Will is denied connects without it, as with Mosquitto. Otherwise it is refused. */
+    /**
+     * Returns whether a client whose Will is denied connects without it, as with Mosquitto. Otherwise it is refused.
+     */
     default boolean connectsWithoutDeniedWill() {
         return false;
     }

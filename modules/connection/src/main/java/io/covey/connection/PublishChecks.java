@@ -9,9 +9,12 @@ import io.covey.protocol.TopicFilters;
 import io.covey.protocol.Utf8;
 import org.jspecify.annotations.Nullable;
 
-/** What of a client's messages is refused although its packet is well formed. Owned by one connection. */
+/**
+ * Checks a client's well-formed publishes against the topic limits, its permissions and the payload format. One
+ * instance per connection.
+ */
 final class PublishChecks {
-    /** Longer Topic Names are not kept, so that an idle connection holds little memory; nor does the decoder keep them. */
+    /** Longer Topic Names are not cached, to keep idle connections small. The decoder has the same limit. */
     private static final int KEPT_TOPIC_CHARACTERS_MAX = 512;
 
     private final SessionSettings settings;
@@ -28,12 +31,12 @@ final class PublishChecks {
     }
 
     /**
-     * Why a PUBLISH is refused, or null. The decoder and the aliases keep their strings, so that a client that stays with a topic has it
-     * looked at once.
+     * Returns the reason for rejecting a PUBLISH, or null. The decoder and the alias table reuse their strings, so a
+     * repeated topic is validated only once.
      *
-     * @param topic its Topic Name, or that of its alias
+     * @param topic the Topic Name, with any alias resolved
      */
-    @SuppressWarnings("ReferenceEquality") // the same string object needs no second look
+    @SuppressWarnings("ReferenceEquality") // an identical string was already validated
     @Nullable
     ReasonCode refusal(Publish packet, String topic) {
         if (topic != acceptedTopic) {
@@ -53,12 +56,15 @@ final class PublishChecks {
         return will.isAllowedBy(permissions);
     }
 
-    /** Whether the connection ends because the client may not publish to this topic. Topics that are the broker's own never end it. */
+    /**
+     * Returns whether an unauthorized publish to this topic closes the connection. Publishing to a reserved topic never
+     * does.
+     */
     boolean endsPublisher(String topic) {
         return permissions.endsRefusedPublisher() && refusal(topic, settings) == null;
     }
 
-    /** Why a Will is refused, or null. */
+    /** Returns the reason for rejecting a Will, or null. */
     static @Nullable ReasonCode refusal(Connect.Will will, SessionSettings settings) {
         ReasonCode refusal = TopicFilters.isValidName(will.topic())
                 ? refusal(will.topic(), settings)
@@ -71,7 +77,8 @@ final class PublishChecks {
                 || TextLength.exceeds(topic, settings.packets().topicBytesMax())) {
             return ReasonCode.TOPIC_NAME_INVALID;
         }
-        // The broker's own; other names with a dollar sign are in use among clients of other brokers [MQTT 5.0, 4.7.2].
+        // Only $SYS and $share are reserved; clients of other brokers use other topics that start with $
+        // [MQTT 5.0, 4.7.2].
         boolean reserved = topic.startsWith("$SYS/") || topic.equals("$SYS") || TopicFilters.isShared(topic);
         return reserved ? ReasonCode.NOT_AUTHORIZED : null;
     }

@@ -2,18 +2,22 @@ package io.covey.connection;
 
 import io.covey.protocol.Message;
 
-/** Takes what a client publishes from its {@link Connection}. */
+/** Receives a client's publishes from its {@link Connection}. */
 public interface PublishHandler {
     /**
-     * Publishes a message; answered by {@link Connection#published} with the same token once every matching persistent session holds the message
-     * [acknowledged means kept]. Every publish is answered, those of QoS 0 too (they count for back-pressure), in any order; an answer may come
-     * from inside the call.
+     * Publishes a message. {@link Connection#published} is called with the same token once every matching persistent
+     * session has stored it [durable before ack]. Every publish gets that callback, including QoS 0, which counts for
+     * back-pressure. Callbacks may come in any order, even from within this call.
      *
-     * @param token counts this connection's publishes from 1
-     * @param packetId the Packet Identifier of a QoS 2 PUBLISH of a persistent session, which the broker records first; else 0
+     * @param token numbers this connection's publishes from 1
+     * @param packetId the Packet Identifier of a persistent session's QoS 2 PUBLISH, which the broker stores first;
+     *     otherwise 0
      */
     void publish(long token, Message message, int packetId);
 
-    /** Forgets an incoming QoS 2 Packet Identifier of a persistent session; answered by {@link Connection#released}. */
+    /**
+     * Releases an incoming QoS 2 Packet Identifier of a persistent session. The result goes to
+     * {@link Connection#released}.
+     */
     void release(int packetId);
 }

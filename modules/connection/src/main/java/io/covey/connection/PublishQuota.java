@@ -3,8 +3,8 @@ package io.covey.connection;
 import io.covey.protocol.Publish;
 
 /**
- * What one client of MQTT 5.0 may publish in a second, where the broker refuses the rest. The client may send as much at once. A refused message uses nothing up, so a
- * client that goes on too fast still publishes at the rate it may. Owned by one connection.
+ * Limits the publish rate of one MQTT 5.0 client by rejecting the excess. The burst size is one second's allowance.
+ * Rejected messages consume no allowance, so a client that keeps sending too fast still gets the permitted rate.
  */
 final class PublishQuota {
     private static final long SECOND = 1_000_000_000;
@@ -14,19 +14,24 @@ final class PublishQuota {
     private final long beginMillis;
     private int repeatsLeft;
 
-    /** Each message moves these times on by its share of a second. They are counted from the beginning of the connection. */
+    /** Virtual times, relative to the start of the connection, that each accepted message advances by its cost. */
     private long messagesPaidNanos;
 
     private long bytesPaidNanos;
 
-    /** @param repeatsMax how many unacknowledged publishes an earlier connection of the client may have left */
+    /**
+     * Creates a rate limiter.
+     *
+     * @param repeatsMax the maximum number of unacknowledged publishes that an earlier connection can have left to
+     *     resend
+     */
     PublishQuota(SessionSettings.Rate rate, int repeatsMax, long nowMillis) {
         this.rate = rate;
         this.repeatsLeft = repeatsMax;
         this.beginMillis = nowMillis;
     }
 
-    /** Whether the broker takes the message. */
+    /** Returns whether the message is within the rate limit, and if so charges it. */
     boolean takes(Publish packet, String topic, long nowMillis) {
         long now = (nowMillis - beginMillis) * NANOS_PER_MILLI;
         long messagesPaid = Math.max(messagesPaidNanos, now);
@@ -40,8 +45,8 @@ final class PublishQuota {
     }
 
     /**
-     * Whether an earlier connection may have published the message already. Its client must not be told that the message was refused: it could publish the message
-     * again as a new one.
+     * Returns whether an earlier connection may already have published the message. Such a resend must not be rejected,
+     * or the client might publish it again as a new message.
      */
     private boolean isRepeat(Publish packet) {
         return packet.dup() && repeatsLeft-- > 0;

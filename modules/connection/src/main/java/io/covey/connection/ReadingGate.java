@@ -1,14 +1,14 @@
 package io.covey.connection;
 
-/** Turns reading from the client off while there is any reason to, and on when there is none. */
+/** Applies back-pressure: pauses reading from the client while at least one reason is set. */
 final class ReadingGate {
     /** The session is not open yet. */
     static final int OPENING = 1;
-    /** Too many publishes are in work. */
+    /** Too many publishes are pending. */
     static final int PUBLISHES = 2;
-    /** Too many SUBSCRIBEs and UNSUBSCRIBEs are in work. */
+    /** Too many SUBSCRIBE and UNSUBSCRIBE requests are pending. */
     static final int REQUESTS = 4;
-    /** The client asks for answers but does not read them. */
+    /** The client sends requests but does not read the responses. */
     static final int OUTPUT = 8;
 
     private final PacketOutput output;
@@ -37,7 +37,7 @@ final class ReadingGate {
         }
     }
 
-    /** Whether it is the broker that is slow: then silence from the client says nothing. */
+    /** Returns whether reading is paused because the broker is slow, in which case the keep-alive must not expire. */
     boolean isHeldByBroker() {
         return (reasons & ~OUTPUT) != 0;
     }

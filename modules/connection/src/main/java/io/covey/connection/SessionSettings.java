@@ -4,12 +4,14 @@ import io.covey.bucket.QueueOverflow;
 import java.util.List;
 
 /**
- * The operator's settings for connections and their sessions. Sizes are in bytes, times in seconds.
+ * The configuration of connections and their sessions. Sizes are in bytes, times in seconds.
  *
- * @param refusedBeyond what an MQTT 5.0 client may publish in a second; the broker refuses what comes beyond
- * @param subscriptionsMax how many subscriptions a session may have; 0 for no limit
- * @param retainAsPublished clients that get each message with the RETAIN flag with which it was published, as Retain As Published does for MQTT 5.0
- * @param automaticFilters Topic Filters to which the broker subscribes each client when it connects; {@code %c} stands for the client id
+ * @param refusedBeyond the publish rate above which the messages of an MQTT 5.0 client are rejected
+ * @param subscriptionsMax the maximum number of subscriptions per session; 0 for no limit
+ * @param retainAsPublished the clients whose deliveries keep the publisher's RETAIN flag, like Retain As Published in
+ *     MQTT 5.0
+ * @param automaticFilters Topic Filters to which each client is subscribed when it connects; {@code %c} is replaced by
+ *     the client id
  */
 public record SessionSettings(
         Times times,
@@ -25,10 +27,10 @@ public record SessionSettings(
         Information information) {
 
     /**
-     * How long a client may be silent.
+     * The inactivity timeouts of a connection.
      *
-     * @param connectSecondsMax the broker closes a connection that has not sent its CONNECT by then
-     * @param keepAliveSecondsMax replaces an absent Keep Alive, and a longer one of an MQTT 5.0 client; 0 for no limit
+     * @param connectSecondsMax the time within which a new connection must send CONNECT
+     * @param keepAliveSecondsMax overrides a Keep Alive of 0, and a longer one of an MQTT 5.0 client; 0 for no limit
      */
     public record Times(int connectSecondsMax, int keepAliveSecondsMax) {
         public Times {
@@ -38,11 +40,13 @@ public record SessionSettings(
     }
 
     /**
-     * How long sessions and messages live.
+     * The expiry limits of sessions and messages.
      *
-     * @param sessionSecondsMax the longest Session Expiry Interval that a client gets; 0xFFFFFFFF for no limit
-     * @param sessionSecondsDefault the interval of MQTT 5.0 clients with Clean Start 0 that ask for none; 0 as specified
-     * @param messageSecondsMax the longest Message Expiry Interval, also for messages without one; 0xFFFFFFFF for no limit
+     * @param sessionSecondsMax the maximum Session Expiry Interval; 0xFFFFFFFF for no limit
+     * @param sessionSecondsDefault the interval for MQTT 5.0 clients that send Clean Start 0 without one; the
+     *     specification's value is 0
+     * @param messageSecondsMax the maximum Message Expiry Interval, also applied to messages without one; 0xFFFFFFFF
+     *     for no limit
      */
     public record Expiry(long sessionSecondsMax, long sessionSecondsDefault, long messageSecondsMax) {
         public Expiry {
@@ -53,13 +57,14 @@ public record SessionSettings(
     }
 
     /**
-     * What the broker accepts in packets.
+     * The limits on incoming packets.
      *
-     * @param bytesMax the size of a packet, up to 128 MiB. MQTT can express twice as much, so a packet may grow on its way to a subscriber
-     * @param clientIdBytesMax the length of a Client Identifier
-     * @param topicBytesMax the length of a Topic Name or Topic Filter
-     * @param topicLevelsMax the levels of a Topic Name or Topic Filter
-     * @param payloadFormatChecked whether the broker refuses payloads that are announced as text and are not well-formed UTF-8
+     * @param bytesMax the maximum packet size, up to 128 MiB. That is half of MQTT's limit, so a packet can safely grow
+     *     when it is forwarded
+     * @param clientIdBytesMax the maximum length of a Client Identifier
+     * @param topicBytesMax the maximum length of a Topic Name or Topic Filter
+     * @param topicLevelsMax the maximum number of levels in a Topic Name or Topic Filter
+     * @param payloadFormatChecked whether to reject payloads that are marked as UTF-8 but are not well formed
      */
     public record Packets(
             int bytesMax, int clientIdBytesMax, int topicBytesMax, int topicLevelsMax, boolean payloadFormatChecked) {
@@ -72,11 +77,11 @@ public record SessionSettings(
     }
 
     /**
-     * Topic Aliases of a connection.
+     * The Topic Alias limits of a connection.
      *
      * @param fromClientMax how many aliases a client may use
-     * @param toClientMax how many aliases the broker uses towards a client
-     * @param charactersMax the Topic Names of all aliases together, in each direction
+     * @param toClientMax how many aliases the broker uses when sending to a client
+     * @param charactersMax the maximum total length of all aliased Topic Names, per direction
      */
     public record TopicAliases(int fromClientMax, int toClientMax, int charactersMax) {
         public TopicAliases {
@@ -87,12 +92,14 @@ public record SessionSettings(
     }
 
     /**
-     * Publishes that are not acknowledged yet.
+     * The flow control limits for unacknowledged publishes.
      *
-     * @param receiveMaximum how many of QoS 1 and 2 an MQTT 5.0 client may send before the broker acknowledges them, 1 to 65535
-     * @param toClientOfV3Max how many the broker sends before a client acknowledges them; for clients before MQTT 5.0, which have no Receive Maximum
-     * @param pendingMax how many publishes of a connection the broker works on before it stops reading from the client
-     * @param pendingBytesMax the same in bytes; the broker takes at least one publish
+     * @param receiveMaximum how many unacknowledged QoS 1 and 2 publishes an MQTT 5.0 client may send, 1 to 65535
+     * @param toClientOfV3Max how many unacknowledged publishes the broker sends to an MQTT 3 client, which has no
+     *     Receive Maximum
+     * @param pendingMax the number of a connection's pending publishes at which reading pauses
+     * @param pendingBytesMax the size of a connection's pending publishes at which reading pauses; one publish is
+     *     always accepted
      */
     public record InFlight(int receiveMaximum, int toClientOfV3Max, int pendingMax, long pendingBytesMax) {
         public InFlight {
@@ -104,9 +111,9 @@ public record SessionSettings(
     }
 
     /**
-     * How much a client publishes in a second; 0 for no limit.
+     * A per-client publish rate limit; 0 means unlimited.
      *
-     * @param bytesPerSecond topics and payloads
+     * @param bytesPerSecond counts topics and payloads
      */
     public record Rate(int messagesPerSecond, int bytesPerSecond) {
         public static final Rate UNLIMITED = new Rate(0, 0);
@@ -122,12 +129,12 @@ public record SessionSettings(
     }
 
     /**
-     * Messages that wait in a connection for its client.
+     * The limits of a connection's in-memory outgoing queues.
      *
-     * @param messagesMax how many messages the queue of a session takes that ends with its connection
-     * @param bytesMax how many bytes that queue takes
-     * @param unreadBytesMax bytes of QoS 0 that wait while a client does not read
-     * @param overflow what the broker drops from a full queue. It cannot refuse the publishers, so REFUSE acts like DROP_NEWEST
+     * @param messagesMax the maximum number of messages queued for a transient session
+     * @param bytesMax the maximum bytes queued for a transient session
+     * @param unreadBytesMax the maximum bytes of QoS 0 messages buffered for a slow consumer
+     * @param overflow the policy for a full queue. Publishers cannot be rejected here, so REFUSE acts like DROP_NEWEST
      */
     public record Queue(int messagesMax, long bytesMax, long unreadBytesMax, QueueOverflow overflow) {
         public Queue {
@@ -138,14 +145,14 @@ public record SessionSettings(
     }
 
     /**
-     * Texts that the broker tells MQTT 5.0 clients; an empty one is not told.
+     * Optional strings sent to MQTT 5.0 clients; an empty one is omitted.
      *
-     * @param responseInformation for clients that ask for Response Information
-     * @param serverReference the server to go to when this broker shuts down
+     * @param responseInformation the Response Information for clients that request it
+     * @param serverReference the server to redirect clients to when this broker shuts down
      */
     public record Information(String responseInformation, String serverReference) {}
 
-    /** The defaults, as docs/configuration.md has them. */
+    /** The default settings, as documented in docs/configuration.md. */
     public static final SessionSettings DEFAULT = new SessionSettings(
             new Times(10, 0),
             new Expiry(0xFFFFFFFFL, 0, 0xFFFFFFFFL),
@@ -168,7 +175,7 @@ public record SessionSettings(
         automaticFilters = List.copyOf(automaticFilters);
     }
 
-    /** These settings for a client that belongs to the cluster: without what operators limit for each client, or subscribe each client to. */
+    /** Returns these settings for an internal client, without the per-client limits and automatic subscriptions. */
     public SessionSettings ofCluster() {
         return new SessionSettings(
                 times,

@@ -10,19 +10,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers which messages of a transient session came by Shared Subscriptions, so that other members get them when the connection ends before the client
- * has completed them. Bounded by the session's window and queue. Takes no memory without Shared Subscriptions.
+ * Tracks a transient session's Shared Subscription messages, so that unacknowledged ones can go to other members when
+ * the connection closes. Bounded by the session's window and queue. Allocated lazily.
  */
 final class SharedDeliveries {
-    /** Messages that wait, by their queue entry (compared by identity). */
+    /** The receipts of queued messages, keyed by the identity of their queue entry. */
     private @Nullable IdentityHashMap<QueueEntry, SharedReceipt> waiting;
 
-    /** Messages that were sent, by sequence, in the order of sending. */
+    /** The receipts of sent messages by sequence, in send order. */
     private @Nullable Map<Long, Sent> sent;
 
     private record Sent(SharedReceipt receipt, QoS qos) {}
 
-    /** A message waits for room. */
+    /** Records the receipt of a queued message. */
     void waits(QueueEntry entry, SharedReceipt receipt) {
         IdentityHashMap<QueueEntry, SharedReceipt> receipts = waiting;
         if (receipts == null) {
@@ -32,12 +32,15 @@ final class SharedDeliveries {
         receipts.put(entry, receipt);
     }
 
-    /** Whether a message that waits is a shared one. */
+    /** Returns whether a queued message belongs to a Shared Subscription. */
     boolean isWaiting(QueueEntry entry) {
         return waiting != null && waiting.containsKey(entry);
     }
 
-    /** A message that waited, if it was a shared one, is about to be sent under this sequence. */
+    /**
+     * Records that a queued message is being sent with this sequence. Does nothing if it is not a Shared Subscription
+     * message.
+     */
     void sends(QueueEntry entry, long sequence) {
         SharedReceipt receipt = waiting == null ? null : waiting.remove(entry);
         if (receipt != null) {
@@ -45,7 +48,7 @@ final class SharedDeliveries {
         }
     }
 
-    /** A message is about to be sent under this sequence. */
+    /** Records that a Shared Subscription message is being sent with this sequence. */
     void sends(SharedReceipt receipt, QoS qos, long sequence) {
         Map<Long, Sent> receipts = sent;
         if (receipts == null) {
@@ -55,7 +58,7 @@ final class SharedDeliveries {
         receipts.put(sequence, new Sent(receipt, qos));
     }
 
-    /** The client is done with a sequence. */
+    /** Completes the receipt of a sequence that the client has acknowledged. */
     void done(long sequence) {
         Sent done = sent == null ? null : sent.remove(sequence);
         if (done != null) {
@@ -64,9 +67,10 @@ final class SharedDeliveries {
     }
 
     /**
-     * The connection is over: those whose messages others may get, in order. The rest is completed.
+     * Returns, on disconnect, the receipts of the messages that other members may receive, in order. Completes all
+     * other receipts.
      *
-     * @param entries what waits, in order
+     * @param entries the queued messages, in order
      */
     List<SharedReceipt> end(Iterable<QueueEntry> entries) {
         List<SharedReceipt> open = new ArrayList<>();

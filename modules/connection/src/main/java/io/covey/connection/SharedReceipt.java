@@ -1,13 +1,19 @@
 package io.covey.connection;
 
 /**
- * Hears what becomes of a message of a Shared Subscription that was given to a transient session. Exactly one of the two methods is called, once, unless
- * the node loses its lease. Called on the shard's loop.
+ * Receives the outcome of a Shared Subscription message that was given to a transient session. Exactly one of its
+ * methods is called, once, on the shard's event loop, unless the node loses its lease.
  */
 public interface SharedReceipt {
-    /** The client has completed or refused the message, or nobody else may get it since it was sent [MQTT-4.8.2-4..6]. */
+    /**
+     * Reports that the client acknowledged or rejected the message, or that it was sent and must not go to another
+     * member [MQTT-4.8.2-4..6].
+     */
     void completed();
 
-    /** The client's session has ended without completing the message: another member may get it [MQTT 5.0, 4.8.2]. */
+    /**
+     * Reports that the session ended without completing the message, so another member may receive it
+     * [MQTT 5.0, 4.8.2].
+     */
     void returned();
 }

@@ -4,24 +4,27 @@ import io.covey.protocol.QoS;
 import io.covey.protocol.SubscriptionRequest;
 
 /**
- * What an operator changes about one subscription of a client.
+ * An operator's request to add or remove one subscription of a client.
  *
- * @param request what the client would ask for; where the subscription is removed, only the filter counts
- * @param removes whether the client is unsubscribed
+ * @param request the subscription; only its filter is used for a removal
+ * @param removes whether to unsubscribe
  */
 public record SubscriptionChange(SubscriptionRequest request, boolean removes) {
-    /** Retain Handling: retained messages come in any case. */
+    /** The Retain Handling value that always sends retained messages. */
     private static final int RETAINED_ALWAYS = 0;
 
     private static final int RETAINED_NEVER = 2;
 
-    /** Unsubscribes from this filter. */
+    /** Returns a change that unsubscribes from the filter. */
     public static SubscriptionChange remove(String filter) {
         return new SubscriptionChange(
                 new SubscriptionRequest(filter, QoS.AT_MOST_ONCE, false, false, RETAINED_NEVER), true);
     }
 
-    /** The same again after a try that may have got half-way: the subscription may exist, and its retained messages may be missing. */
+    /**
+     * Returns the change to use for a retry. The first attempt may have created the subscription without sending its
+     * retained messages, so the retry requests them again.
+     */
     public SubscriptionChange again() {
         return request.retainHandling() == RETAINED_NEVER
                 ? this

@@ -22,30 +22,33 @@ import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** SUBSCRIBE and UNSUBSCRIBE of one client: what is refused at once, what the broker is asked for, and their answers in one. */
+/**
+ * Handles one client's SUBSCRIBE and UNSUBSCRIBE packets: rejects invalid or unauthorized filters, passes the rest to
+ * the broker, and merges both outcomes into the acknowledgement.
+ */
 final class SubscriptionRequests {
-    /** SUBSCRIBEs and UNSUBSCRIBEs in work at which reading pauses. */
+    /** The number of pending requests at which reading pauses. */
     static final int PENDING_MAX = 64;
 
-    /** Filters of SUBSCRIBEs and UNSUBSCRIBEs in work at which reading pauses; one packet is taken in any case. */
+    /** The total number of filters in pending requests at which reading pauses. One packet is always accepted. */
     static final int PENDING_FILTERS_MAX = 1_024;
 
     private static final @Nullable String[] NOTHING_COUNTED = {};
 
-    /** The Packet Identifier of a request that the client has not sent. */
+    /** The Packet Identifier of an automatic subscription, which has no packet. */
     private static final int NO_PACKET = 0;
 
     private static final String CLIENT_ID = "%c";
 
-    /** Retain Handling: retained messages come when the subscription is new. */
+    /** The Retain Handling value that sends retained messages only for a new subscription. */
     private static final int RETAINED_WHERE_NEW = 1;
 
     /**
-     * A request in work, by the place of its filters.
+     * A pending request. Its arrays are indexed by filter position.
      *
-     * @param reasons null where the broker has yet to answer
-     * @param counted the filters that are new under the limit of subscriptions; empty without a limit
-     * @param operator hears the answer in place of the client, or null
+     * @param reasons the reason codes, with null for filters that await the broker's result
+     * @param counted the filters newly counted against the subscription limit; empty if there is no limit
+     * @param operator receives the outcome instead of the client, or null
      */
     private record Pending(
             int packetId,
@@ -67,10 +70,13 @@ final class SubscriptionRequests {
     private Permissions permissions;
     private int pendingFilters;
 
-    /** Requests of operators have negative numbers in place of Packet Identifiers. */
+    /**
+     * The last id given to an operator's request. These ids are negative, so they cannot collide with Packet
+     * Identifiers.
+     */
     private int lastOfOperator = NO_PACKET;
 
-    /** The session's filters; kept only where the operator limits their number. */
+    /** The session's filters, tracked only if a subscription limit is configured. */
     private final Set<String> filters;
 
     SubscriptionRequests(
@@ -93,15 +99,15 @@ final class SubscriptionRequests {
         }
     }
 
-    /** What the client may subscribe to from now on; subscriptions that it has stay. */
+    /** Replaces the permissions that authorize new subscriptions. Existing subscriptions are kept. */
     void permit(Permissions granted) {
         permissions = granted;
     }
 
     /**
-     * Subscribes the client to what the operator wants each client to have. The client gets no SUBACK.
+     * Adds the configured automatic subscriptions. The client gets no SUBACK.
      *
-     * @param present the subscriptions that the session has
+     * @param present the session's existing subscriptions
      */
     void subscribeAutomatically(List<Subscription> present) {
         List<Subscription> wanted = new ArrayList<>(0);
@@ -119,7 +125,7 @@ final class SubscriptionRequests {
         }
     }
 
-    /** Whether a request in work uses the Packet Identifier. */
+    /** Returns whether a pending request uses the Packet Identifier. */
     boolean uses(int packetId) {
         for (int i = 0; i < pending.size(); i++) {
             if (pending.get(i).packetId == packetId) {
@@ -130,9 +136,9 @@ final class SubscriptionRequests {
     }
 
     /**
-     * SUBSCRIBE came.
+     * Handles a SUBSCRIBE.
      *
-     * @param usedByPublish whether a publish uses a Packet Identifier
+     * @param usedByPublish tests whether a publish uses a Packet Identifier
      */
     void subscribe(Subscribe packet, IntPredicate usedByPublish) {
         List<SubscriptionRequest> requests = packet.subscriptions();
@@ -169,7 +175,7 @@ final class SubscriptionRequests {
         return terms.isV5() && (uses(packetId) || usedByPublish.test(packetId)); // [MQTT-2.2.1-3]
     }
 
-    /** Why a filter is refused at once, or null. */
+    /** Returns the reason for rejecting a filter without involving the broker, or null. */
     private @Nullable ReasonCode refusal(SubscriptionRequest request) {
         String filter = request.filter();
         if (!isValid(filter)) {
@@ -190,7 +196,10 @@ final class SubscriptionRequests {
                         <= settings.packets().topicLevelsMax();
     }
 
-    /** Towards a bridge of MQTT 3 that says so RETAIN is kept, and its own messages do not come back. RETAIN is also kept where the operator wants that. */
+    /**
+     * Builds the subscription for a request. MQTT 3 bridges get No Local and Retain As Published; configured clients
+     * get Retain As Published.
+     */
     private Subscription subscription(SubscriptionRequest request, int subscriptionId) {
         boolean bridge = terms.bridge() && !terms.isV5();
         return new Subscription(
@@ -204,7 +213,7 @@ final class SubscriptionRequests {
                 subscriptionId);
     }
 
-    /** UNSUBSCRIBE came. */
+    /** Handles an UNSUBSCRIBE. */
     void unsubscribe(Unsubscribe packet, IntPredicate usedByPublish) {
         List<String> asked = packet.filters();
         @Nullable ReasonCode[] reasons = new ReasonCode[asked.size()];
@@ -233,7 +242,7 @@ final class SubscriptionRequests {
         effects.unsubscribe(packet.packetId(), wanted);
     }
 
-    /** Changes one subscription for an operator: neither the client's permissions nor its limit of subscriptions count. */
+    /** Changes one subscription on behalf of an operator, bypassing the client's permissions and subscription limit. */
     void change(SubscriptionChange change, Consumer<ReasonCode> done) {
         SubscriptionRequest wanted = change.request();
         if (!isValid(wanted.filter())) {
@@ -264,7 +273,7 @@ final class SubscriptionRequests {
         }
     }
 
-    /** The broker has subscribed or unsubscribed what it was asked for. */
+    /** Completes a pending request with the broker's results, and sends its acknowledgement. */
     void answered(int packetId, boolean subscribe, List<ReasonCode> outcomes) {
         Pending request = take(packetId, subscribe);
         int awaited = 0;

@@ -2,13 +2,16 @@ package io.covey.connection;
 
 import java.nio.charset.StandardCharsets;
 
-/** How long a text is on the wire. Holds no state. */
+/** Checks the UTF-8 length of strings. */
 final class TextLength {
     private static final int UTF8_BYTES_PER_CHAR_MAX = 3;
 
     private TextLength() {}
 
-    /** Whether the text takes more bytes of UTF-8 than this; counts them only where that is in question. */
+    /**
+     * Returns whether the text is longer than {@code bytesMax} in UTF-8. Encodes it only if its character count is
+     * inconclusive.
+     */
     static boolean exceeds(String text, int bytesMax) {
         return text.length() > bytesMax
                 || text.length() * UTF8_BYTES_PER_CHAR_MAX > bytesMax

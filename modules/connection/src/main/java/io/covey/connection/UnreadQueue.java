@@ -10,8 +10,8 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages of QoS 0 for a client that does not read at the moment. Bursts wait here until the client reads on. Connections have one only while something
- * waits.
+ * Buffers QoS 0 messages for a slow consumer until its socket is writable again. A connection has one only while
+ * messages are buffered.
  */
 final class UnreadQueue {
     private final ConnectionEffects effects;
@@ -30,7 +30,10 @@ final class UnreadQueue {
         return messages.size();
     }
 
-    /** Adds a message. Without room, drops and reports this one, or older ones for it where that is the rule. */
+    /**
+     * Adds a message. If the buffer is full, drops and reports this message or the oldest ones, depending on the
+     * overflow policy.
+     */
     void add(Delivery next) {
         int size = next.message().sizeBytes();
         boolean dropsOldest = settings.queue().overflow() == QueueOverflow.DROP_OLDEST
@@ -61,7 +64,7 @@ final class UnreadQueue {
         }
     }
 
-    /** Removes the oldest message; null where there is none. */
+    /** Removes and returns the oldest message, or null if there is none. */
     @Nullable
     Delivery poll() {
         Delivery oldest = messages.poll();
@@ -72,7 +75,7 @@ final class UnreadQueue {
         return oldest;
     }
 
-    /** Removes all: the connection is over. */
+    /** Discards all messages when the connection closes. */
     void clear() {
         while (poll() != null) {}
     }

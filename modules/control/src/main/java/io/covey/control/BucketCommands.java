@@ -5,23 +5,29 @@ import io.covey.bucket.OutboxEntry;
 import io.covey.bucket.Result;
 import java.util.function.Consumer;
 
-/** Lets the control reach buckets through the lanes of shard 0. Both run on the loop of that shard. */
+/** Gives the node's control access to buckets through the lanes of shard 0. Both run on that shard's event loop. */
 public interface BucketCommands {
-    /** How many partitions there are. */
+    /** Returns the number of partitions. */
     int partitionCount();
 
-    /** Puts a command into the partition's lane. The result comes on the loop once the batch is confirmed, however long that takes. */
+    /**
+     * Submits a command to the partition's lane. The callback runs on the event loop once the batch is confirmed; there
+     * is no timeout.
+     */
     void submit(int partition, Command command, boolean urgent, Consumer<Result> confirmed);
 
-    /** How many bytes of messages the bucket must drop so that new ones have room; 0 where there is enough. */
+    /** Returns how many bytes the bucket must evict to relieve memory pressure, or 0 if none. */
     long excessBytes(int partition);
 
-    /** Whether a session in the bucket exceeds limits, since these were lowered. */
+    /** Returns whether a session in the bucket exceeds limits that have been lowered. */
     boolean isBeyondLimits(int partition);
 
-    /** From when on a {@link Command.Tick} has something to do in the bucket, by the cluster's time; 0 for at once, or where nobody here can tell. */
+    /** Returns the cluster time at which the bucket next needs a {@link Command.Tick}; 0 if immediately or unknown. */
     long tickDueMillis(int partition);
 
-    /** Publishes an outbox entry to all its targets, which drop what they have already. {@code done} runs when the bucket has taken it off the outbox. */
+    /**
+     * Delivers an outbox entry to all its targets, which ignore duplicates. {@code done} runs once the bucket has
+     * removed the entry.
+     */
     void publish(int partition, OutboxEntry entry, Runnable done);
 }

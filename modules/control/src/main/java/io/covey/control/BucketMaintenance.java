@@ -13,39 +13,46 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Does for the buckets that this node owns what no client asks for: sends them the time, tells them which nodes are gone, and publishes the entries of their
- * outboxes where the shard that should do so is gone. Owned by the control's loop.
+ * Runs background maintenance on the buckets that this node owns: sends periodic Tick commands, reports departed nodes,
+ * and delivers outbox entries orphaned by a failed shard. Confined to the control's event loop.
  *
- * <p>The lanes deliver a submitted command even after its bucket has moved to another owner. The new owner then does the same again, which changes nothing in
- * the bucket.
+ * <p>A lane delivers a submitted command even if the bucket has since moved to another owner. The new owner then
+ * repeats the work, which is idempotent.
  */
 final class BucketMaintenance {
     /**
-     * How long an outbox entry is left to the shard whose batch created it. That shard publishes the entry at once. If the ticker did so too, transient sessions
-     * could get the message after later ones; buckets would drop the second one. The time is counted in answers of the bucket: while the bucket stands still, that
-     * shard cannot take the entry off the outbox.
+     * The grace period during which an outbox entry is left to the shard whose batch created it, and which delivers it
+     * immediately. A concurrent delivery from here could reach transient sessions after later messages; buckets would
+     * deduplicate it. The period is counted in Tick results, because that shard cannot finish the entry while the
+     * bucket is stalled.
      */
     static final int OUTBOX_GRACE_MILLIS = 2_000;
 
-    /** How many entries of one bucket are published at a time. The others follow with later ticks. */
+    /** The maximum number of concurrent outbox deliveries per bucket. Further entries are picked up by later ticks. */
     static final int OUTBOX_IN_WORK_MAX = 128;
 
-    /** How many departed nodes the ticker remembers. Every bucket has heard of older ones long ago. */
+    /** The maximum number of departed nodes to track. Older departures have long since reached every bucket. */
     static final int DEPARTED_MAX = 256;
 
-    /** How often the ticker asks each bucket which nodes the bucket knows. */
+    /** The interval at which each bucket is polled for the nodes that it references. */
     static final int NODES_MILLIS = 5_000;
 
     /**
-     * A node that a bucket knows, but that is no member, counts as gone after this time. The time is longer than a lease. It is also longer than the news of a new
-     * member takes, since the first batch of a new member may come before the news.
+     * How long a bucket may reference a non-member node before that node is declared departed. This is longer than a
+     * lease, and longer than a join takes to propagate, since a new member's first batch can arrive before the
+     * membership update.
      */
     static final int STRANGE_MILLIS = 10_000;
 
-    /** How often a bucket gets the time at least. Between two ticks it learns of no other's time, and a backup that is behind is not noticed. */
+    /**
+     * The maximum interval between ticks of an idle bucket. Between ticks, its time does not advance and a lagging
+     * backup goes unnoticed.
+     */
     static final int REST_MILLIS = 5_000;
 
-    /** For how long after a change of members, or of the partitions that this node owns, all buckets are ticked as often as busy ones. */
+    /**
+     * For this long after a change of membership or partition ownership, idle buckets are ticked as often as busy ones.
+     */
     static final int SETTLED_MILLIS = 30_000;
 
     private final int tickMillis;
@@ -54,7 +61,9 @@ final class BucketMaintenance {
     private final Set<Long> departed = new LinkedHashSet<>();
     private final Set<Long> present = new HashSet<>();
 
-    /** Since when a bucket has known a node that is neither a member nor departed. */
+    /**
+     * For each node that is neither a member nor known to have departed, the time at which a bucket first reported it.
+     */
     private final Map<Long, Long> strangeSinceMillis = new HashMap<>();
 
     private long changedMillis;
@@ -66,11 +75,11 @@ final class BucketMaintenance {
         private long tickedMillis;
         private boolean asking;
         private long askDueMillis;
-        /** Departed nodes of which the bucket was told since this node owns it. */
+        /** The departed nodes reported to the bucket since this node became its owner. */
         private final Set<Long> told = new HashSet<>();
-        /** In how many answers each unfinished outbox entry was. */
+        /** The number of Tick results that have listed each unfinished outbox entry. */
         private final Map<Long, Integer> seen = new HashMap<>();
-        /** Entries that are being published, or taken off the outbox. */
+        /** The outbox entries whose delivery or removal is in progress. */
         private final Set<Long> inWork = new HashSet<>();
     }
 
@@ -83,7 +92,7 @@ final class BucketMaintenance {
         }
     }
 
-    /** This node owns these partitions now, and no others. */
+    /** Replaces the set of partitions that this node owns. */
     void owned(int[] owned, long nowMillis) {
         boolean[] isOwned = new boolean[partitions.length];
         for (int partition : owned) {
@@ -95,7 +104,7 @@ final class BucketMaintenance {
                 partition.told.clear();
                 partition.seen.clear();
                 changedMillis = nowMillis;
-                // The buckets' turns are spread over the period, so that their batches do not all come at once.
+                // Stagger the buckets' deadlines over the period to avoid a burst of batches.
                 partition.dueMillis = nowMillis + (long) tickMillis * i / partitions.length;
                 partition.askDueMillis = nowMillis + (long) NODES_MILLIS * i / partitions.length;
             }
@@ -103,7 +112,7 @@ final class BucketMaintenance {
         }
     }
 
-    /** These nodes are members now, and no others. */
+    /** Replaces the set of current members. */
     void members(Collection<Long> nodes, long nowMillis) {
         changedMillis = nowMillis;
         present.clear();
@@ -111,7 +120,7 @@ final class BucketMaintenance {
         strangeSinceMillis.keySet().removeAll(present);
     }
 
-    /** A node is gone for good. */
+    /** Records that a node has permanently left the cluster. */
     void departed(long node) {
         strangeSinceMillis.remove(node);
         if (departed.add(node) && departed.size() > DEPARTED_MAX) {
@@ -123,12 +132,12 @@ final class BucketMaintenance {
         }
     }
 
-    /** The nodes that are gone for good, newest last. */
+    /** Returns the departed nodes, newest last. */
     List<Long> departed() {
         return List.copyOf(departed);
     }
 
-    /** Submits the commands that are due. To be called at least as often as busy buckets are ticked, while the node serves. */
+    /** Submits the commands that are due. While the node is serving, call it at least once per tick interval. */
     void tick(long nowMillis, long clusterMillis) {
         boolean isRestOver = isRestOver(nowMillis);
         for (int i = 0; i < partitions.length; i++) {
@@ -139,7 +148,10 @@ final class BucketMaintenance {
         }
     }
 
-    /** Whether a bucket has rested for long enough. All others get the time with that bucket: one message to each member carries the ticks of all. */
+    /**
+     * Returns whether an idle bucket is due for its periodic tick. All buckets are then ticked together, so that one
+     * message per member carries all the ticks.
+     */
     private boolean isRestOver(long nowMillis) {
         return isSettled(nowMillis)
                 && Arrays.stream(partitions)
@@ -151,8 +163,8 @@ final class BucketMaintenance {
     }
 
     /**
-     * Asks a bucket which nodes it knows. All nodes that saw a member leave may have ended before they could tell the buckets. Then only the buckets themselves
-     * remember that member.
+     * Polls a bucket for the nodes that it references. If every node that saw a member leave fails before notifying the
+     * buckets, only the buckets still know of that member.
      */
     private void askForNodes(int index, long nowMillis) {
         Partition partition = partitions[index];
@@ -169,7 +181,11 @@ final class BucketMaintenance {
         });
     }
 
-    /** @param askedMillis when the bucket was asked */
+    /**
+     * Declares a node that a bucket references departed if it has been a non-member for too long.
+     *
+     * @param askedMillis the time at which the bucket was polled
+     */
     private void known(long node, long askedMillis) {
         if (present.contains(node) || departed.contains(node)) {
             return;
@@ -201,7 +217,7 @@ final class BucketMaintenance {
         if (!isRestOver && isSettled(nowMillis) && clusterMillis < buckets.tickDueMillis(index)) {
             return;
         }
-        askForNodes(index, nowMillis); // in one batch with the tick
+        askForNodes(index, nowMillis); // sent in the same batch as the tick
         partition.ticking = true;
         partition.tickedMillis = nowMillis;
         buckets.submit(index, new Command.Tick(), false, result -> {

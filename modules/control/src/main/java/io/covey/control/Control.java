@@ -3,19 +3,20 @@ package io.covey.control;
 import java.util.List;
 
 /**
- * Decides for a whole node: whether the node may serve clients, which routes its shards see, and when the buckets that the node owns get the time. Called on the
- * event loop of shard 0, except for the methods of {@link RouteAnnouncer}, which each shard calls on its own loop.
+ * The control plane of a node. It decides whether the node may serve clients, maintains the route table for its shards,
+ * and ticks the buckets that it owns. Called on the event loop of shard 0, except for the {@link RouteAnnouncer}
+ * methods, which each shard calls on its own loop.
  */
 public interface Control extends RouteAnnouncer {
     /**
-     * The surroundings of a control.
+     * The settings and dependencies of a control.
      *
-     * @param tickMillis how often each bucket gets the time
-     * @param sessionExpirySecondsMax the Session Expiry Interval that a session may have at most
-     * @param state where the control publishes what shards read
-     * @param loops the event loops of the shards; the control runs on the first
-     * @param link reaches the controls of all nodes, this node's own included
-     * @param buckets lanes of shard 0
+     * @param tickMillis the interval between Tick commands for a busy bucket
+     * @param sessionExpirySecondsMax the maximum Session Expiry Interval
+     * @param state the state that the control publishes to the shards
+     * @param loops the shards' event loops; the control runs on the first
+     * @param link sends messages to the control of any node, including this one
+     * @param buckets the lanes of shard 0
      * @param abandon closes all shards without acknowledging anything; may be called from any thread
      */
     record Ports(
@@ -30,33 +31,36 @@ public interface Control extends RouteAnnouncer {
             ControlEvents events,
             NodeLifecycle lifecycle) {}
 
-    /** Begins to ask for the lease and the routes; calls {@link NodeLifecycle#serving} when the node has both. */
+    /** Starts acquiring the lease and loading the routes. Calls {@link NodeLifecycle#serving} once both are done. */
     void start(MembershipView view);
 
-    /** The members changed. */
+    /** Handles a membership change. */
     void members(MembershipView view);
 
-    /** The members have agreed that the cluster is made of this many nodes. */
+    /** Sets the cluster size that the members have agreed on. */
     void agreedSize(int nodes);
 
-    /** The process of another node has ended, so it serves nobody, whatever its lease. */
+    /** Reports that another node's process has exited, so it serves no clients even if its lease has not expired. */
     void processEnded(long node);
 
-    /** The partitions whose buckets this node owns now. */
+    /** Replaces the set of partitions that this node owns. */
     void ownedPartitions(int[] partitions);
 
-    /** A message from another node's control. */
+    /** Handles a message from another node's control. */
     void message(ControlMessage message);
 
     /**
-     * Ends the incarnation, because a shard saw that the lease is over, or a bucket has forgotten the shard. The control closes the shards and calls
-     * {@link NodeLifecycle#restart}. Further calls have no effect.
+     * Ends this incarnation because the lease has expired or a bucket has declared the node departed. Closes the shards
+     * and calls {@link NodeLifecycle#restart}. Idempotent.
      */
     void incarnationOver(String reason);
 
-    /** The node begins to stop in order. The control sends no more ticks to buckets, since the shards wait until all their batches are confirmed. */
+    /**
+     * Starts a graceful shutdown. The control stops ticking buckets, because the shards wait until all their batches
+     * are confirmed.
+     */
     void stopping();
 
-    /** Ends the control of a node that stops in order, and gives the lease back. */
+    /** Completes a graceful shutdown and releases the lease. */
     void stop();
 }

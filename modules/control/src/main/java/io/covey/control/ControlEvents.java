@@ -1,10 +1,10 @@
 package io.covey.control;
 
-/** What a node's control reports for metrics and logs. From any thread; must not block. */
+/** Receives events from a node's control for metrics and logging. Called from any thread; must not block. */
 public interface ControlEvents {
-    /** The node gained or lost its lease. */
+    /** Reports that the node acquired or lost its lease. */
     void lease(boolean held);
 
-    /** A line for the log at INFO. */
+    /** Logs a line at INFO level. */
     void lifecycle(String text);
 }

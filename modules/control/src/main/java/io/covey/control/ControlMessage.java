@@ -4,84 +4,84 @@ import io.covey.routing.ShardAddress;
 import io.covey.routing.ShardRoute;
 import java.util.List;
 
-/** What the controls of nodes tell each other. */
+/** A control-plane message between nodes: lease protocol or route replication. */
 public sealed interface ControlMessage extends NodeMessage {
     /**
-     * Asks for the lease.
+     * Requests a lease or its renewal.
      *
-     * @param round counts the asker's requests
-     * @param term under which the asker changes buckets, or wants to
-     * @param members the nodes that the asker takes for members
+     * @param round the sequence number of the sender's request
+     * @param term the term that the sender holds or proposes for modifying buckets
+     * @param members the sender's view of the membership
      */
     record LeaseRequest(long from, long round, long term, List<Long> members) implements ControlMessage {}
 
     /**
-     * Grants the lease for a round.
+     * Grants a lease request.
      *
-     * @param heardTerm the highest term of which the granter had heard before the request
+     * @param heardTerm the highest term that the granter had seen before the request
      * @param clusterMillis the granter's cluster time, or {@link #NOT_SERVING} while its clock may still jump
      */
     record LeaseGrant(long from, long round, long heardTerm, long clusterMillis) implements ControlMessage {
         public static final long NOT_SERVING = Long.MIN_VALUE;
     }
 
-    /** Gives the lease back: the sender has ended in order, and will not serve anybody again under this incarnation. */
+    /** Releases the lease: the sender has shut down gracefully and will not serve clients again in this incarnation. */
     record LeaseReturned(long from) implements ControlMessage {}
 
     /**
-     * Changes of partitions' and shards' routes, numbered by the sending node. A batch without deltas only asks for a confirm. A delta with empty lists asks the
-     * receiver to know at least that version.
+     * Route changes of partitions and shards, numbered by the sending node. A batch without deltas only requests a
+     * confirmation. A delta with empty lists requires the receiver to reach at least that version.
      */
     record RouteBatch(long from, long number, List<PartitionDelta> partitions, List<ShardDelta> shards)
             implements ControlMessage {
-        /** The change of a bucket's routes to this version. */
+        /** The change that brings a bucket's routes to the given version. */
         public record PartitionDelta(int partition, long version, List<String> added, List<String> removed) {}
 
-        /** The change of a shard's routes to this version; flags 0 remove. */
+        /** The change that brings a shard's routes to the given version. A route with flags 0 is removed. */
         public record ShardDelta(ShardAddress shard, long version, List<ShardRoute> changed) {}
     }
 
     /**
-     * Confirms a {@link RouteBatch}: the sender knows every version in the receiver's batch of this number.
+     * Confirms that the sender has every version in the {@link RouteBatch} with the given number.
      *
-     * @param witness whether {@code backed} is complete: it then has the grants of the sender's earlier incarnations too
-     * @param backed nodes to which the sender has granted a lease that may be valid, or may have been until a moment ago
+     * @param witness whether {@code backed} is complete, including grants made by the sender's earlier incarnations
+     * @param backed the nodes whose lease from the sender may still be valid or has only just expired
      */
     record RouteConfirm(long from, long number, boolean witness, List<Backed> backed) implements ControlMessage {
         /**
-         * A node with a lease that the sender has granted.
+         * A node to which the sender has granted a lease.
          *
-         * @param endedMillisAgo how long ago the lease ended at the latest; 0 where it may be valid still
+         * @param endedMillisAgo a lower bound on the time since the lease expired, or 0 if it may still be valid
          */
         public record Backed(long node, int endedMillisAgo) {}
     }
 
-    /** Asks a node for all routes of its shards. */
+    /** Requests all routes of a node's shards. */
     record RoutePull(long from) implements ControlMessage {}
 
     /**
-     * Some of a shard's routes; all parts together are all routes that the shard has at this version.
+     * One chunk of the full route set of a shard at a given version.
      *
-     * @param shards how many shards the node has
-     * @param part which part this is, from 0
-     * @param parts how many parts there are
+     * @param shards the number of shards on the node
+     * @param part the index of this chunk, from 0
+     * @param parts the total number of chunks
      */
     record RouteSet(ShardAddress shard, int shards, long version, int part, int parts, List<ShardRoute> routes)
             implements ControlMessage {}
 
     /**
-     * Tells which routes the sender knows, so that the receiver finds out which changes it has missed.
+     * An anti-entropy summary of the sender's routes, from which the receiver detects missed changes.
      *
      * @param partitions digests of all partitions' routes
      * @param shards digests of the routes of the sender's own shards
-     * @param departed nodes that are gone for good; members that joined later have not seen them leave
+     * @param departed nodes that have left the cluster, for members that joined too late to see them leave
      */
     record RouteDigest(long from, List<PartitionDigest> partitions, List<ShardDigest> shards, List<Long> departed)
             implements ControlMessage {
-        /** The version of a partition's routes that the sender knows, and their digest. */
+        /** The version and hash of a partition's routes as known to the sender. */
         public record PartitionDigest(int partition, long version, long digest) {}
 
-        /** The version of a shard's routes and their digest. */
+        /** The version and hash of a shard's routes. */
         public record ShardDigest(ShardAddress shard, long version, long digest) {}
     }
 }

@@ -1,39 +1,45 @@
 package io.covey.control;
 
-/** An event loop with its clock: the only thread that a shard (or the control) runs on. */
+/** An event loop with its clocks. A shard, or the control, runs only on its loop's thread. */
 public interface EventLoop {
-    /** Runs the task on this loop, after the current one. Tasks of one caller keep their order. From any thread. */
+    /** Runs the task on this loop after the current one. Tasks from one caller run in order. Thread-safe. */
     void submit(Runnable task);
 
-    /** Runs the task at the end of the current turn, so that the whole turn's work can leave together. Only from this loop. */
+    /**
+     * Runs the task at the end of the current loop iteration, so that the iteration's output can be flushed together.
+     * Call it only on this loop.
+     */
     void atEndOfTurn(Runnable task);
 
-    /** Runs the task on this loop after a delay of at least 0; only from this loop. */
+    /** Runs the task on this loop after a non-negative delay. Call it only on this loop. */
     Cancellable schedule(long delayMicros, Runnable task);
 
-    /** Milliseconds of a clock that only moves forward, also through changes of the system's time. */
+    /** Returns the monotonic time in milliseconds, which is unaffected by changes to the system clock. */
     long monotonicMillis();
 
-    /** Microseconds of the clock of {@link #monotonicMillis}, as fine as the loop can tell. */
+    /** Returns {@link #monotonicMillis} in microseconds, at the best resolution that the loop has. */
     default long monotonicMicros() {
         return monotonicMillis() * 1_000;
     }
 
-    /** Whether many connections have work at the moment. Then commands wait a few milliseconds for others and leave with these. */
+    /**
+     * Returns whether many connections are active right now. Commands then linger for a few milliseconds to form larger
+     * batches.
+     */
     boolean isCrowded();
 
-    /** Begins the next turn now, where the loop rests so that more tasks gather. From any thread. */
+    /** Wakes the loop if it is pausing to batch more tasks. Thread-safe. */
     default void endRest() {}
 
-    /** The cluster's time ({@link SteadyClock}) in milliseconds of the epoch. From any thread. */
+    /** Returns the cluster time ({@link SteadyClock}) in epoch milliseconds. Thread-safe. */
     long clusterMillis();
 
-    /** A random number of 63 bits; simulations draw it from their seed. */
+    /** Returns a random 63-bit number. Simulations derive it from their seed. */
     long uniqueLong();
 
-    /** A task that has not run yet. */
+    /** A handle to a scheduled task. */
     interface Cancellable {
-        /** Calls the task off. Has no effect once it has run. */
+        /** Cancels the task. Has no effect once it has run. */
         void cancel();
     }
 }

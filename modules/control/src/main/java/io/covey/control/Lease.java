@@ -10,39 +10,46 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The lease of this node, which is its right to serve clients, and the leases that this node grants to others [serves while it belongs]. Owned by the
- * control's loop.
+ * The lease protocol. A node needs a lease from a quorum to serve clients, and grants leases to the other nodes
+ * [lease required to serve]. Confined to the control's event loop.
  *
- * <p><em>Holding.</em> A node asks all members again and again. Once a majority has granted a request, the node holds the lease for a fixed time after it
- * <em>sent</em> that request. The clock is each node's own and monotonic: a granter notes the grant later than the request was sent, so in its books the lease
- * ends later than for the holder. A lease that has lapsed never comes back; the node goes on as a new incarnation.
+ * <p><em>Renewal.</em> A node periodically sends a request to all members. Once a quorum grants it, the node holds the
+ * lease for a fixed time from when it <em>sent</em> the request. Each node uses its own monotonic clock. A granter
+ * starts counting later than the holder, so it never considers the lease expired before the holder does. An expired
+ * lease cannot be renewed; the node must rejoin as a new incarnation.
  *
- * <p><em>Majority.</em> It is counted of the largest cluster ever seen, or of the configured size if that is larger. So two sides of a split never both have
- * one. A node on the smaller side may still hold its lease for a while. Its granters name it in {@link #backed}, and a subscription is live only when that node
- * knows it too. An incarnation does not remember the grants of earlier ones on its machine, so at first it is no {@link #isWitness witness}.
+ * <p><em>Quorum.</em> The quorum is a majority of the largest cluster seen, or of the configured size if that is
+ * larger, so at most one side of a network partition has it. A node on the minority side may keep its lease for a
+ * while. Its granters list it in {@link #backed}, and a subscription becomes active only once that node knows it too. A
+ * new incarnation does not know the grants of earlier ones, so at first it is not a {@link #isWitness witness}.
  *
- * <p><em>Views.</em> A node grants nothing to a node that sees fewer members than itself. For some seconds after a cut of the network a node may miss members
- * that see it again. It would take itself for the owner of their partitions, and must not change these buckets.
+ * <p><em>Views.</em> A request is denied if the requester's membership view lacks a node that the granter sees. For
+ * some seconds after a network partition heals, a node can have such a stale view. It would consider itself the owner
+ * of the missing nodes' partitions, and must not modify those buckets.
  *
- * <p><em>Term.</em> With the lease a majority agrees on the term under which this node changes the buckets that it owns. After each departure of a member the
- * node proposes another term, which needs a majority that had heard only of lower ones. Majorities intersect, so the new term is higher than that of any node
- * that is gone. So nothing that a departed node did to a bucket counts as newer than what its heir does. Nodes that are there at the same time may have
- * terms in any order, and keep them when others agree on higher ones.
+ * <p><em>Term.</em> Along with the lease, a quorum agrees on the term under which this node modifies its buckets. After
+ * each member departure the node proposes a new term, which needs a quorum that has seen only lower ones. Quorums
+ * intersect, so the new term exceeds that of any departed node, and no write by a departed node can count as newer than
+ * one by its successor. The terms of current members are in no particular order, and stay valid when other nodes get
+ * higher ones.
  */
 final class Lease {
     /**
-     * How long {@link #backed} still names a node after its lease has ended. {@link RouteBroadcast} compares lists that are up to this far apart, since very busy
-     * nodes answer late.
+     * How long {@link #backed} keeps listing a node after its lease has expired. {@link RouteBroadcast} combines lists
+     * that are up to this far apart, since overloaded nodes reply late.
      */
     static final int BACKED_LINGER_MILLIS = 2_000;
 
-    /** {@link #requested} returns this where this node does not grant the lease. */
+    /** Returned by {@link #requested} if the request is denied. */
     static final long NOT_GRANTED = -1;
 
-    /** Answers count for so many of the latest requests. That covers a whole lease, also where requests leave every 50 ms. */
+    /**
+     * The number of recent rounds for which grants are accepted. This covers a whole lease even with one request every
+     * 50 ms.
+     */
     private static final int ROUNDS_MAX = 128;
 
-    /** A proposed term is raised by up to this number, so that two nodes do not propose the same term again and again. */
+    /** The maximum jitter added to a proposed term, so that two nodes do not keep proposing the same one. */
     private static final int TERM_SPREAD_MASK = 3;
 
     private final long self;
@@ -50,13 +57,16 @@ final class Lease {
     private final long startedMillis;
     private Set<Long> view = Set.of();
     private int largestView;
-    /** The number of nodes that the cluster has agreed on; 0 until this node was told. */
+    /** The agreed cluster size, or 0 while it is unknown. */
     private int agreedSize;
-    /** Members that have asked for a lease since the newest member appeared. */
+    /** The members that have requested a lease since the newest member joined. */
     private final Set<Long> askedSinceGrowth = new HashSet<>();
-    /** Members that have asked for a lease since this incarnation started. They are alive; a view may list dead members for a while. */
+    /**
+     * The members that have requested a lease since this incarnation started, and so are known to be alive. A view can
+     * list dead members for a while.
+     */
     private final Set<Long> heard = new HashSet<>();
-    /** The most members that were in {@link #heard} at a time. */
+    /** The largest size that {@link #heard} has had. */
     private int heardMost;
 
     /** Members that have granted a request of this incarnation. */
@@ -67,25 +77,25 @@ final class Lease {
     private long validUntilMillis = Long.MIN_VALUE;
     private boolean acquired;
     private boolean lapsed;
-    /** The last round before the newest departure. */
+    /** The last round sent before the most recent member departure. */
     private long departureRound;
 
     private boolean agreed;
-    /** The term that a majority agreed on last. */
+    /** Returns the last term that a quorum agreed on. */
     private long term;
-    /** The highest term of which this node has heard, in a request of its own too. */
+    /** The highest term that this node has seen, including its own proposals. */
     private long highestTerm;
 
-    /** One request to all members, and their answers. */
+    /** One lease request to all members, and the grants received for it. */
     private static final class Round {
         private long sentMillis;
         private long term;
         private final Set<Long> granters = new HashSet<>();
-        /** Granters that had heard only of lower terms. */
+        /** The granters that had seen only lower terms. */
         private final Set<Long> agreeing = new HashSet<>();
     }
 
-    /** For each node that this node has granted a lease: until when that lease may be valid. */
+    /** The latest possible expiry time of each lease that this node has granted, by node. */
     private final Map<Long, Long> grantedUntilMillis = new LinkedHashMap<>();
 
     Lease(long self, MembershipSettings settings, long nowMillis) {
@@ -97,7 +107,7 @@ final class Lease {
         }
     }
 
-    /** The members changed. */
+    /** Handles a membership change. */
     void members(List<Long> nodes) {
         if (!view.containsAll(nodes)) {
             askedSinceGrowth.clear();
@@ -114,8 +124,9 @@ final class Lease {
     }
 
     /**
-     * The size of a view counts once all its members have asked for a lease since the newest of them appeared. A node that died and came back may be listed
-     * twice for a while. Counting both incarnations would raise the majority for good.
+     * Updates the largest cluster size seen. A view counts only once all its members have requested a lease since the
+     * newest one joined: a restarted node can be listed twice for a while, and counting both incarnations would raise
+     * the quorum permanently.
      */
     private void measure() {
         if (askedSinceGrowth.size() + 1 >= view.size()) {
@@ -128,8 +139,8 @@ final class Lease {
     }
 
     /**
-     * The nodes have agreed on the size of the cluster, which counts instead of the configured size. A smaller size than before is safe: the nodes that are not
-     * counted any more have left, and neither hold nor grant a lease.
+     * Sets the agreed cluster size, which overrides the configured size. Shrinking is safe, because the removed nodes
+     * have left and neither hold nor grant leases.
      */
     void agreedSize(int nodes) {
         if (nodes < clusterSize()) {
@@ -139,19 +150,20 @@ final class Lease {
         measure();
     }
 
-    /** Of how many nodes the cluster is made, this one included. */
+    /** Returns the expected cluster size, including this node. */
     int expected() {
         return settings.single() ? 1 : clusterSize();
     }
 
-    /** How many nodes make a majority, this one included. */
+    /** Returns the quorum size, including this node. */
     int quorum() {
         return settings.single() ? 1 : Math.max(settings.minimumMembers(), clusterSize() / 2 + 1);
     }
 
     /**
-     * Whether {@link #backed} is complete. Earlier incarnations of this node may have granted leases that this one does not know of. So it waits until all nodes of
-     * the cluster have asked it, or until every lease of that time is over. It stays complete when one of them leaves.
+     * Returns whether {@link #backed} is complete. Earlier incarnations of this node may have granted leases that it
+     * does not know about, so the list is complete only once every node has sent a request, or all such leases have
+     * expired. It stays complete when a node leaves.
      */
     boolean isWitness(long nowMillis) {
         return settings.single()
@@ -160,9 +172,9 @@ final class Lease {
     }
 
     /**
-     * Begins a round of requests and returns its number. The caller must send the requests at once.
+     * Starts a round of lease requests and returns its number. The caller must send the requests immediately.
      *
-     * @param clockMillis milliseconds of the epoch; roughly the same on all nodes
+     * @param clockMillis epoch milliseconds, roughly the same on all nodes
      */
     long request(long nowMillis, long clockMillis) {
         checkLapse(nowMillis);
@@ -179,36 +191,37 @@ final class Lease {
     }
 
     /**
-     * Proposes a term that is higher than any that this node has heard of. Each round needs another one, since granters remember the highest term but not whose it
-     * was. The clock makes the term higher also than those that nobody remembers, after all nodes have begun anew.
+     * Returns a term higher than any that this node has seen. Each round needs a new one, because granters record the
+     * highest term but not who proposed it. Using the clock as a lower bound keeps terms increasing across a full
+     * cluster restart.
      */
     private long proposal(long clockMillis) {
         long spread = self >>> (round % (Long.SIZE - 3)) & TERM_SPREAD_MASK;
         return Math.max(highestTerm + 1 + spread, clockMillis);
     }
 
-    /** The number of the newest round. */
+    /** Returns the number of the newest round. */
     long round() {
         return round;
     }
 
-    /** Whether a member has ever granted a request. One that has not may never have got any, since it has only just begun. */
+    /** Returns whether a member has ever granted a request. If not, it may have started too recently to receive one. */
     boolean hasGranted(long node) {
         return granters.contains(node);
     }
 
-    /** The term in the newest round's requests: the one that was agreed on, or the one that this node proposes. */
+    /** Returns the term of the latest round: the agreed term, or the one that this node proposes. */
     long requestedTerm() {
         return rounds[(int) (round % ROUNDS_MAX)].term;
     }
 
     /**
-     * Another node asks for the lease. The caller must send the grant at once.
+     * Handles another node's lease request. The caller must send the grant immediately.
      *
      * @param askedTerm the term in the request
-     * @param members the nodes that the asker sees as members. Where one is missing that this node sees, the asker comes from another side of a split, or knows of
-     *     a departure earlier. It gets nothing until both see the same members
-     * @return the highest term of which this node had heard before, or {@link #NOT_GRANTED}
+     * @param members the requester's membership view. If it lacks a node that this node sees, the requester was on the
+     *     other side of a network partition or saw a departure first, and is denied until the views converge
+     * @return the highest term that this node had seen before, or {@link #NOT_GRANTED}
      */
     long requested(long from, long askedTerm, Collection<Long> members, long nowMillis) {
         long before = highestTerm;
@@ -224,21 +237,22 @@ final class Lease {
         return before;
     }
 
-    /** Whether a node to which this node has granted a lease may still hold that lease. */
+    /** Returns whether a lease that this node granted to the given node may still be valid. */
     boolean mayHold(long node, long nowMillis) {
         return grantedUntilMillis.getOrDefault(node, Long.MIN_VALUE) > nowMillis;
     }
 
-    /** A node has given up its lease for good, or its process has ended, so {@link #backed} names it no more. */
+    /** Removes a node from {@link #backed} because it has released its lease or its process has exited. */
     void returned(long from) {
         grantedUntilMillis.remove(from);
     }
 
     /**
-     * A grant arrived; it may be for an earlier round.
+     * Handles a grant, which may be for an earlier round.
      *
-     * @param heardTerm the highest term of which the granter had heard before
-     * @return whether the proposed term was too low. The caller should ask again at once, with a higher one
+     * @param heardTerm the highest term that the granter had seen before
+     * @return whether the proposed term was too low, in which case the caller should immediately retry with a higher
+     *     one
      */
     boolean granted(long from, long ofRound, long heardTerm, long nowMillis) {
         checkLapse(nowMillis);
@@ -272,14 +286,15 @@ final class Lease {
     }
 
     /**
-     * Whether a majority has agreed on a term since the newest departure that this node knows of. Until then this node must not change buckets, even while it holds
-     * its lease. Perhaps nobody has left: after a standstill this node may miss members that go on, and that own the partitions which it takes for its own.
+     * Returns whether a quorum has agreed on a term since the last known member departure. Until then this node must
+     * not modify buckets, even if it holds its lease: after a long pause its view may lack members that are still alive
+     * and own the partitions that it considers its own.
      */
     boolean isAgreed() {
         return agreed;
     }
 
-    /** The term that a majority agreed on last. */
+    /** Returns the last term that a quorum agreed on. */
     long term() {
         return term;
     }
@@ -288,24 +303,27 @@ final class Lease {
         lapsed |= acquired && nowMillis >= validUntilMillis;
     }
 
-    /** Whether this node holds the lease at this moment. */
+    /** Returns whether this node holds the lease at this moment. */
     boolean isHeld(long nowMillis) {
         checkLapse(nowMillis);
         return acquired && !lapsed;
     }
 
-    /** Whether this node held the lease and has lost it for good. */
+    /** Returns whether this node's lease has expired, which is permanent for this incarnation. */
     boolean hasLapsed(long nowMillis) {
         checkLapse(nowMillis);
         return lapsed;
     }
 
-    /** Until when this node holds the lease; {@link Long#MIN_VALUE} before it has acquired it. */
+    /** Returns the expiry time of this node's lease, or {@link Long#MIN_VALUE} before it is first acquired. */
     long validUntilMillis() {
         return validUntilMillis;
     }
 
-    /** The nodes to which this node has granted a lease that was valid within the last {@link #BACKED_LINGER_MILLIS}. */
+    /**
+     * Returns the nodes to which this node has granted a lease that was valid within the last
+     * {@link #BACKED_LINGER_MILLIS}.
+     */
     List<Backed> backed(long nowMillis) {
         grantedUntilMillis.values().removeIf(until -> until + BACKED_LINGER_MILLIS <= nowMillis);
         List<Backed> backed = new ArrayList<>();

@@ -1,26 +1,26 @@
 package io.covey.control;
 
 /**
- * How the operator describes a node's cluster.
+ * The quorum and lease settings of a node.
  *
- * @param single whether this node is the only one: its lease is always held, and nothing is agreed with others
- * @param configuredMembers how many members the operator announced; a majority is counted of at least this many
- * @param minimumMembers the fewest members that may serve clients
- * @param leaseMillis how long a granted lease lasts
- * @param leaseRenewMillis how often the lease is renewed
+ * @param single whether the node is standalone, in which case it always holds its lease
+ * @param configuredMembers the configured cluster size; the quorum is a majority of at least this many nodes
+ * @param minimumMembers the minimum number of members required to serve clients
+ * @param leaseMillis the duration of a lease
+ * @param leaseRenewMillis the interval between lease renewals
  */
 public record MembershipSettings(
         boolean single, int configuredMembers, int minimumMembers, int leaseMillis, int leaseRenewMillis) {
-    /** The defaults of a node without a cluster. */
+    /** The default settings of a standalone node. */
     public static final MembershipSettings SINGLE = new MembershipSettings(true, 1, 1, 5_000, 1_000);
 
-    /** The defaults of a node in a cluster. */
+    /** Returns the default settings of a cluster node. */
     public static MembershipSettings clustered(int configuredMembers, int minimumMembers) {
         return new MembershipSettings(
                 false, configuredMembers, minimumMembers, SINGLE.leaseMillis, SINGLE.leaseRenewMillis);
     }
 
-    /** The same cluster with leases that last this long and are renewed five times in that time. */
+    /** Returns a copy with the given lease duration, renewed five times per duration. */
     public MembershipSettings withLease(int millis) {
         return new MembershipSettings(single, configuredMembers, minimumMembers, millis, Math.max(1, millis / 5));
     }

@@ -3,16 +3,16 @@ package io.covey.control;
 import java.util.List;
 
 /**
- * The members that this node's cluster layer lists at a moment.
+ * A snapshot of the cluster membership as seen by this node.
  *
- * @param number counts the changes that this node has seen
- * @param nodes incarnations of all members, this node included
- * @param departed the latest incarnations that left since this node joined, newest last. One that left without a word is named when its lease is over: until then it
- *     may serve its clients
+ * @param number the view's version, incremented with each change
+ * @param nodes the incarnations of all members, including this node
+ * @param departed the incarnations that left most recently since this node joined, newest last. A node that left
+ *     ungracefully is listed only after its lease has expired, since it may serve clients until then
  * @param featureLevel the lowest {@link FeatureLevel} among the members
  */
 public record MembershipView(long number, List<Long> nodes, List<Long> departed, int featureLevel) {
-    /** A view of members that are all of this release. */
+    /** Creates a view in which all members run this release. */
     public MembershipView(long number, List<Long> nodes, List<Long> departed) {
         this(number, nodes, departed, FeatureLevel.CURRENT);
     }

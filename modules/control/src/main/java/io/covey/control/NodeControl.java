@@ -15,47 +15,57 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether the node may serve clients, and keeps its routes equal to those of the other nodes [SUBACK means live, serves while it belongs]. Runs on the
- * event loop of shard 0.
+ * The control plane of a node: decides whether it may serve clients, and keeps its route table in sync with the other
+ * nodes [routes active before SUBACK, lease required to serve]. Runs on the event loop of shard 0.
  *
- * <table>
- * <caption>Phases</caption>
- * <tr><td>JOINING</td><td>asks for the lease; takes the routes that come</td><td>lease acquired: CATCHING_UP</td></tr>
- * <tr><td>CATCHING_UP</td><td>reads all routes from the buckets and the other nodes</td><td>all read: SERVING</td></tr>
+ * <table> <caption>Phases</caption>
+ * <tr><td>JOINING</td><td>requests the lease; applies incoming route changes</td><td>lease acquired:
+ * CATCHING_UP</td></tr>
+ * <tr><td>CATCHING_UP</td><td>loads all routes from the buckets and the other nodes</td><td>all loaded:
+ * SERVING</td></tr>
  * <tr><td>SERVING</td><td>renews the lease, announces routes, ticks its buckets</td><td></td></tr>
- * <tr><td>HALTED</td><td>does nothing more; the process makes a new incarnation</td><td>final, from everywhere: the lease lapsed, a bucket forgot a
- * shard, the members dropped this node, the majority was out of reach, or the node stopped</td></tr>
+ * <tr><td>HALTED</td><td>inactive; the process starts a new incarnation</td><td>final state, entered when the lease
+ * expires, a bucket declares the node departed, the cluster evicts it, quorum is lost, or it shuts down</td></tr>
  * </table>
  */
 public final class NodeControl implements Control {
-    /** How often the control does what is due, while it waits for others. */
+    /** The timer interval while the control is waiting for other nodes. */
     static final int TURN_MILLIS = 20;
 
-    /** How often the control looks whether something is due, while nothing is under way. */
+    /** The timer interval while the control is idle. */
     static final int REST_MILLIS = 500;
 
-    /** How long route changes wait for others before they leave together. Many changes leave at once. */
+    /** How long route changes linger to form a batch. A full batch is sent immediately. */
     static final int FLUSH_MICROS = 1_000;
 
-    /** How long this node waits for the news that members which left have ended. The news comes within milliseconds, since their machines refuse connections. */
+    /**
+     * How long to wait for confirmation that departed members have exited before declaring quorum lost. Confirmation
+     * takes milliseconds, because their hosts refuse connections.
+     */
     static final int DOUBT_MICROS = 250_000;
 
-    /** How soon the lease is asked for again when the last request was not granted. */
+    /** The retry interval for a lease request that was not granted. */
     static final int ASK_AGAIN_MILLIS = 200;
 
-    /** How soon the lease is asked for again while the members have not agreed on a departure yet. Until then this node changes no bucket. */
+    /**
+     * The retry interval for lease requests while no term is agreed after a member departure. The node cannot modify
+     * buckets until then.
+     */
     static final int ASK_SOON_MILLIS = 50;
 
-    /** So many nodes may outbid each other's terms at once: soon one of them is alone. */
+    /**
+     * Up to this cluster size, a rejected term proposal is retried immediately, because the contention resolves
+     * quickly.
+     */
     private static final int FEW_NODES = 5;
 
-    /** With more of them each proposes a term in a moment of its own, which is long enough for the answers to come. */
+    /** The backoff slot per node in larger clusters, long enough for the replies to a term proposal to arrive. */
     private static final int MOMENT_MILLIS = 4;
 
-    /** How often the nodes compare their routes. */
+    /** The interval between anti-entropy comparisons of the nodes' routes. */
     static final int DIGEST_MILLIS = 10_000;
 
-    /** How many routes one message carries where all routes of a shard are sent. */
+    /** The maximum number of routes per message when a shard's full route set is sent. */
     static final int ROUTES_PER_PART_MAX = 10_000;
 
     private enum Phase {
@@ -78,7 +88,7 @@ public final class NodeControl implements Control {
 
     private Phase phase = Phase.JOINING;
     private MembershipView view;
-    /** A newer view that this node does not take yet, see {@link #mayBeCutOff}. */
+    /** A newer view that is held back while this node may have lost quorum; see {@link #mayBeCutOff}. */
     private @Nullable MembershipView doubtful;
 
     private long askedMillis = Long.MIN_VALUE / 2;
@@ -88,7 +98,7 @@ public final class NodeControl implements Control {
     private boolean bidding;
     private boolean stopping;
 
-    /** The control of one incarnation. */
+    /** Creates the control for one incarnation of the node. */
     public NodeControl(Ports ports) {
         this.ports = ports;
         this.self = ports.state().node();
@@ -156,7 +166,7 @@ public final class NodeControl implements Control {
     private void turnLater(int millis) {
         int number = ++turns;
         loop.schedule(millis * 1_000L, () -> {
-            if (number == turns) { // otherwise an earlier turn has taken the place of this one
+            if (number == turns) { // otherwise this timer was superseded by a newer one
                 turn();
             }
         });
@@ -166,7 +176,7 @@ public final class NodeControl implements Control {
         return phase == Phase.SERVING && !stopping && isGranted() && lease.isAgreed() && broadcast.isSettled();
     }
 
-    /** Whether the newest request for the lease was granted. */
+    /** Returns whether the latest lease request was granted. */
     private boolean isGranted() {
         return lease.validUntilMillis() >= askedMillis + ports.membership().leaseMillis();
     }
@@ -214,7 +224,8 @@ public final class NodeControl implements Control {
     }
 
     /**
-     * Proposes a higher term. Many nodes that did so at once would outbid each other without end, and each proposal is a message to all of them.
+     * Proposes a higher term, after a random backoff in large clusters. Many nodes retrying at the same time would
+     * outbid each other indefinitely, and each proposal is a broadcast.
      */
     private void askHigher(long now) {
         int nodes = view.nodes().size();
@@ -304,8 +315,8 @@ public final class NodeControl implements Control {
         broadcast.members(newest.nodes(), now);
         publishRoutes();
         ports.state().setMembers(newest);
-        // After a departure this node changes no bucket until a majority agrees. And a new member is a witness only
-        // when all nodes have asked it.
+        // Request a lease now. After a departure this node cannot modify buckets until a quorum agrees on a term, and a
+        // new member becomes a witness only once every node has sent it a request.
         if (!lease.isAgreed() || !before.nodes().containsAll(newest.nodes())) {
             ask(now);
             hurry();
@@ -313,8 +324,9 @@ public final class NodeControl implements Control {
     }
 
     /**
-     * Whether the majority has left this node's view and may go on elsewhere. What their clients subscribe to would count as gone here, and publishes would be
-     * acknowledged that they never get.
+     * Returns whether this node may be isolated from a majority that is still running. Applying such a view would
+     * discard the majority's subscriptions, and this node would acknowledge publishes that those subscribers never
+     * receive.
      */
     private boolean mayBeCutOff(MembershipView newest, long now) {
         return lease.isHeld(now)
@@ -322,7 +334,7 @@ public final class NodeControl implements Control {
                 && view.nodes().stream().anyMatch(node -> !newest.nodes().contains(node) && lease.mayHold(node, now));
     }
 
-    /** Ends a rest. */
+    /** Switches the timer from the idle interval to the short one. */
     private void hurry() {
         if (turns > 0) {
             turnLater(TURN_MILLIS);
@@ -362,7 +374,7 @@ public final class NodeControl implements Control {
         room.owned(partitions);
     }
 
-    // Messages.
+    // Message handling.
 
     @Override
     public void message(ControlMessage message) {
@@ -371,7 +383,7 @@ public final class NodeControl implements Control {
         }
         long now = loop.monotonicMillis();
         if (lease.hasLapsed(now)) {
-            incarnationOver("the lease has lapsed"); // a node that stood still must not act on messages of that time
+            incarnationOver("the lease has lapsed"); // a node that was paused past its lease must not act on queued messages
             return;
         }
         if (message instanceof ControlMessage.LeaseRequest request) {
@@ -400,13 +412,14 @@ public final class NodeControl implements Control {
             long time = phase == Phase.SERVING ? loop.clusterMillis() : ControlMessage.LeaseGrant.NOT_SERVING;
             send(request.from(), new ControlMessage.LeaseGrant(self, request.round(), heard, time));
             if (!lease.hasGranted(request.from())) {
-                // A new member is a witness only when all nodes have asked it, and may have begun after they did.
+                // A new member becomes a witness only once every node has sent it a request, and it may have started
+                // too late to receive ours.
                 sendRequest(request.from());
             }
         }
     }
 
-    /** Takes routes from members only: nobody would remove those of another node when it is gone. */
+    /** Applies route messages from members only, since routes of a non-member would never be cleaned up. */
     private void routes(ControlMessage message, long now) {
         if (message instanceof ControlMessage.RouteBatch batch) {
             if (isMember(batch.from())) {
@@ -440,7 +453,7 @@ public final class NodeControl implements Control {
         publishRoutes();
     }
 
-    /** Confirms a batch of route changes, after all shards can see these changes. */
+    /** Publishes the route table to all shards, then confirms the batch of route changes. */
     private void confirm(long to, long number) {
         publishRoutes();
         long now = loop.monotonicMillis();
@@ -478,7 +491,7 @@ public final class NodeControl implements Control {
         }
     }
 
-    // Comparing.
+    // Anti-entropy.
 
     private void compare(long now) {
         if (now - comparedMillis < DIGEST_MILLIS) {
@@ -510,7 +523,7 @@ public final class NodeControl implements Control {
         }
     }
 
-    // Announcing.
+    // Route announcements.
 
     @Override
     public void partitionRoutes(int shard, int partition, RouteDelta delta, @Nullable Runnable live) {
@@ -551,7 +564,7 @@ public final class NodeControl implements Control {
         } else if (!flushing) {
             flushing = true;
             if (view.nodes().size() == 1) {
-                loop.atEndOfTurn(this::flush); // a node alone sends no messages that waiting could save
+                loop.atEndOfTurn(this::flush); // a single node has no network messages to save by lingering
             } else {
                 loop.schedule(FLUSH_MICROS, this::flush);
             }
@@ -565,7 +578,7 @@ public final class NodeControl implements Control {
         }
     }
 
-    // Ending.
+    // Shutdown.
 
     @Override
     public void incarnationOver(String reason) {
@@ -592,7 +605,7 @@ public final class NodeControl implements Control {
         halt();
         for (long node : view.nodes()) {
             if (held && node != self) {
-                send(node, new ControlMessage.LeaseReturned(self)); // true, since the shards have ended before
+                send(node, new ControlMessage.LeaseReturned(self)); // safe, because the shards have already stopped
             }
         }
     }

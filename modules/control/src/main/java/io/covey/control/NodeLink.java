@@ -3,12 +3,15 @@ package io.covey.control;
 import io.covey.routing.ShardAddress;
 
 /**
- * Carries messages to shards and controls of this and other nodes. Messages may be lost, may come twice, and rarely overtake each other.
+ * Best-effort transport to the shards and controls of any node. Messages may be lost, duplicated or, rarely, reordered.
  */
 public interface NodeLink {
-    /** The shard index that stands for a node's control. */
+    /** The pseudo shard index that addresses a node's control. */
     int CONTROL = -1;
 
-    /** Sends a message, or drops it silently when the node is gone or a buffer is full. May be called from any loop of this node. */
+    /**
+     * Sends a message, or drops it silently if the target node has left or a buffer is full. May be called from any
+     * event loop of this node.
+     */
     void send(ShardAddress target, NodeMessage message);
 }

@@ -1,4 +1,6 @@
 package io.covey.control;
 
-/** What nodes tell each other. Messages may be lost, so whoever needs an answer repeats the question [store first]. */
+/**
+ * A message between nodes. Messages can be lost, so a sender that needs a reply must retry [persist before delivery].
+ */
 public interface NodeMessage {}

@@ -6,14 +6,14 @@ import io.covey.routing.RouteTable;
 import java.util.function.Predicate;
 
 /**
- * The routes, the lease and the members, as a node's control publishes them to the node's shards. Only the control writes here, except for
- * {@link #setStorageFull} and {@link #setReturned}.
+ * The routes, lease and membership that a node's control publishes to its shards. Written only by the control, except
+ * for {@link #setStorageFull} and {@link #setReturned}.
  */
 public final class NodeState {
-    /** {@link #bucketTerm} while no bucket may be changed. */
+    /** Returned by {@link #bucketTerm} while the node must not modify buckets. */
     public static final long NO_TERM = ApplyContext.NO_TERM;
 
-    /** For {@link #setLeaseUntil}. */
+    /** The value for {@link #setLeaseUntil} when the node has no lease. */
     public static final long NO_LEASE = Long.MIN_VALUE;
 
     private static final Agreement NOTHING_AGREED = new Agreement(-1, NO_TERM);
@@ -29,72 +29,82 @@ public final class NodeState {
     private volatile int membersNeeded;
     private volatile int membersExpected;
 
-    /** A majority has agreed on the departures up to this view, and on the term under which this node changes buckets since. */
+    /** The term that a quorum has agreed on, and the latest membership view whose departures it covers. */
     private record Agreement(long view, long term) {}
 
-    /** The state of this incarnation, before it has joined. */
+    /** Creates the state of an incarnation that has not joined yet. */
     public NodeState(long node, MembershipView members) {
         this.node = node;
         this.members = members;
     }
 
-    /** This node's incarnation. */
+    /** Returns this node's incarnation. */
     public long node() {
         return node;
     }
 
-    /** The newest routes. */
+    /** Returns the current route table. */
     public RouteTable routes() {
         return routes;
     }
 
-    /** Whether this node holds its lease at this moment [serves while it belongs]. An incarnation that has lost its lease never gets it back. */
+    /**
+     * Returns whether this node currently holds its lease [lease required to serve]. An incarnation never regains an
+     * expired lease.
+     */
     public boolean holdsLease(long monotonicMillis) {
         return monotonicMillis < leaseUntilMillis;
     }
 
     /**
-     * The term under which this node may change the buckets that it owns, or {@link #NO_TERM} while it may not [serves while it belongs]. There is a term while
-     * the node holds the lease, and a majority has agreed on the term since the newest departure of a member. From any thread.
+     * Returns the term under which this node may modify its buckets, or {@link #NO_TERM} if it may not
+     * [lease required to serve]. This requires the lease, and a term that a quorum has agreed on since the last member
+     * departure. Thread-safe.
      *
-     * @param departureView the {@link MembershipView#number} of the newest departure that the caller knows; the control may not know it yet
+     * @param departureView the {@link MembershipView#number} of the latest departure known to the caller, which the
+     *     control may not have seen yet
      */
     public long bucketTerm(long monotonicMillis, long departureView) {
         Agreement known = agreement;
         return known.view >= departureView && holdsLease(monotonicMillis) ? known.term : NO_TERM;
     }
 
-    /** Whether the node may serve clients: it has acquired the lease, and has read all routes since. */
+    /** Returns whether the node may serve clients, which requires the lease and a fully loaded route table. */
     public boolean serving() {
         return serving;
     }
 
-    /** The newest view of the members. */
+    /** Returns the current membership view. */
     public MembershipView members() {
         return members;
     }
 
-    /** Whether a disk that would keep new messages is full. Then this node refuses publishes above QoS 0. */
+    /**
+     * Returns whether a disk needed for new messages is full, in which case this node rejects QoS 1 and 2 publishes.
+     */
     public boolean storageFull() {
         return storageFull;
     }
 
-    /** Whether a message with these properties has left the cluster by a bridge before, and comes back by a bridge of somebody else. */
+    /**
+     * Detects bridge loops: returns whether a message with these properties left this cluster over a bridge and came
+     * back over another broker's bridge.
+     */
     public boolean hasReturned(Properties properties) {
         return !properties.isEmpty() && returned.test(properties);
     }
 
-    /** Sets how {@link #hasReturned} tells such messages. */
+    /** Sets the predicate that {@link #hasReturned} uses to detect bridge loops. */
     public void setReturned(Predicate<Properties> now) {
         returned = now;
     }
 
-    /** How many members must be there for this node to serve clients, by the size that the cluster has agreed on; 0 before the node has started. */
+    /** Returns the quorum size for the agreed cluster size, or 0 before the node has started. */
     public int membersNeeded() {
         return membersNeeded;
     }
 
-    /** Of how many nodes the cluster is made, as they have agreed, also while some are gone; 0 before the node has started. */
+    /** Returns the agreed cluster size, including nodes that are down, or 0 before the node has started. */
     public int membersExpected() {
         return membersExpected;
     }
@@ -104,17 +114,17 @@ public final class NodeState {
         membersExpected = expected;
     }
 
-    /** Tells whether a disk that would keep new messages is full. */
+    /** Sets whether a disk needed for new messages is full. */
     public void setStorageFull(boolean now) {
         storageFull = now;
     }
 
-    /** Shows these routes to all shards. */
+    /** Publishes a route table to all shards. */
     public void setRoutes(RouteTable newest) {
         routes = newest;
     }
 
-    /** The node holds the lease until this moment; {@link #NO_LEASE}: not any more. */
+    /** Sets the expiry time of the lease, or {@link #NO_LEASE} to revoke it. */
     public void setLeaseUntil(long monotonicMillis) {
         leaseUntilMillis = monotonicMillis;
     }
@@ -127,12 +137,12 @@ public final class NodeState {
         agreement = NOTHING_AGREED;
     }
 
-    /** Tells whether clients may be served. */
+    /** Sets whether the node may serve clients. */
     public void setServing(boolean now) {
         serving = now;
     }
 
-    /** Shows these members to all shards. */
+    /** Publishes a membership view to all shards. */
     public void setMembers(MembershipView newest) {
         members = newest;
     }

@@ -2,7 +2,7 @@ package io.covey.control;
 
 import java.util.OptionalLong;
 
-/** Estimates the cluster time of serving nodes from their lease grants [no wall clock counts]. */
+/** Estimates the cluster time of serving nodes from their lease grants [monotonic expiry]. */
 final class PeerClock {
     private static final long UNKNOWN = Long.MIN_VALUE;
 

@@ -5,15 +5,15 @@ import io.covey.bucket.Result;
 import java.util.Arrays;
 
 /**
- * Keeps room for new messages in the buckets that this node owns. Where room runs out, the buckets drop messages that wait for sessions without a connection;
- * the sessions that have been away longest lose theirs first. The room keeper also has buckets apply lowered limits to existing sessions. Owned by the
- * control's loop.
+ * Triggers eviction in the buckets that this node owns when memory runs low. The buckets evict messages of offline
+ * sessions, starting with the session offline longest. Also applies lowered limits to existing sessions. Confined to
+ * the control's event loop.
  */
 final class QueueEvictor {
-    /** How often the room keeper looks at each bucket. A node that is full refuses messages until then. */
+    /** The interval between checks of each bucket. A full node rejects messages until the next check. */
     static final int LOOK_MILLIS = 50;
 
-    /** How long the room keeper leaves a bucket alone that had nothing to drop. */
+    /** The backoff after a bucket had nothing to evict. */
     static final int VAIN_MILLIS = 10_000;
 
     private final BucketCommands buckets;
@@ -23,7 +23,11 @@ final class QueueEvictor {
     private final long[] notBeforeMillis;
     private long lookedMillis = Long.MIN_VALUE / 2;
 
-    /** @param expirySecondsMax the Session Expiry Interval that a session may have at most */
+    /**
+     * Creates an evictor that owns no partitions yet.
+     *
+     * @param expirySecondsMax the maximum Session Expiry Interval
+     */
     QueueEvictor(BucketCommands buckets, long expirySecondsMax) {
         this.buckets = buckets;
         this.expirySecondsMax = expirySecondsMax;
@@ -32,7 +36,7 @@ final class QueueEvictor {
         this.notBeforeMillis = new long[owned.length];
     }
 
-    /** This node owns these partitions now, and no others. */
+    /** Replaces the set of partitions that this node owns. */
     void owned(int[] partitions) {
         Arrays.fill(owned, false);
         for (int partition : partitions) {
@@ -40,7 +44,7 @@ final class QueueEvictor {
         }
     }
 
-    /** Submits the commands that are due. To be called every few milliseconds, while the node serves. */
+    /** Submits the commands that are due. Call it every few milliseconds while the node is serving. */
     void tick(long nowMillis) {
         if (nowMillis - lookedMillis < LOOK_MILLIS) {
             return;

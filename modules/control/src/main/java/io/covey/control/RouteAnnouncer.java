@@ -7,13 +7,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells every node about route changes. A shard calls this on its own loop. {@code live} runs on the same loop, once every node that may serve clients knows the
- * version [SUBACK means live].
+ * Announces route changes to all nodes. A shard calls it on its own event loop. {@code live} runs on that loop once
+ * every node that may serve clients has the version [routes active before SUBACK].
  */
 public interface RouteAnnouncer {
-    /** A confirmed batch has changed a bucket's routes. Or the batch has not, and a subscription only waits until every node knows this version. */
+    /**
+     * Announces a change to a bucket's routes from a confirmed batch. With an unchanged delta, only waits until every
+     * node has that version.
+     */
     void partitionRoutes(int shard, int partition, RouteDelta delta, @Nullable Runnable live);
 
-    /** A shard's own routes have changed. With an empty list they have not, and a subscription only waits until every node knows this version. */
+    /** Announces a change to a shard's own routes. With an empty list, only waits until every node has that version. */
     void shardRoutes(ShardAddress shard, long version, List<ShardRoute> changed, @Nullable Runnable live);
 }

@@ -16,44 +16,50 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Tells the other nodes about route changes, and finds out when a change is live: when no node can serve clients without knowing the change [SUBACK means
- * live]. Owned by the control's loop.
+ * Replicates route changes to the other nodes, and determines when a change is live: when no node can serve clients
+ * without knowing it [routes active before SUBACK]. Confined to the control's event loop.
  *
- * <p>The broadcast collects changes into numbered batches, and sends each batch again until every member has confirmed it. Only so many batches are kept. A
- * member that misses an older one gets a summary instead: the versions that the member must reach.
+ * <p>Changes are collected into numbered batches, and each batch is resent until every member confirms it. The number
+ * of retained batches is bounded. A member that misses an older one gets a summary instead, which lists the versions
+ * that it must reach.
  *
- * <p>Nodes that this node does not see as members may still hold a lease. So every confirm has a list: the nodes to which its sender has granted a lease. A
- * change is live once
+ * <p>A node outside this node's membership view may still hold a lease, so every confirmation lists the nodes to which
+ * its sender has granted one. A change is live once
+ *
  * <ol>
- *   <li>every member has confirmed it, and the {@link Lease#isWitness witnesses} among them are a majority,
- *   <li>each witness's list answers a batch that was sent within the last {@link #LIST_FRESH_MILLIS}; where a list is older, an empty batch asks for a new one,
- *   <li>every node on these lists has confirmed the change too.
+ *   <li>every member has confirmed it, and the {@link Lease#isWitness witnesses} among them form a quorum,
+ *   <li>each witness's list is the reply to a batch sent within the last {@link #LIST_FRESH_MILLIS} (an empty batch
+ *       refreshes a stale list), and
+ *   <li>every node on those lists has also confirmed the change.
  * </ol>
  *
- * <p>Why that is enough: let t be the time at which the oldest of the answered batches was sent. A node that held the lease at t had it from a majority, so one
- * of the witnesses has the node on its list; witnesses keep a node there for {@link Lease#BACKED_LINGER_MILLIS} after its lease. A node that did not hold the
- * lease at t reads all routes after it has acquired the lease, so it reads the change too.
+ * <p>Proof sketch: let t be the send time of the oldest of those batches. A node that held a lease at t got it from a
+ * quorum, so some witness lists it; witnesses keep a node listed for {@link Lease#BACKED_LINGER_MILLIS} after its lease
+ * expires. A node without a lease at t loads all routes after acquiring one, and so sees the change too.
  */
 final class RouteBroadcast {
-    /** The age that a witness's list may have. No more than the time for which lists still name a node whose lease has ended. */
+    /**
+     * The maximum age of a witness's list of lease holders. Must not exceed the time for which an expired lease stays
+     * listed.
+     */
     static final int LIST_FRESH_MILLIS = Lease.BACKED_LINGER_MILLIS;
 
-    /** By how much the clocks of two nodes may drift apart in that time, generously. */
+    /** A generous bound on the clock drift between two nodes during {@link #LIST_FRESH_MILLIS}. */
     private static final int CLOCKS_MILLIS = 50;
 
-    /** A batch that was not confirmed after this time is sent again. */
+    /** The timeout after which an unconfirmed batch is resent. */
     static final int RESEND_MILLIS = 200;
 
-    /** Batches that are kept for resending. */
+    /** The maximum number of batches retained for resending. */
     static final int BATCHES_KEPT_MAX = 1024;
 
-    /** Route changes in all batches that are kept. */
+    /** The maximum total number of route changes in the retained batches. */
     static final int CHANGES_KEPT_MAX = 200_000;
 
-    /** A batch with this many changes is sent at once. */
+    /** A batch with this many changes is sent immediately. */
     static final int BATCH_CHANGES_MAX = 512;
 
-    /** Batches resent to one node at a time. */
+    /** The maximum number of batches resent to one node per tick. */
     private static final int RESEND_BATCHES_MAX = 32;
 
     private final long self;
@@ -66,7 +72,7 @@ final class RouteBroadcast {
     private int openChanges;
     private final List<OpenWaiter> openWaiters = new ArrayList<>();
 
-    /** The newest versions in the batches that were sent: a summary asks for these. */
+    /** The highest versions sent so far, from which summaries are built. */
     private final Map<Integer, Long> sentPartitions = new LinkedHashMap<>();
 
     private final Map<ShardAddress, Long> sentShards = new LinkedHashMap<>();
@@ -75,18 +81,23 @@ final class RouteBroadcast {
     private int keptChanges;
     private final Map<Long, Peer> peers = new LinkedHashMap<>();
     private Set<Long> view = Set.of();
-    /** Members that have given up their lease for good, or have ended. They serve nobody, so no change waits for them. */
+    /**
+     * Members that have released their lease or exited. They serve no clients, so no change waits for their
+     * confirmation.
+     */
     private final Set<Long> returned = new HashSet<>();
 
     private final Deque<Waiter> waiters = new ArrayDeque<>();
     private long probedMillis = Long.MIN_VALUE;
 
-    /** Sends for the broadcast, and hears from it. */
+    /** The callbacks through which the broadcast sends messages and reports live changes. */
     interface Output {
-        /** Sends to a node's control, also to this node's own. The message must not be handled inside the call. */
+        /**
+         * Sends a message to a node's control, possibly this node's own. The message must be handled asynchronously.
+         */
         void send(long node, NodeMessage message);
 
-        /** The changes that a shard waits for are live. {@code live} must not run inside the call. */
+        /** Reports that the changes that a shard waits for are live. {@code live} must run asynchronously. */
         void live(int shard, Runnable live);
     }
 
@@ -111,21 +122,21 @@ final class RouteBroadcast {
 
     private record Waiter(long number, int shard, Runnable live) {}
 
-    /** A node that has to confirm changes: a member, or a node on a member's list. */
+    /** A node that must confirm changes: a member, or a lease holder listed by a member. */
     private static final class Peer {
         private final long node;
-        /** Batches that this node has not confirmed, by their numbers. */
+        /** The batches that the peer has not confirmed, by number. */
         private final TreeMap<Long, Pending> unconfirmed = new TreeMap<>();
-        /** The number of the summary that the node has to confirm, which stands for all batches before it; 0 for none. */
+        /** The number of the unconfirmed summary that replaces all earlier batches, or 0 if there is none. */
         private long summary;
 
         private long summaryFirstSentMillis;
         private long summarySentMillis;
-        /** The node's newest list. */
+        /** The peer's latest list of lease holders. */
         private List<Backed> backed = List.of();
-        /** Whether that list is complete. */
+        /** Whether the peer's list of lease holders is complete. */
         private boolean witness;
-        /** When the batch was sent that the list answers. */
+        /** The send time of the batch whose confirmation carried the list of lease holders. */
         private long listAnswersMillis = Long.MIN_VALUE;
 
         private long listCameMillis = Long.MIN_VALUE;
@@ -149,7 +160,10 @@ final class RouteBroadcast {
         peers.put(self, new Peer(self));
     }
 
-    /** The members changed. New members must confirm all versions so far. Nodes that left must go on confirming only while a list names them. */
+    /**
+     * Handles a membership change. New members must confirm all versions so far. A removed node must keep confirming
+     * only while a member lists it as a lease holder.
+     */
     void members(List<Long> nodes, long nowMillis) {
         returned.retainAll(nodes);
         view = new LinkedHashSet<>(nodes);
@@ -162,7 +176,7 @@ final class RouteBroadcast {
         complete(nowMillis);
     }
 
-    /** A node has given up its lease for good, or has ended. It serves nobody, so no change waits until its lease is over. */
+    /** Stops waiting for a node that has released its lease or exited, since it serves no clients. */
     void returned(long node, long nowMillis) {
         if (node != self && view.contains(node)) {
             returned.add(node);
@@ -187,7 +201,7 @@ final class RouteBroadcast {
 
     private void summarize(Peer peer, long nowMillis) {
         peer.unconfirmed.clear();
-        peer.summary = ++number; // a number of its own: the confirm of a batch must not be taken for that of a summary
+        peer.summary = ++number; // use a fresh number, so that a batch's confirmation is not mistaken for the summary's
         peer.summaryFirstSentMillis = nowMillis;
         sendSummary(peer, nowMillis);
     }
@@ -202,13 +216,19 @@ final class RouteBroadcast {
         output.send(peer.node, new ControlMessage.RouteBatch(self, peer.summary, partitions, shards));
     }
 
-    /** Adds a partition's change. With empty lists, only asks that every node know this version. */
+    /**
+     * Adds a partition's route change to the open batch. With empty lists, only requires every node to reach this
+     * version.
+     */
     void add(PartitionDelta delta) {
         openPartitions.add(delta);
         openChanges += 1 + delta.added().size() + delta.removed().size();
     }
 
-    /** Adds a shard's change. With an empty list, only asks that every node know this version. */
+    /**
+     * Adds a shard's route change to the open batch. With an empty list, only requires every node to reach this
+     * version.
+     */
     void add(ShardDelta delta) {
         openShards.add(delta);
         openChanges += 1 + delta.changed().size();
@@ -219,22 +239,22 @@ final class RouteBroadcast {
         openWaiters.add(new OpenWaiter(shard, live));
     }
 
-    /** Whether the added changes are enough for a batch. */
+    /** Returns whether the open batch is full and should be sent. */
     boolean isFull() {
         return openChanges >= BATCH_CHANGES_MAX;
     }
 
-    /** Whether anything waits to be sent with the next batch. */
+    /** Returns whether the open batch has changes or waiters. */
     boolean hasOpen() {
         return openChanges > 0 || !openWaiters.isEmpty();
     }
 
-    /** Whether every node has confirmed all changes that were sent, and nobody waits for one. */
+    /** Returns whether all sent changes are confirmed and no callback is pending. */
     boolean isSettled() {
         return kept.isEmpty() && waiters.isEmpty() && peers.values().stream().allMatch(peer -> peer.summary == 0);
     }
 
-    /** Sends the added changes. */
+    /** Sends the open batch unless it is empty. */
     void flush(long nowMillis) {
         if (hasOpen()) {
             sendOpen(nowMillis);
@@ -276,12 +296,12 @@ final class RouteBroadcast {
         }
     }
 
-    /** This node's own shards see every version of the batch, or summary, of this number. */
+    /** Records that this node's own shards have every version in the given batch or summary. */
     void confirmedBySelf(long ofNumber, long nowMillis) {
         confirmed(new ControlMessage.RouteConfirm(self, ofNumber, false, List.of()), nowMillis);
     }
 
-    /** Another node's confirm. */
+    /** Handles a confirmation from a node. */
     void confirmed(ControlMessage.RouteConfirm confirm, long nowMillis) {
         long ofNumber = confirm.number();
         Peer peer = peers.get(confirm.from());
@@ -294,7 +314,7 @@ final class RouteBroadcast {
         } else {
             Pending pending = peer.unconfirmed.remove(ofNumber);
             if (pending == null) {
-                return; // confirmed before
+                return; // duplicate confirmation
             }
             takeList(peer, confirm, pending.sent.sentMillis, nowMillis);
         }
@@ -323,7 +343,10 @@ final class RouteBroadcast {
         }
     }
 
-    /** Sends unconfirmed batches again, and asks for new lists where a change waits for them. To be called every few milliseconds. */
+    /**
+     * Resends unconfirmed batches, and refreshes the lists of lease holders if a change is waiting for them. Call it
+     * every few milliseconds.
+     */
     void tick(long nowMillis) {
         for (Peer peer : List.copyOf(peers.values())) {
             if (peer.summary != 0 && nowMillis - peer.summarySentMillis >= RESEND_MILLIS) {
@@ -393,7 +416,9 @@ final class RouteBroadcast {
         }
     }
 
-    /** The nodes whose lease may have been valid at this time or later, by the members' lists. */
+    /**
+     * Returns the nodes that, according to the members' lists, may have held a lease at or after {@code sinceMillis}.
+     */
     private Set<Long> named(long sinceMillis, long nowMillis) {
         Set<Long> named = new LinkedHashSet<>();
         addNamed(named, lease.backed(nowMillis), nowMillis, sinceMillis);
@@ -405,7 +430,10 @@ final class RouteBroadcast {
         return named;
     }
 
-    /** A list says how long before its making a lease ended. It was made before it came, so the lease ended at least that long before it came. */
+    /**
+     * Adds the listed nodes whose lease may have been valid at or after {@code sinceMillis}. Ages in a list are
+     * relative to its creation, which precedes its arrival, so using the arrival time errs on the safe side.
+     */
     private static void addNamed(Set<Long> named, List<Backed> list, long cameMillis, long sinceMillis) {
         for (Backed backed : list) {
             if (backed.endedMillisAgo() == 0 || cameMillis - backed.endedMillisAgo() + CLOCKS_MILLIS >= sinceMillis) {

@@ -18,23 +18,27 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Puts the route changes of all nodes into this node's table. A partition and a shard are <em>origins</em> of routes; each numbers its changes by versions.
- * Owned by the control's loop.
+ * Applies the route changes of all nodes to this node's route table. Each partition and each shard is an
+ * <em>origin</em> of routes, with its own version sequence. Confined to the control's event loop.
  *
- * <p>Several nodes announce the changes of one partition, so a later change may come first. It waits a moment for the missing one. If that does not come, the
- * intake reads all routes of the origin anew. The intake confirms a batch once the table has all versions of the batch.
+ * <p>Several nodes announce the changes of one partition, so changes can arrive out of order. An early change is
+ * buffered briefly. If the missing version does not arrive, all routes of that origin are reloaded. A batch is
+ * confirmed once the table has all its versions.
  */
 final class RouteUpdateReceiver {
-    /** How long the intake waits for a missing version before it reads all routes of the origin. */
+    /** How long to wait for a missing version before reloading all routes of the origin. */
     static final int GAP_WAIT_MILLIS = 100;
 
-    /** How long a node may take to answer before the intake asks it again for its shards' routes. */
+    /** The timeout after which a request for a node's shard routes is retried. */
     static final int PULL_AGAIN_MILLIS = 300;
 
-    /** How many changes of one origin may wait for earlier ones. */
+    /** The maximum number of out-of-order changes buffered per origin. */
     static final int EARLY_MAX = 1024;
 
-    /** How many batches may wait for missing versions. The intake forgets further ones, and their senders send them again. */
+    /**
+     * The maximum number of batches waiting for missing versions. Further batches are not tracked, and their senders
+     * resend them.
+     */
     static final int UNCONFIRMED_MAX = 4096;
 
     private final RouteTableWriter writer;
@@ -45,21 +49,27 @@ final class RouteUpdateReceiver {
     private final Map<BatchId, Demand> unconfirmed = new LinkedHashMap<>();
     private boolean changed;
 
-    /** Sends and reads for the intake. */
+    /** The callbacks through which the receiver sends messages and reads routes. */
     interface Output {
-        /** Confirms a batch, since the table has all its versions. The shards must see that table before the confirm leaves. */
+        /**
+         * Confirms a batch whose versions are all in the table. The table must be published to the shards before the
+         * confirmation is sent.
+         */
         void confirm(long to, long number);
 
         /** Reads all routes of a partition from its bucket. The result goes to {@link #partitionRead}. */
         void readRoutes(int partition);
 
-        /** Asks a node for all routes of its shards. Answers go to {@link #set}; they may be lost. */
+        /** Requests all routes of a node's shards. The replies go to {@link #set}, and may be lost. */
         void pull(long node);
     }
 
     private record BatchId(long from, long number) {}
 
-    /** The versions that the table must have before a batch is confirmed. It has those before {@code next}. */
+    /**
+     * The versions that the table must reach before a batch is confirmed. Those before index {@code next} are already
+     * reached.
+     */
     private static final class Demand {
         private final List<PartitionDelta> partitions;
         private final List<ShardDelta> shards;
@@ -71,7 +81,7 @@ final class RouteUpdateReceiver {
         }
     }
 
-    /** The versions that are missing of an origin, and the changes that came early. */
+    /** Tracks the missing versions of one origin, and buffers its out-of-order changes. */
     private abstract static class Gap<D> {
         final TreeMap<Long, D> early = new TreeMap<>();
         long required;
@@ -102,7 +112,7 @@ final class RouteUpdateReceiver {
     }
 
     private static final class ShardGap extends Gap<ShardDelta> {
-        /** The parts that have come of all routes at {@code partsVersion}. */
+        /** The chunks received so far of the full route set at {@code partsVersion}. */
         private final TreeMap<Integer, List<ShardRoute>> parts = new TreeMap<>();
 
         private long partsVersion = -1;
@@ -128,7 +138,10 @@ final class RouteUpdateReceiver {
         }
     }
 
-    /** Reads all routes anew, since the node has just acquired the lease. Without the lease it has confirmed changes that it did not know [serves while it belongs]. */
+    /**
+     * Reloads all routes after the node acquires its lease. Until then it confirmed changes without necessarily having
+     * them [lease required to serve].
+     */
     void catchUp(Iterable<Long> others, long nowMillis) {
         for (int partition = 0; partition < partitionGaps.length; partition++) {
             partitionGaps[partition].behind = true;
@@ -139,12 +152,12 @@ final class RouteUpdateReceiver {
         }
     }
 
-    /** A node joined while this one catches up. */
+    /** Requests the routes of a node that joins during the catch-up. */
     void joined(long node, long nowMillis) {
         pull(node, nowMillis);
     }
 
-    /** Whether all routes have come that {@link #catchUp} asked for. */
+    /** Returns whether all routes requested by {@link #catchUp} have arrived. */
     boolean isCaughtUp() {
         for (PartitionGap gap : partitionGaps) {
             if (gap.behind) {
@@ -154,7 +167,7 @@ final class RouteUpdateReceiver {
         return pulls.isEmpty();
     }
 
-    /** A node is gone for good: forgets its shards' routes. */
+    /** Removes the routes of a node that has left the cluster. */
     void departed(long node) {
         writer.removeNode(node);
         pulls.remove(node);
@@ -163,7 +176,10 @@ final class RouteUpdateReceiver {
         changed = true;
     }
 
-    /** Takes a batch of a member, or of this node itself. The confirm leaves as soon as the table has all versions, or never where too many batches wait. */
+    /**
+     * Applies a batch from a member or from this node. It is confirmed as soon as the table has all its versions, or
+     * not at all if too many batches are waiting.
+     */
     void batch(ControlMessage.RouteBatch batch, long nowMillis) {
         take(batch, nowMillis);
         if (unconfirmed.size() < UNCONFIRMED_MAX) {
@@ -173,7 +189,10 @@ final class RouteUpdateReceiver {
         settle();
     }
 
-    /** Takes a batch while this node holds no lease. Confirms it although versions may be missing: the node reads all routes once it has acquired the lease. */
+    /**
+     * Applies a batch while this node has no lease, and confirms it even if versions are missing. That is safe because
+     * the node reloads all routes when it acquires the lease.
+     */
     void batchWithoutLease(ControlMessage.RouteBatch batch, long nowMillis) {
         take(batch, nowMillis);
         output.confirm(batch.from(), batch.number());
@@ -210,7 +229,7 @@ final class RouteUpdateReceiver {
 
     private void drain(PartitionGap gap, int partition, long nowMillis) {
         changed = true;
-        gap.sinceMillis = nowMillis; // changes do arrive, so the missing ones get their time anew
+        gap.sinceMillis = nowMillis; // progress was made, so restart the timeout for the missing versions
         gap.early.headMap(writer.version(partition), true).clear();
         while (!gap.early.isEmpty() && apply(gap.early.firstEntry().getValue()) != RouteChange.GAP) {
             gap.early.pollFirstEntry();
@@ -244,7 +263,7 @@ final class RouteUpdateReceiver {
         }
     }
 
-    /** Takes all routes of a partition, which {@link Output#readRoutes} has read. */
+    /** Replaces all routes of a partition with the result of {@link Output#readRoutes}. */
     void partitionRead(int partition, Result.Routes routes, long nowMillis) {
         PartitionGap gap = partitionGaps[partition];
         gap.reading = false;
@@ -254,7 +273,7 @@ final class RouteUpdateReceiver {
         settle();
     }
 
-    /** Takes some of the routes of another node's shard. They count once all parts have come. */
+    /** Stores one chunk of a remote shard's route set. The set takes effect once all chunks have arrived. */
     void set(ControlMessage.RouteSet set, long nowMillis) {
         ShardGap gap = shardGaps.computeIfAbsent(set.shard(), s -> new ShardGap());
         if (set.version() < gap.partsVersion) {
@@ -290,10 +309,10 @@ final class RouteUpdateReceiver {
     }
 
     /**
-     * Compares this node's routes with those of another node. Later versions there are missing here. Where routes differ at the same version, the intake reads the
-     * origin anew.
+     * Compares this node's routes with another node's digest. Higher versions there are marked as missing here. An
+     * origin whose routes differ at the same version is reloaded.
      *
-     * @return how many origins differed at the same version
+     * @return the number of origins that differed at the same version
      */
     int digest(ControlMessage.RouteDigest digest, long nowMillis) {
         int differing = 0;
@@ -318,7 +337,10 @@ final class RouteUpdateReceiver {
         return differing;
     }
 
-    /** Reads origins whose changes have been missing for too long. To be called every few milliseconds, while the node holds the lease. */
+    /**
+     * Reloads origins whose missing versions have timed out. Call it every few milliseconds while the node holds the
+     * lease.
+     */
     void tick(long nowMillis) {
         for (int partition = 0; partition < partitionGaps.length; partition++) {
             PartitionGap gap = partitionGaps[partition];
@@ -356,7 +378,7 @@ final class RouteUpdateReceiver {
         }
     }
 
-    /** Confirms the batches whose versions the table has now. */
+    /** Confirms the batches whose versions are now all in the table. */
     private void settle() {
         if (!changed) {
             return;

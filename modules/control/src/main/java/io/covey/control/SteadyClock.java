@@ -3,15 +3,16 @@ package io.covey.control;
 import java.util.function.LongSupplier;
 
 /**
- * The time by which sessions and messages expire, in milliseconds of the epoch. The clock begins with the time of another clock, and goes on with the monotonic
- * one. So nothing expires early where that other clock is set, or shows another decade for a second [no wall clock counts]. From any thread.
+ * The clock for session and message expiry, in epoch milliseconds. It starts from a reference clock and then advances
+ * with the monotonic clock, so nothing expires early if the reference clock jumps [monotonic expiry]. Thread-safe.
  *
  * <table><caption>States</caption>
- * <tr><td>free</td><td>nobody depends on the clock yet; it shows the time of the followed clock</td></tr>
- * <tr><td>{@link #hold held}</td><td>the clock approaches the followed one so slowly that an hour is 3.6 seconds longer or shorter at most</td></tr></table>
+ * <tr><td>free</td><td>not in use yet; returns the time of the reference clock</td></tr>
+ * <tr><td>{@link #hold held}</td><td>slews towards the reference clock by at most 3.6 seconds per
+ * hour</td></tr></table>
  */
 public final class SteadyClock {
-    /** A held clock approaches the followed one by one part in this many of the time that goes by. */
+    /** The maximum slew rate: a held clock corrects by at most one part in this many of the elapsed time. */
     static final int SLEW = 1_000;
 
     private static final long LOOK_NANOS = 1_000_000_000;
@@ -23,9 +24,9 @@ public final class SteadyClock {
     private volatile Line line;
 
     /**
-     * The clock's time since a moment.
+     * A reference point from which the current time is extrapolated.
      *
-     * @param behindMicros how far the clock was behind the followed one at that moment; negative where it was ahead
+     * @param behindMicros how far the clock was behind the reference clock at that point; negative if it was ahead
      */
     private record Line(boolean held, long atNanos, long micros, long behindMicros) {
         long microsAt(long nowNanos) {
@@ -36,9 +37,9 @@ public final class SteadyClock {
     }
 
     /**
-     * A free clock.
+     * Creates a clock in the free state.
      *
-     * @param followedMillis the clock to follow; it may be set
+     * @param followedMillis the reference clock, which may jump
      * @param nanos the monotonic clock
      */
     public SteadyClock(LongSupplier followedMillis, LongSupplier nanos) {
@@ -47,7 +48,7 @@ public final class SteadyClock {
         this.line = new Line(false, nanos.getAsLong(), 0, 0);
     }
 
-    /** The time in milliseconds of the epoch. */
+    /** Returns the current time in epoch milliseconds. */
     public long millis() {
         Line known = line;
         long now = nanos.getAsLong();
@@ -56,7 +57,7 @@ public final class SteadyClock {
         }
         if (now - known.atNanos >= LOOK_NANOS) {
             long micros = known.microsAt(now);
-            // Another thread may have been faster; its line shows the same time.
+            // Losing this race is harmless: the other thread's reference point yields the same time.
             replace(known, new Line(true, now, micros, behind(micros)));
         }
         return known.microsAt(now) / MICROS_PER_MILLI;
@@ -72,7 +73,7 @@ public final class SteadyClock {
         return first;
     }
 
-    /** From now on the time must not jump, since somebody depends on it. */
+    /** Switches to the held state, in which the time never jumps. */
     public synchronized void hold() {
         if (!line.held) {
             set(millis());
@@ -86,12 +87,12 @@ public final class SteadyClock {
         }
     }
 
-    /** From now on the time may jump, since nobody depends on it. */
+    /** Switches to the free state, in which the time may jump. Call it only when nothing depends on the time. */
     public synchronized void release() {
         line = new Line(false, nanos.getAsLong(), 0, 0);
     }
 
-    /** Sets the time and holds the clock. To be called before anybody depends on the time. */
+    /** Sets the time and switches to the held state. Call it before anything depends on the time. */
     public synchronized void set(long millis) {
         long micros = millis * MICROS_PER_MILLI;
         line = new Line(true, nanos.getAsLong(), micros, behind(micros));

@@ -52,7 +52,7 @@ class LeaseTest {
         assertThat(lease.isHeld(2 * LEASE)).isFalse();
     }
 
-    @Test // [serves while it belongs]
+    @Test // [lease required to serve]
     void theSizeThatTheNodesHaveAgreedCountsInsteadOfTheConfiguredOne() {
         Lease lease = lease(1, MembershipSettings.clustered(5, 1), 1L, 2L, 3L);
         assertThat(lease.quorum()).isEqualTo(3);
@@ -63,7 +63,7 @@ class LeaseTest {
         assertThat(lease.quorum()).isEqualTo(4);
     }
 
-    @Test // [serves while it belongs]
+    @Test // [lease required to serve]
     void onlyAnAgreementMakesTheClusterSmaller() {
         Lease lease = lease(1, MembershipSettings.clustered(1, 1), 1L, 2L, 3L, 4L, 5L);
         for (long node = 2; node <= 5; node++) {
@@ -81,7 +81,7 @@ class LeaseTest {
                 .isEqualTo(2);
     }
 
-    @Test // [serves while it belongs]
+    @Test // [lease required to serve]
     void aLapsedLeaseNeverComesBack() {
         Lease lease = lease(1, THREE, 1L, 2L, 3L);
         granted(lease, 2, request(lease, LEASE), LEASE + 1);

@@ -77,7 +77,7 @@ class RouteBroadcastTest {
         }
     }
 
-    @Test // [SUBACK means live]
+    @Test // [routes active before SUBACK]
     void aChangeIsLiveOnceAllMembersHaveConfirmedIt() {
         long number = announce(1);
         confirm(B, number, SELF, C);

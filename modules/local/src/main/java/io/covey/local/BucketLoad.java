@@ -17,20 +17,27 @@ import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much the buckets on this node hold, as owner or as backup, and whether there is room for more. Each partition's thread notes the figures of its bucket after every
- * batch, so questions cost that thread nothing. A bucket without clients still gets a batch every few seconds. Any thread may ask.
+ * Tracks the memory use of all bucket replicas on this node, and derives the memory pressure level from it. Each
+ * partition thread publishes its bucket's statistics after every batch, so readers never block it. An idle bucket still
+ * gets a batch every few seconds. Thread-safe.
  */
 public final class BucketLoad {
-    /** How often the queues of all sessions are searched for the oldest message. That takes some microseconds for a hundred sessions. */
+    /**
+     * The interval between scans of all queues for the oldest message. A scan takes a few microseconds per hundred
+     * sessions.
+     */
     private static final long LOOK_NANOS = 5_000_000_000L;
 
-    /** How often sessions are compared with the limits. Limits change only with a restart, so there is no hurry. */
+    /**
+     * The interval between checks of the sessions against the limits. It can be long, because limits change only on
+     * restart.
+     */
     private static final long COMPARE_NANOS = 60_000_000_000L;
 
-    /** Above this share of a limit, in percent, sessions that are away must make room. */
+    /** The high watermark, in percent of a limit, above which messages of offline sessions are evicted. */
     private static final int FULL_PERCENT = 90;
 
-    /** They make room until only this share of the limit is used, in percent. */
+    /** The low watermark, in percent of a limit, at which eviction stops. */
     private static final int ROOMY_PERCENT = 80;
 
     private final long bytesMax;
@@ -46,27 +53,35 @@ public final class BucketLoad {
     private volatile @Nullable QueueObserver watch;
     private volatile Consumer<Drop> dropLog = drop -> {};
 
-    /** For each partition, on its thread: when its queues were last searched, by {@link System#nanoTime}. */
+    /**
+     * The {@link System#nanoTime} of each partition's last scan for the oldest message. Each slot is confined to its
+     * partition's thread.
+     */
     private final long[] lookedAtNanos;
 
-    /** For each partition, on its thread: when its sessions were last compared with the limits. */
+    /** The time of each partition's last check against the limits. Each slot is confined to its partition's thread. */
     private final long[] comparedAtNanos;
 
     /**
-     * How a node treats sessions whose clients are away.
+     * The eviction policy for offline sessions.
      *
-     * @param makesRoom whether messages that wait for them give way to new messages
-     * @param lost hears which messages these sessions have lost, on partitions' threads
-     * @param bucketBytesMax how many bytes one bucket may hold
-     * @param expirySecondsMax the longest Session Expiry Interval that a session may have
+     * @param makesRoom whether their queued messages are evicted in favour of new messages
+     * @param lost receives the eviction counts, on partition threads
+     * @param bucketBytesMax the maximum size of one bucket
+     * @param expirySecondsMax the maximum Session Expiry Interval
      */
     public record Upkeep(
             boolean makesRoom, Consumer<OfflineDropCounts> lost, long bucketBytesMax, long expirySecondsMax) {
-        /** Sessions that are away keep all their messages. */
+        /** Never evicts messages of offline sessions. */
         public static final Upkeep NONE = new Upkeep(false, losses -> {}, Long.MAX_VALUE, Long.MAX_VALUE);
     }
 
-    /** @param oldestQueuedAtMillis when the oldest message was published, at the last search; -1 where the queues were empty */
+    /**
+     * The last published statistics of one replica.
+     *
+     * @param oldestQueuedAtMillis the publish time of the oldest message at the last scan, or -1 if the queues were
+     *     empty
+     */
     private record Replica(
             BucketStatistics figures,
             long largePayloadBytes,
@@ -86,15 +101,20 @@ public final class BucketLoad {
     }
 
     /**
-     * @param bytesMax memory for the buckets on this node. Beyond it they refuse new messages, and beyond a quarter more also new sessions
-     * @param dropped hears how many messages owned buckets drop, on partitions' threads
+     * Creates a tracker without eviction.
+     *
+     * @param bytesMax the memory limit for buckets on this node. Above it new messages are rejected, and 25 % above it
+     *     new sessions too
+     * @param dropped receives the drop counts of owned buckets, on partition threads
      */
     public BucketLoad(int partitions, long bytesMax, ObjIntConsumer<DropReason> dropped) {
         this(partitions, bytesMax, dropped, count -> {}, Upkeep.NONE);
     }
 
     /**
-     * @param expired hears how many sessions of owned buckets have expired, on partitions' threads
+     * Creates a tracker with the given eviction policy.
+     *
+     * @param expired receives the number of expired sessions in owned buckets, on partition threads
      */
     public BucketLoad(
             int partitions, long bytesMax, ObjIntConsumer<DropReason> dropped, LongConsumer expired, Upkeep upkeep) {
@@ -108,14 +128,14 @@ public final class BucketLoad {
         this.comparedAtNanos = new long[partitions];
     }
 
-    /** What an owned bucket may take at this moment. */
+    /** Returns the current memory pressure level for an owned bucket. */
     public NodeCapacity room(int partition) {
         return room(partition, bytes(), 0);
     }
 
     /**
-     * Returns what an owned bucket may take of this batch. Its large payloads must fit before they are stored, and count once: the result is the same for the first
-     * partition that gets a message and for the last.
+     * Returns the memory pressure level for applying this batch. Its large payloads must fit before they are stored,
+     * and count once, so the result is the same for the first and the last partition that receives a message.
      */
     public NodeCapacity room(int partition, Batch batch) {
         List<byte[]> carried = batch.largePayloads();
@@ -147,22 +167,25 @@ public final class BucketLoad {
         return held >= max / 100 * FULL_PERCENT;
     }
 
-    /** Has owned buckets tell this one what becomes of messages, from their next batches on; null: nobody. From any thread. */
+    /**
+     * Sets the observer for message tracing, or null for none. It takes effect with each owned bucket's next batch.
+     * Thread-safe.
+     */
     public void watchBy(@Nullable QueueObserver now) {
         watch = now;
     }
 
-    /** Sets who logs the acknowledged messages that owned buckets drop. It is called on partitions' threads. */
+    /** Sets the logger for acknowledged messages that owned buckets drop. It is called on partition threads. */
     public void logDropsTo(Consumer<Drop> log) {
         dropLog = log;
     }
 
-    /** Who hears what becomes of messages in owned buckets, or null. */
+    /** Returns the observer for message tracing, or null. */
     public @Nullable QueueObserver watch() {
         return watch;
     }
 
-    /** Notes a bucket whose owner, this node, has applied a batch. On the partition's thread. */
+    /** Updates the statistics after this node has applied a batch as the owner. Call it on the partition's thread. */
     public void applied(int partition, Bucket bucket) {
         OfflineDropCounts losses = bucket.takeLosses();
         if (losses.messages() > 0) {
@@ -224,7 +247,7 @@ public final class BucketLoad {
         }
     }
 
-    /** Notes a bucket that this node, as a backup, has brought up to date. On the partition's thread. */
+    /** Updates the statistics after this node has updated a bucket as a backup. Call it on the partition's thread. */
     public void replicated(int partition, Bucket bucket) {
         payloads.track(partition, bucket);
         note(
@@ -233,7 +256,7 @@ public final class BucketLoad {
                         bucket.figures(), bucket.largePayloadBytes(), bucket.duplicateBytes(), false, -1, false, 0));
     }
 
-    /** This node has no replica of the partition any more. */
+    /** Removes the statistics of a partition of which this node no longer has a replica. */
     public void gone(int partition) {
         payloads.forget(partition);
         note(partition, null);
@@ -249,8 +272,8 @@ public final class BucketLoad {
     }
 
     /**
-     * How many bytes an owned bucket should drop so that new messages have room in it and on this node. 0 where there is room, and where the bucket has no queued
-     * messages.
+     * Returns how many bytes an owned bucket should evict to get below the bucket and node watermarks. Returns 0 if
+     * there is no memory pressure or the bucket has no queued messages.
      */
     public long excessBytes(int partition) {
         Replica replica = replicas.get(partition);
@@ -270,29 +293,32 @@ public final class BucketLoad {
         return isNearlyFull(held, max) ? held - max / 100 * ROOMY_PERCENT : 0;
     }
 
-    /** Whether sessions of an owned bucket exceeded the limits at the last look, up to a minute ago. */
+    /** Returns whether sessions of an owned bucket exceeded the limits at the last check, up to a minute ago. */
     public boolean isBeyondLimits(int partition) {
         Replica replica = replicas.get(partition);
         return replica != null && replica.owned && replica.beyondLimits;
     }
 
-    /** From when on a tick has something to do in an owned bucket ({@link Bucket#tickDueMillis}); 0 where this node does not know. */
+    /** Returns the last {@link Bucket#tickDueMillis} of an owned bucket, or 0 if it is unknown. */
     public long tickDueMillis(int partition) {
         Replica replica = replicas.get(partition);
         return replica == null ? 0 : replica.tickDueMillis;
     }
 
-    /** How many bytes all replicas on this node take, as their buckets estimate it. A large payload counts once. */
+    /** Returns the estimated size of all replicas on this node in bytes. A large payload counts once. */
     public long bytes() {
         return bytes.get() + payloads.bytes();
     }
 
-    /** How many bytes the replicas on this node may take before they refuse new messages. */
+    /** Returns the memory limit above which the replicas on this node reject new messages. */
     public long bytesMax() {
         return bytesMax;
     }
 
-    /** When the oldest message in the queues of owned buckets was published; -1 where all queues were empty. The answer is up to some seconds old. */
+    /**
+     * Returns the publish time of the oldest queued message in the owned buckets, or -1 if all queues were empty. The
+     * value can be a few seconds old.
+     */
     public long oldestQueuedAtMillis() {
         long oldest = -1;
         for (int partition = 0; partition < replicas.length(); partition++) {
@@ -303,7 +329,10 @@ public final class BucketLoad {
         return oldest;
     }
 
-    /** The sum of the owned buckets' figures. Summed over all nodes, each session and message counts once. */
+    /**
+     * Returns the total statistics of the owned buckets. Summing this over all nodes counts each session and message
+     * once.
+     */
     public BucketStatistics owned() {
         BucketStatistics sum = BucketStatistics.NONE;
         for (int partition = 0; partition < replicas.length(); partition++) {

@@ -1,11 +1,11 @@
 package io.covey.local;
 
 /**
- * Ends the process at once, without an orderly stop. A bucket that failed in the middle of a batch may differ from its replicas although the versions are equal, so
- * nobody may get anything of it any more.
+ * Halts the process immediately, without a graceful shutdown. A bucket that failed in the middle of a batch may differ
+ * from its replicas despite having the same version, so its state must never be served or replicated.
  */
 @FunctionalInterface
 public interface HaltSwitch {
-    /** Ends the process; only tests return from here. Called on any thread. */
+    /** Halts the process. Returns only in tests. May be called on any thread. */
     void halt(String reason, Throwable cause);
 }

@@ -8,28 +8,28 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Numbers the views of a node's membership, and remembers which incarnations have left. */
+/** Builds the numbered membership views of a node, and tracks which incarnations have left the cluster. */
 public final class Incarnations {
-    /** How many departed incarnations a view names: the latest ones. */
+    /** The maximum number of recently departed incarnations listed in a view. */
     static final int DEPARTED_MAX = 256;
 
     private final Deque<Long> departed = new ArrayDeque<>();
 
-    /** Departed incarnations that may come back, see {@link #forgive}. */
+    /** Departed incarnations that are allowed to rejoin; see {@link #forgive}. */
     private final Set<Long> forgiven = new HashSet<>();
 
-    /** Incarnations that may serve their clients. Views do not name them as departed. */
+    /** Incarnations that may still be serving clients, which views do not list as departed. */
     private Set<Long> serving = Set.of();
 
     private List<Long> present = List.of();
     private long number;
 
-    /** Sets the members, all of this release, and returns the new view. */
+    /** Sets the members, assuming that all run this release, and returns the new view. */
     public MembershipView update(List<Long> now) {
         return update(now, FeatureLevel.CURRENT);
     }
 
-    /** Sets the members and returns the new view. Its number stays the same where nothing has changed. */
+    /** Sets the members and returns the new view. The view number is unchanged if the members are. */
     public synchronized MembershipView update(List<Long> now, int featureLevel) {
         if (number == 0 || !present.equals(now)) {
             for (long before : present) {
@@ -50,7 +50,10 @@ public final class Incarnations {
         return new MembershipView(number, present, ended, featureLevel);
     }
 
-    /** Sets the incarnations that may serve their clients, also those that have left. The next view names all others that have left as departed. */
+    /**
+     * Sets the incarnations that may still be serving clients, including those that have left. The next view lists all
+     * other former members as departed.
+     */
     public synchronized void mayServe(Set<Long> now) {
         if (departed.stream().anyMatch(each -> serving.contains(each) != now.contains(each))) {
             number++;
@@ -58,7 +61,7 @@ public final class Incarnations {
         serving = Set.copyOf(now);
     }
 
-    /** Adds incarnations that left before any present member came. The next view names them. */
+    /** Adds incarnations that left before any current member joined. The next view lists them as departed. */
     public synchronized void addDeparted(List<Long> gone) {
         for (long incarnation : gone) {
             if (!present.contains(incarnation) && !departed.contains(incarnation)) {
@@ -72,14 +75,14 @@ public final class Incarnations {
     }
 
     /**
-     * Allows all departed incarnations to be members again. To be called when this node joins again: nodes that it saw leave may only have been cut off from it. Views
-     * still name those that do not come back.
+     * Allows all departed incarnations to become members again. Call it when this node rejoins, since the nodes that it
+     * saw leave may only have been unreachable from it. Views keep listing those that do not return.
      */
     public synchronized void forgive() {
         forgiven.addAll(departed);
     }
 
-    /** Whether an incarnation has left for good. */
+    /** Returns whether an incarnation has permanently left the cluster. */
     public synchronized boolean hasDeparted(long incarnation) {
         return departed.contains(incarnation) && !forgiven.contains(incarnation);
     }

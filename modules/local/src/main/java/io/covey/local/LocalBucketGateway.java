@@ -10,21 +10,25 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One shard's way to the buckets of a node that runs alone. Waking a thread costs more than applying a small batch. So the shard wakes the bucket thread once for
- * all small batches of a turn, and all answers of one turn of the bucket thread reach the shard's loop as one task.
+ * Connects one shard to the buckets of a standalone node. Waking a thread costs more than applying a small batch, so
+ * the shard wakes the bucket thread once per event loop iteration, and receives all results of one bucket thread
+ * iteration in a single task.
  */
 final class LocalBucketGateway implements BucketGateway {
-    /** The bucket thread begins with a batch of so many commands at once, while the shard goes on with its turn. */
+    /**
+     * A batch with at least this many commands wakes the bucket thread immediately, so that it runs in parallel with
+     * the shard.
+     */
     static final int LARGE_BATCH_COMMANDS = 8;
 
     private final LocalBuckets buckets;
     private final EventLoop loop;
     private final Runnable wake = this::wake;
 
-    /** Used by the shard's loop only. */
+    /** Whether a wake-up is scheduled for the end of this iteration. Confined to the shard's event loop. */
     private boolean wakeComes;
 
-    /** The answers of the current turn. Used by the bucket thread only. */
+    /** The results of the current iteration. Confined to the bucket thread. */
     private List<Answered> answered = new ArrayList<>();
 
     private record Answered(Answer answer, @Nullable BatchOutcome outcome) {
@@ -81,14 +85,18 @@ final class LocalBucketGateway implements BucketGateway {
         buckets.wake();
     }
 
-    /** Adds an answer to the current turn, on the bucket thread. The outcome is null where the journal could not store the batch. */
+    /**
+     * Adds a result to the current iteration. Call it on the bucket thread. The outcome is null if the journal could
+     * not store the batch.
+     */
     void add(Answer answer, @Nullable BatchOutcome outcome) {
         answered.add(new Answered(answer, outcome));
     }
 
     /**
-     * Ends the turn, on the bucket thread. Returns null where the turn has no answers. Otherwise the caller must tell the result once, on any thread, whether the
-     * journal has stored the turn's batches. Only then the answers go to the shard; batches that were not stored are answered as unknown.
+     * Ends the bucket thread's iteration and returns a callback that delivers its results, or null if there are none.
+     * The caller must invoke the callback once, on any thread, with whether the journal stored the batches. Batches
+     * that were not stored are reported to the shard with an unknown outcome.
      */
     @Nullable
     Consumer<Boolean> endTurn() {

@@ -28,14 +28,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The buckets of a node that runs alone. One thread applies all batches, by the same rules as in a cluster, but without backups. In each turn the thread applies all
- * waiting batches, writes them to the journal at once, and then answers them [written before it is answered].
+ * The buckets of a standalone node. One thread applies all batches by the same rules as in a cluster, but without
+ * backups. Each iteration applies the waiting batches, writes them to the journal as a group commit, and then replies
+ * [write-ahead logging].
  */
 public final class LocalBuckets implements AutoCloseable {
-    /** How many batches may wait for the thread. Further ones are answered as unknown, and their lanes repeat them. */
+    /** The maximum number of queued batches. Further batches get an unknown outcome, and their lanes retry them. */
     static final int WAITING_MAX = 8192;
 
-    /** How many batches the thread applies before it answers them together. */
+    /** The maximum number of batches per group commit. */
     private static final int TURN_MAX = 256;
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalBuckets.class);
@@ -51,27 +52,27 @@ public final class LocalBuckets implements AutoCloseable {
     private final Semaphore woken = new Semaphore(0);
     private final Incarnations incarnations = new Incarnations();
 
-    /** Used by the bucket thread only. */
+    /** The buffer for serializing batches. Confined to the bucket thread. */
     private final SplicedBytes encoded = new SplicedBytes(ENCODED_BYTES);
 
     private final Thread thread = new Thread(this::run, "covey-buckets");
     private volatile long incarnation;
     private volatile boolean closed;
 
-    /** Something on its way to the bucket thread. */
+    /** A task queued for the bucket thread. */
     sealed interface Task {}
 
-    /** A batch. */
+    /** A batch to apply, with the callback for its result. */
     record Work(LocalBucketGateway gateway, int partition, Batch batch, BucketGateway.Answer answer) implements Task {}
 
-    /** A look at a bucket, which changes nothing. */
+    /** A read-only access to a bucket. */
     private record Look(int partition, Consumer<Bucket> reader) implements Task {}
 
     /**
-     * Makes empty buckets in memory, and starts their thread.
+     * Creates empty in-memory buckets and starts their thread.
      *
-     * @param load hears how much the buckets hold
-     * @param clusterMillis the node's time, in milliseconds of the epoch
+     * @param load receives the buckets' memory use
+     * @param clusterMillis supplies the node's time in epoch milliseconds
      */
     public LocalBuckets(
             int partitionCount,
@@ -83,11 +84,11 @@ public final class LocalBuckets implements AutoCloseable {
     }
 
     /**
-     * Takes the buckets of an earlier process, and starts their thread.
+     * Takes ownership of recovered buckets and starts their thread.
      *
-     * @param buckets one for each partition. The caller must not use them any more
-     * @param journal stores each batch before it is answered
-     * @param load hears how much the buckets hold
+     * @param buckets one per partition; the caller must not use them afterwards
+     * @param journal stores each batch before it is confirmed
+     * @param load receives the buckets' memory use
      */
     public LocalBuckets(
             List<Bucket> buckets,
@@ -100,7 +101,8 @@ public final class LocalBuckets implements AutoCloseable {
         this.load = load;
         this.clusterMillis = clusterMillis;
         this.haltSwitch = haltSwitch;
-        // All nodes that the buckets know were incarnations in earlier processes, so they are gone.
+        // Every node that the buckets reference is an incarnation from an earlier process, so mark them all as
+        // departed.
         long[] earlier = buckets.stream()
                 .flatMapToLong(bucket -> Arrays.stream(bucket.nodes()))
                 .distinct()
@@ -121,18 +123,18 @@ public final class LocalBuckets implements AutoCloseable {
         return empty;
     }
 
-    /** Begins an incarnation of the node. Buckets refuse batches of earlier ones from now on. */
+    /** Starts a new incarnation of the node. The buckets then reject batches from earlier incarnations. */
     public MembershipView begin(long nodeIncarnation) {
         incarnation = nodeIncarnation;
         return incarnations.update(List.of(nodeIncarnation));
     }
 
-    /** The way of a shard to these buckets. Answers come on the shard's loop. */
+    /** Returns the gateway for one shard. Results are delivered on the given event loop. */
     public BucketGateway gateway(EventLoop loop) {
         return new LocalBucketGateway(this, loop);
     }
 
-    /** All partitions, since this node owns each. */
+    /** Returns all partitions, since a standalone node owns every one. */
     public int[] ownedPartitions() {
         int[] all = new int[buckets.length];
         for (int partition = 0; partition < all.length; partition++) {
@@ -141,7 +143,7 @@ public final class LocalBuckets implements AutoCloseable {
         return all;
     }
 
-    /** Applies the waiting batches and ends the thread. Blocks until then, but no longer than {@code millisMax}. */
+    /** Applies the queued batches and stops the thread, blocking for at most {@code millisMax}. */
     public void close(long millisMax) {
         closed = true;
         wake();
@@ -165,19 +167,22 @@ public final class LocalBuckets implements AutoCloseable {
         return buckets.length;
     }
 
-    /** Gives work to the thread, which may sleep on until {@link #wake}. Returns false where too much work waits, or the thread is ending. */
+    /**
+     * Queues a batch without waking the thread (see {@link #wake}). Returns false if the queue is full or the thread is
+     * stopping.
+     */
     boolean offer(Work work) {
         return !closed && waiting.offer(work);
     }
 
-    /** Has the thread look for work. */
+    /** Wakes the bucket thread. */
     void wake() {
         if (woken.availablePermits() == 0) {
             woken.release();
         }
     }
 
-    /** Has the bucket thread read a whole bucket. Nothing else is applied meanwhile. */
+    /** Runs the reader on the bucket thread. No batches are applied while it runs. */
     public <T> CompletableFuture<T> read(int partition, Function<Bucket, T> reader) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         Look look = new Look(partition, bucket -> answer.complete(reader.apply(bucket)));
@@ -188,7 +193,7 @@ public final class LocalBuckets implements AutoCloseable {
         return answer;
     }
 
-    /** For tests: the digest of a bucket. Only while no batch is on its way. */
+    /** Returns the digest of a bucket, for tests. Call it only while no batch is in flight. */
     long digest(int partition) {
         return buckets[partition].digest();
     }
@@ -238,7 +243,7 @@ public final class LocalBuckets implements AutoCloseable {
         journal.whenDurable(durable -> deliveries.forEach(delivery -> delivery.accept(written && durable)));
     }
 
-    /** Applies a batch. Returns null where the journal cannot store it; then its lane must repeat it. */
+    /** Applies a batch. Returns null if the journal cannot store it, in which case its lane must retry. */
     private @Nullable BatchOutcome apply(Work work) {
         Bucket bucket = buckets[work.partition];
         if (!journal.isWritable(work.partition, bucket)) {

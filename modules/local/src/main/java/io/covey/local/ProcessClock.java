@@ -2,7 +2,10 @@ package io.covey.local;
 
 import io.covey.control.SteadyClock;
 
-/** The clock of this process, held from the start: a node that runs alone goes by it, and so does Hazelcast in a cluster. */
+/**
+ * The process-wide {@link SteadyClock}, which never jumps once the process has started. Used by a standalone node, and
+ * by Hazelcast in a cluster.
+ */
 public final class ProcessClock {
     private static final SteadyClock TIME = new SteadyClock(System::currentTimeMillis, System::nanoTime);
 
@@ -12,7 +15,7 @@ public final class ProcessClock {
 
     private ProcessClock() {}
 
-    /** This process's time. To be set, if at all, before buckets are used or the cluster is joined. */
+    /** Returns the process clock. Set it, if at all, before using buckets or joining the cluster. */
     public static SteadyClock time() {
         return TIME;
     }

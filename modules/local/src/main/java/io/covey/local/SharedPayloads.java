@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the heap that the large payloads of all replicas on this node take. A payload counts once, however many buckets hold it. Thread-safe. */
+/**
+ * Counts the heap that the large payloads of all replicas on this node take. A payload counts once, however many
+ * buckets hold it. Thread-safe.
+ */
 final class SharedPayloads {
     private static final int ARRAY_HEADER_BYTES = 16;
 
@@ -22,7 +25,10 @@ final class SharedPayloads {
         accounts = new AtomicReferenceArray<>(partitions);
     }
 
-    /** The payloads of one replica. It keeps its own set, since another thread may close it while the bucket changes. */
+    /**
+     * The payloads of one replica. It keeps its own set, since another thread may close the account while the bucket is
+     * changing.
+     */
     private final class Account implements PayloadAccount {
         private final PayloadCounts held = new PayloadCounts();
         private boolean closed;
@@ -55,7 +61,10 @@ final class SharedPayloads {
         }
     }
 
-    /** Counts the payloads of this bucket from now on, instead of those of the partition's earlier replica. On the partition's thread. */
+    /**
+     * Starts counting the payloads of this bucket in place of the partition's previous replica. Call it on the
+     * partition's thread.
+     */
     void track(int partition, Bucket bucket) {
         Account present = accounts.get(partition);
         if (present == null || !bucket.isAccountedTo(present)) {
@@ -81,7 +90,7 @@ final class SharedPayloads {
         return bytes;
     }
 
-    /** Returns the heap of all counted payloads except these, which must be distinct. */
+    /** Returns the heap used by all counted payloads except the given ones, which must be distinct. */
     long bytesExcept(List<byte[]> payloads) {
         synchronized (buckets) {
             return bytes
@@ -92,7 +101,10 @@ final class SharedPayloads {
         }
     }
 
-    /** Returns the heap that a payload takes. G1 gives whole regions to an array of half a region or more, up to twice its length. */
+    /**
+     * Returns the heap that a payload takes. G1 gives whole regions to an array of half a region or more, up to twice
+     * its length.
+     */
     static long heapBytes(byte[] payload) {
         return heapBytes(payload.length, Regions.BYTES);
     }
@@ -104,7 +116,9 @@ final class SharedPayloads {
                 : (size + regionBytes - 1) / regionBytes * regionBytes;
     }
 
-    /** Loaded with the first large payload, since the management beans slow down a start. */
+    /**
+     * A lazy holder, initialized by the first large payload because loading the management beans slows down startup.
+     */
     private static final class Regions {
         /** The size of G1's regions; 0 with another collector. */
         static final long BYTES = Long.parseLong(ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)

@@ -1,6 +1,6 @@
 /**
- * The buckets in this process. {@link BucketLoad} knows how much memory they take and whether there is room for more, in a cluster too. Where a node
- * runs alone, {@link LocalBuckets} holds all buckets and changes them on one thread.
+ * The buckets in this process. {@link BucketLoad} tracks their memory use and memory pressure, on both standalone and
+ * cluster nodes. On a standalone node, {@link LocalBuckets} holds all buckets and applies batches on one thread.
  */
 @NullMarked
 package io.covey.local;

@@ -5,9 +5,10 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what {@link ByteWriter} wrote, between nodes and from disk. Owned by one thread.
+ * Reads the output of {@link ByteWriter} from cluster messages and disk. Not thread-safe.
  *
- * <p>A read beyond the end throws {@link IndexOutOfBoundsException}, since such input comes from a defect or a damaged disk, not from a client.
+ * <p>Reading past the end throws {@link IndexOutOfBoundsException}, since such input indicates a bug or disk
+ * corruption, not a client error.
  */
 public final class ByteReader {
     private final byte[] bytes;
@@ -19,7 +20,7 @@ public final class ByteReader {
         this(bytes, 0, bytes.length);
     }
 
-    /** Reads {@code length} bytes from {@code offset}. */
+    /** Creates a reader for {@code length} bytes starting at {@code offset}. */
     public ByteReader(byte[] bytes, int offset, int length) {
         this.bytes = bytes;
         this.index = offset;
@@ -36,7 +37,7 @@ public final class ByteReader {
         return end - index;
     }
 
-    /** The next byte, 0 to 255. */
+    /** Reads an unsigned byte. */
     public int u8() {
         if (index >= end) {
             throw new IndexOutOfBoundsException("read beyond the end");
@@ -48,7 +49,7 @@ public final class ByteReader {
         return u8() != 0;
     }
 
-    /** The next two bytes, 0 to 65535. */
+    /** Reads an unsigned 16-bit integer. */
     public int u16() {
         return u8() << 8 | u8();
     }
@@ -61,12 +62,12 @@ public final class ByteReader {
         return (long) i32() << 32 | i32() & 0xFFFFFFFFL;
     }
 
-    /** A number written by {@link ByteWriter#varInt}. */
+    /** Reads a number written by {@link ByteWriter#varInt}. */
     public int varInt() {
         return (int) varLong();
     }
 
-    /** A number written by {@link ByteWriter#varLong}. */
+    /** Reads a number written by {@link ByteWriter#varLong}. */
     public long varLong() {
         long value = 0;
         for (int shift = 0; shift < 64; shift += 7) {
@@ -79,7 +80,7 @@ public final class ByteReader {
         throw new IndexOutOfBoundsException("a number of more than ten bytes");
     }
 
-    /** The next {@code length} bytes, copied. */
+    /** Reads the next {@code length} bytes into a new array. */
     public byte[] raw(int length) {
         if (length < 0 || length > remaining()) {
             throw new IndexOutOfBoundsException("read beyond the end");
@@ -89,7 +90,7 @@ public final class ByteReader {
         return result;
     }
 
-    /** Bytes written by {@link ByteWriter#blob}. */
+    /** Reads bytes written by {@link ByteWriter#blob}. */
     public byte[] blob() {
         return raw(varInt());
     }
@@ -113,12 +114,12 @@ public final class ByteReader {
         return payloads.read(bytes, index - length, index);
     }
 
-    /** A string written by {@link ByteWriter#string}. */
+    /** Reads a string written by {@link ByteWriter#string}. */
     public String string() {
         return string(varInt());
     }
 
-    /** A string written by {@link ByteWriter#mqttString}. */
+    /** Reads a string written by {@link ByteWriter#mqttString}. */
     public String mqttString() {
         return string(u16());
     }

@@ -5,19 +5,20 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A growing byte array with the encodings that packets, batches and messages between nodes share. Owned by one thread.
+ * A growable byte buffer with the encodings shared by MQTT packets, batches and cluster messages. Not thread-safe.
  *
- * <p>Fixed-size numbers are big-endian. {@link #varInt} is MQTT's Variable Byte Integer, {@link #varLong} the same scheme for 64 bits.
+ * <p>Fixed-size numbers are big-endian. {@link #varInt} is MQTT's Variable Byte Integer, and {@link #varLong} extends
+ * that scheme to 64 bits.
  */
 public final class ByteWriter {
-    /** Some virtual machines cannot make longer arrays. */
+    /** Some JVMs cannot allocate larger arrays. */
     private static final int ARRAY_LENGTH_MAX = Integer.MAX_VALUE - 8;
 
     private final @Nullable SplicedBytes spliced;
     private byte[] bytes;
     private int size;
 
-    /** A writer with room for this many bytes before it grows. */
+    /** Creates a writer with the given initial capacity. */
     public ByteWriter(int capacity) {
         this(capacity, null);
     }
@@ -31,7 +32,7 @@ public final class ByteWriter {
         return size;
     }
 
-    /** The array with the written bytes, of which there are {@link #size()}. The next write may replace it. */
+    /** Returns the backing array, whose first {@link #size()} bytes are valid. The next write may replace it. */
     public byte[] array() {
         return bytes;
     }
@@ -40,13 +41,13 @@ public final class ByteWriter {
         return Arrays.copyOf(bytes, size);
     }
 
-    /** Forgets what was written and keeps the array. */
+    /** Resets the size to 0 and keeps the backing array. */
     public ByteWriter clear() {
         size = 0;
         return this;
     }
 
-    /** Makes room for {@code extra} more bytes. */
+    /** Ensures capacity for {@code extra} more bytes. */
     public void ensure(int extra) {
         int needed = Math.addExact(size, extra);
         if (needed > bytes.length) {
@@ -111,7 +112,7 @@ public final class ByteWriter {
         return u8((int) rest);
     }
 
-    /** How many bytes {@link #varInt} takes for this value. */
+    /** Returns how many bytes {@link #varInt} takes for this value. */
     public static int varIntSize(int value) {
         return value >>> 7 == 0 ? 1 : value >>> 14 == 0 ? 2 : value >>> 21 == 0 ? 3 : value >>> 28 == 0 ? 4 : 5;
     }
@@ -132,7 +133,9 @@ public final class ByteWriter {
         return varInt(source.length).raw(source);
     }
 
-    /** Writes a message's payload like {@link #blob}. The writer of a {@link SplicedBytes} does not copy a large one. */
+    /**
+     * Writes a message's payload like {@link #blob}. The writer of a {@link SplicedBytes} does not copy a large one.
+     */
     ByteWriter payload(byte[] payload) {
         if (spliced == null || !Message.isLarge(payload)) {
             return blob(payload);

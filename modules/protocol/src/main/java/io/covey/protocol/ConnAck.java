@@ -1,6 +1,6 @@
 package io.covey.protocol;
 
-/** CONNACK: the encoder translates the reason into a return code for versions before 5.0. */
+/** A CONNACK packet. For MQTT 3, the encoder translates the reason code into a return code. */
 public record ConnAck(boolean sessionPresent, ReasonCode reason, Properties properties) implements ControlPacket {
     @Override
     public PacketType type() {

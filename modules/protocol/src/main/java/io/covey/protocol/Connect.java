@@ -5,15 +5,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * CONNECT.
+ * A CONNECT packet.
  *
- * @param bridge whether the private bridge bit (0x80) was set in the protocol level
- * @param cleanStart Clean Session before MQTT 5.0
- * @param keepAliveSeconds 0 to 65535, 0 turns the mechanism off
- * @param clientId as sent, may be empty
+ * @param bridge whether the non-standard bridge bit (0x80) was set in the protocol level
+ * @param cleanStart Clean Start, or Clean Session before MQTT 5.0
+ * @param keepAliveSeconds 0 to 65535; 0 disables keep-alive
+ * @param clientId the Client Identifier as sent, which may be empty
  * @param will the Will, or null
  * @param userName the User Name, or null
- * @param password the Password, binary, not to be modified, or null
+ * @param password the binary Password, or null; must not be modified
  */
 public record Connect(
         ProtocolVersion version,
@@ -31,12 +31,12 @@ public record Connect(
         return PacketType.CONNECT;
     }
 
-    /** The same CONNECT with another client id. */
+    /** Returns a copy with the given client id. */
     public Connect withClientId(String other) {
         return new Connect(version, bridge, cleanStart, keepAliveSeconds, properties, other, will, userName, password);
     }
 
-    /** The same CONNECT of another user, without a password. */
+    /** Returns a copy with the given user name and no password. */
     public Connect ofUser(String other) {
         return new Connect(version, bridge, cleanStart, keepAliveSeconds, properties, clientId, will, other, null);
     }
@@ -69,7 +69,7 @@ public record Connect(
                 Arrays.hashCode(password));
     }
 
-    /** Leaves out user name and password, so that they never get into a log. */
+    /** Omits the user name and password, so that they never appear in a log. */
     @Override
     public String toString() {
         return "Connect[" + version + (bridge ? ", bridge, " : ", ") + clientId

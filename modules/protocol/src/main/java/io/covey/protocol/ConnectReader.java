@@ -1,6 +1,6 @@
 package io.covey.protocol;
 
-/** Reads CONNECT, whose version is known only after its first fields [MQTT 5.0, 3.1]. */
+/** Parses a CONNECT packet, whose protocol version is known only after its first fields [MQTT 5.0, 3.1]. */
 final class ConnectReader {
     private static final int BRIDGE_BIT = 0x80;
     private static final int RESERVED = 0x01;
@@ -16,7 +16,7 @@ final class ConnectReader {
     private final boolean bridge;
 
     /**
-     * Begins to read after protocol name and level.
+     * Creates a reader positioned after the protocol name and level.
      *
      * @throws ProtocolViolation with 0x84 for an unknown protocol or version
      */
@@ -27,7 +27,9 @@ final class ConnectReader {
         this.bridge = (level & BRIDGE_BIT) != 0;
     }
 
-    /** Whether this is the protocol name of MQTT 3.1; later versions have another. */
+    /**
+     * Returns true for the protocol name of MQTT 3.1 and false for that of later versions. Throws for any other name.
+     */
     private static boolean isMqIsdp(byte[] name) { // [MQTT311-3.1.2-1]
         boolean v3 = equals(name, "MQIsdp");
         if (!v3 && !equals(name, "MQTT")) {
@@ -49,7 +51,10 @@ final class ConnectReader {
         return true;
     }
 
-    /** The version for a protocol level. Brokers that connect as bridges set the highest bit, but not in MQTT 5.0, which has Retain As Published instead. */
+    /**
+     * Maps a protocol level to its version. MQTT 3 bridges set the highest bit; MQTT 5.0 bridges use Retain As
+     * Published instead.
+     */
     private static ProtocolVersion version(boolean v3, int level) {
         int plain = level & ~BRIDGE_BIT;
         if (v3 && plain == ProtocolVersion.V3_1.level()) {
@@ -65,7 +70,7 @@ final class ConnectReader {
                 ReasonCode.UNSUPPORTED_PROTOCOL_VERSION, "MQTT-3.1.2-2", "unknown protocol level"); // [MQTT-3.1.2-2]
     }
 
-    /** The version of the CONNECT. */
+    /** Returns the version of the CONNECT. */
     ProtocolVersion version() {
         return version;
     }
@@ -76,7 +81,7 @@ final class ConnectReader {
         checkFlags(flags);
         int keepAliveSeconds = in.u16();
         Properties properties = properties(PacketContents.CONNECT);
-        String clientId = in.string(); // [MQTT-3.1.3-1]: this order [MQTT-3.1.3-3] [MQTT-3.1.3-4]
+        String clientId = in.string(); // Payload fields come in this order [MQTT-3.1.3-1] [MQTT-3.1.3-3] [MQTT-3.1.3-4]
         Connect.Will will = (flags & WILL) != 0 ? will(flags) : null;
         String userName = isPresent(flags, USER_NAME) ? in.string() : null;
         byte[] password = isPresent(flags, PASSWORD) ? in.binary() : null;
@@ -123,7 +128,10 @@ final class ConnectReader {
                 topic, payload, QoS.of((flags & WILL_QOS) >> 3), (flags & WILL_RETAIN) != 0, properties);
     }
 
-    /** Whether the field for this flag follows. In MQTT 3.1 it may be missing in spite of the flag, because old clients do that. */
+    /**
+     * Returns whether the field for this flag follows. MQTT 3.1 tolerates a missing field despite the flag, for old
+     * clients.
+     */
     private boolean isPresent(int flags, int flag) {
         return (flags & flag) != 0 && (version != ProtocolVersion.V3_1 || in.hasRemaining());
     }

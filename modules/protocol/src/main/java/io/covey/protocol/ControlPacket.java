@@ -1,6 +1,8 @@
 package io.covey.protocol;
 
-/** One MQTT Control Packet of any version, as an immutable value. Some versions allow only some values of its fields. */
+/**
+ * One MQTT Control Packet of any version, as an immutable value. Some versions allow only some values of its fields.
+ */
 public sealed interface ControlPacket
         permits Connect,
                 ConnAck,
@@ -17,6 +19,6 @@ public sealed interface ControlPacket
                 PingResp,
                 Disconnect,
                 Auth {
-    /** The packet's type, for switches (Java 17 has no pattern switch). */
+    /** Returns the packet's type, for switches (Java 17 has no pattern switch). */
     PacketType type();
 }

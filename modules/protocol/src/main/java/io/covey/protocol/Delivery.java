@@ -1,16 +1,16 @@
 package io.covey.protocol;
 
 /**
- * A message as one client is to receive it.
+ * A message with the delivery options for one client.
  *
- * @param qos the level of this delivery
- * @param retain the RETAIN flag towards the client
- * @param subscriptionIds the Subscription Identifiers of all matching subscriptions; not to be modified
+ * @param qos the QoS of this delivery
+ * @param retain the RETAIN flag to send
+ * @param subscriptionIds the Subscription Identifiers of all matching subscriptions; must not be modified
  */
 public record Delivery(Message message, QoS qos, boolean retain, int[] subscriptionIds) {
     private static final int[] NO_IDS = {};
 
-    /** A delivery to a client whose subscriptions have no identifiers. */
+    /** Creates a delivery without Subscription Identifiers. */
     public Delivery(Message message, QoS qos, boolean retain) {
         this(message, qos, retain, NO_IDS);
     }

@@ -1,6 +1,6 @@
 package io.covey.protocol;
 
-/** DISCONNECT: before MQTT 5.0 only from the client, with reason Success and no properties. */
+/** A DISCONNECT packet. Before MQTT 5.0 only clients send it, with reason Success and no properties. */
 public record Disconnect(ReasonCode reason, Properties properties) implements ControlPacket {
     @Override
     public PacketType type() {

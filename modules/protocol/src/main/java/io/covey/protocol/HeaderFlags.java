@@ -1,6 +1,6 @@
 package io.covey.protocol;
 
-/** The lower four bits of the first byte, which are reserved in all packets but PUBLISH [MQTT 5.0, 2.1.3]. */
+/** Validates the flag bits of the fixed header, which are reserved in all packets except PUBLISH [MQTT 5.0, 2.1.3]. */
 final class HeaderFlags {
     private static final int NUMBER_OF_TYPES = 16;
     private static final int QOS_BITS = 0x06;
@@ -28,7 +28,7 @@ final class HeaderFlags {
     }
 
     /**
-     * Refuses flags that the packet may not have.
+     * Rejects flags that are invalid for the packet type.
      *
      * @throws ProtocolViolation with 0x81
      */

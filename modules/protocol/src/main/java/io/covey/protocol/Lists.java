@@ -6,9 +6,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * Writes and reads lists for other nodes and disks: first the size, then the elements. Reading damaged bytes needs no more memory than their length.
+ * Serializes lists as a size followed by the elements. Sizes are validated, so corrupt input cannot cause a huge
+ * allocation.
  *
- * <p>Methods that read throw {@link IndexOutOfBoundsException} if the bytes end too early.
+ * <p>The read methods throw {@link IndexOutOfBoundsException} on truncated input.
  */
 public final class Lists {
     private Lists() {}
@@ -33,7 +34,7 @@ public final class Lists {
         return list;
     }
 
-    /** Reads a number of elements of at least one byte each. */
+    /** Reads an element count, and checks that the remaining input has at least one byte per element. */
     public static int count(ByteReader in) {
         int count = in.varInt();
         if (count < 0 || count > in.remaining()) {
@@ -58,7 +59,7 @@ public final class Lists {
         return values;
     }
 
-    /** Writes longs that mostly ascend, as differences. */
+    /** Writes longs with delta encoding, which is compact if they mostly ascend. */
     public static void writeLongs(long[] values, ByteWriter out) {
         out.varInt(values.length);
         long before = 0;

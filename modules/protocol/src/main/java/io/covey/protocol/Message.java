@@ -5,17 +5,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An Application Message on its way through the broker: immutable, shared by reference between queues, receivers and threads.
+ * An Application Message inside the broker. It is immutable, and shared by reference between queues, receivers and
+ * threads.
  *
- * <p>{@code properties} has only those that a broker forwards unchanged: Payload Format Indicator, Content Type, Response Topic, Correlation
- * Data and User Properties, in the publisher's order [MQTT-3.3.2-17..20]. Topic Alias and Subscription Identifiers belong to one connection. The Message
- * Expiry Interval is in {@link #expiresAtMillis}.
+ * <p>{@code properties} has only those that a broker forwards unchanged: Payload Format Indicator, Content Type,
+ * Response Topic, Correlation Data and User Properties, in the publisher's order [MQTT-3.3.2-17..20]. Topic Alias and
+ * Subscription Identifiers belong to one connection. The Message Expiry Interval is stored as {@link #expiresAtMillis}.
  */
 public final class Message {
     /** {@link #expiresAtMillis} of a message that never expires. */
     public static final long NEVER = Long.MAX_VALUE;
 
-    /** A payload of at least this size is shared instead of copied, and counts once in a node's memory. Part of the encoded form: it numbers back-references. */
+    /**
+     * A payload of at least this size is shared instead of copied, and counts once towards a node's memory. The value
+     * is part of the serialized format, because it determines how back-references are numbered.
+     */
     public static final int LARGE_PAYLOAD_BYTES = 64 << 10;
 
     private static final int[] NO_SUBSCRIPTION_IDS = {};
@@ -29,18 +33,21 @@ public final class Message {
     private final long expiresAtMillis;
 
     /**
-     * Encoded heads by version and Packet Identifier, created at first use; null before, since most retained and queued messages wait for long. Two threads may
-     * create the same one; that does no harm, since both are equal.
+     * A lazy cache of encoded PUBLISH headers, by protocol version and presence of a Packet Identifier. Null until
+     * first use, since most retained and queued messages sit idle. The data race is benign: two threads compute equal
+     * values.
      */
     private @Nullable PublishHead @Nullable [] heads;
 
     /**
+     * Creates a message without copying the payload.
+     *
      * @param topic a valid Topic Name
-     * @param payload not copied, not to be modified
-     * @param qos as published
+     * @param payload must not be modified afterwards
+     * @param qos the QoS as published
      * @param retain the RETAIN flag as published
-     * @param publishedAtMillis the cluster's time at which the broker received the message
-     * @param expiresAtMillis the cluster's time from which the message is no longer sent, or {@link #NEVER}
+     * @param publishedAtMillis the cluster time at which the broker received the message
+     * @param expiresAtMillis the cluster time at which the message expires, or {@link #NEVER}
      */
     public Message(
             String topic,
@@ -63,7 +70,7 @@ public final class Message {
         return topic;
     }
 
-    /** The payload; not to be modified. */
+    /** Returns the payload, which must not be modified. */
     public byte[] payload() {
         return payload;
     }
@@ -73,7 +80,10 @@ public final class Message {
         return payload.length >= LARGE_PAYLOAD_BYTES;
     }
 
-    /** Adds the payload to a list if it is large, and returns the list. An empty list is replaced, so the caller can begin with {@code List.of()}. */
+    /**
+     * Adds the payload to a list if it is large, and returns the list. An empty list is replaced, so the caller can
+     * begin with {@code List.of()}.
+     */
     public List<byte[]> addIfLarge(List<byte[]> payloads) {
         if (!isLarge(payload)) {
             return payloads;
@@ -91,37 +101,40 @@ public final class Message {
         return retain;
     }
 
-    /** The properties that receivers get unchanged. */
+    /** Returns the properties that receivers get unchanged. */
     public Properties properties() {
         return properties;
     }
 
-    /** The cluster's time at which the broker received the message. */
+    /** Returns the cluster time at which the broker received the message. */
     public long publishedAtMillis() {
         return publishedAtMillis;
     }
 
-    /** The cluster's time from which the message is no longer sent, or {@link #NEVER}. */
+    /** Returns the cluster time at which the message expires, or {@link #NEVER}. */
     public long expiresAtMillis() {
         return expiresAtMillis;
     }
 
-    /** Whether the message has expired at this time [MQTT-3.3.2-5]. */
+    /** Returns whether the message has expired at this time [MQTT-3.3.2-5]. */
     public boolean isExpired(long nowMillis) {
         return nowMillis >= expiresAtMillis;
     }
 
-    /** This message with another copy of its topic, so that those who keep many messages of the same topic need one copy. */
+    /** Returns a copy that uses the given equal topic string, so that many stored messages can share one instance. */
     public Message withEqualTopic(String sameTopic) {
         return new Message(sameTopic, payload, qos, retain, properties, publishedAtMillis, expiresAtMillis);
     }
 
-    /** An estimate of the message's bytes in memory, for limits. */
+    /** Returns the estimated heap size of the message in bytes, for quotas. */
     public int sizeBytes() {
         return 96 + 2 * topic.length() + payload.length + properties.sizeBytes();
     }
 
-    /** The encoded start of a PUBLISH of this message, shared by all receivers of the same variant. */
+    /**
+     * Returns the encoded PUBLISH up to its payload, cached for all receivers with the same version and Packet
+     * Identifier presence.
+     */
     public PublishHead head(ProtocolVersion version, boolean withPacketId) {
         int variant = (version.isV5() ? 2 : 0) + (withPacketId ? 1 : 0);
         @Nullable PublishHead[] known = heads;

@@ -29,8 +29,8 @@ import static io.covey.protocol.Property.WILDCARD_SUBSCRIPTION_AVAILABLE;
 import static io.covey.protocol.Property.WILL_DELAY_INTERVAL;
 
 /**
- * The properties and reason codes that each packet of MQTT 5.0 may have [2.2.2.2, and the tables of chapter 3]. Packets that allow others to clients than to
- * servers are listed twice. The Will Properties count as a packet of their own.
+ * The properties and reason codes allowed in each MQTT 5.0 packet [2.2.2.2, and the tables of chapter 3]. A packet with
+ * different rules for clients and servers has two entries. The Will Properties have their own entry.
  */
 enum PacketContents {
     CONNECT(
@@ -139,20 +139,22 @@ enum PacketContents {
         this.errors = high;
     }
 
-    /** The section that describes the properties, for violations without a numbered statement. */
+    /**
+     * Returns the specification section on this packet's properties, cited for violations without a numbered statement.
+     */
     String section() {
         return section;
     }
 
-    /** Whether the property belongs to this packet [MQTT 5.0, table 2-4]. */
+    /** Returns whether the property belongs to this packet [MQTT 5.0, table 2-4]. */
     boolean allows(Property property) {
         return (properties >>> property.id() & 1) != 0;
     }
 
     /**
-     * The reason code with this number.
+     * Returns the reason code with this value.
      *
-     * @throws ProtocolViolation if the specification has none, or none for this packet and sender
+     * @throws ProtocolViolation if it is undefined, or not allowed for this packet and sender
      */
     ReasonCode reason(int value) {
         ReasonCode reason = ReasonCode.of(value);
@@ -167,7 +169,7 @@ enum PacketContents {
         return ((reason.isError() ? errors >>> (value - 0x80) : successes >>> value) & 1) != 0;
     }
 
-    /** A set of properties, as one bit for each identifier. Identifiers go up to 0x2A. */
+    /** Returns the properties as a bit set indexed by identifier. Identifiers go up to 0x2A. */
     private static long properties(Property... list) {
         long set = 0;
         for (Property property : list) {
@@ -176,7 +178,10 @@ enum PacketContents {
         return set;
     }
 
-    /** The properties of PUBLISH. A client may not send a Subscription Identifier, but that is another violation. */
+    /**
+     * Returns the properties of PUBLISH. A Subscription Identifier from a client is rejected separately, as a different
+     * violation.
+     */
     private static long publish() {
         return properties(
                 PAYLOAD_FORMAT_INDICATOR,

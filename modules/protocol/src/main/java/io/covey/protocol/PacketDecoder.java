@@ -6,14 +6,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes the packets of one client. If a packet breaks a rule of the specification, it throws a {@link ProtocolViolation} with the reason code for that.
- * Only one thread may use a decoder, which remembers the protocol version of the CONNECT.
+ * Decodes the packets of one client. A packet that violates the specification causes a {@link ProtocolViolation} with
+ * the matching reason code. The decoder is not thread-safe, and keeps the protocol version of the CONNECT.
  *
- * <p>The decoder checks only rules about a single packet. The session checks those that depend on earlier packets (a second CONNECT, the range of Topic
- * Aliases, client ids, Packet Identifiers in use). It also checks Topic Filters, since SUBACK answers each of them.
+ * <p>It checks only rules that apply to a single packet. The session checks those that depend on earlier packets (a
+ * second CONNECT, the range of Topic Aliases, client ids, Packet Identifiers in use). The session also validates Topic
+ * Filters, since SUBACK has a reason code for each.
  */
 public final class PacketDecoder {
-    /** The type of the first record of a TLS connection, and the first half of its version. */
+    /** The first two bytes of a TLS connection: the handshake record type and the major version. */
     private static final short TLS_HANDSHAKE = 0x1603;
 
     private static final PingReq PING_REQ = new PingReq();
@@ -24,15 +25,17 @@ public final class PacketDecoder {
     private final PublishReader publishReader = new PublishReader(PacketContents.PUBLISH_FROM_CLIENT);
     private @Nullable ProtocolVersion version;
 
-    /** A decoder with the same largest size for CONNECT as for other packets, and no limit for User Properties. */
+    /** Creates a decoder with one size limit for all packets and no limit on User Properties. */
     public PacketDecoder(int maximumPacketSizeBytes) {
         this(maximumPacketSizeBytes, maximumPacketSizeBytes, Integer.MAX_VALUE);
     }
 
     /**
-     * @param maximumPacketSizeBytes larger packets are refused with 0x95 before they take memory
-     * @param maximumConnectSizeBytes the same limit for CONNECT, which may come from anybody
-     * @param userPropertiesMax packets and wills with more User Properties are refused with 0x97
+     * Creates a decoder with the given limits.
+     *
+     * @param maximumPacketSizeBytes larger packets are rejected with 0x95 before they are buffered
+     * @param maximumConnectSizeBytes the size limit for CONNECT, which comes from unauthenticated clients
+     * @param userPropertiesMax packets and wills with more User Properties are rejected with 0x97
      */
     public PacketDecoder(int maximumPacketSizeBytes, int maximumConnectSizeBytes, int userPropertiesMax) {
         this.maximumPacketSizeBytes = maximumPacketSizeBytes;
@@ -40,17 +43,20 @@ public final class PacketDecoder {
         reader = new PacketReader("MQTT-3.2.2-15", userPropertiesMax);
     }
 
-    /** The version of the CONNECT, or null before its protocol level was read. Also known if the rest of the CONNECT is a violation. */
+    /**
+     * Returns the protocol version of the CONNECT, or null before it has been read. It is available even if the rest of
+     * the CONNECT is invalid.
+     */
     public @Nullable ProtocolVersion version() {
         return version;
     }
 
     /**
-     * Reads one complete packet from the buffer.
+     * Decodes one complete packet from the buffer.
      *
-     * @param in the bytes that have arrived; the position moves behind the packet, and does not move if the packet is incomplete
-     * @return the packet, or null while it is incomplete
-     * @throws ProtocolViolation if the client breaks a rule; the decoder must not be used after that
+     * @param in the received bytes; the position advances past the packet, and is unchanged if the packet is incomplete
+     * @return the packet, or null if it is incomplete
+     * @throws ProtocolViolation if the packet is invalid; the decoder must not be used afterwards
      */
     public @Nullable ControlPacket decode(ByteBuffer in) {
         if (!in.hasRemaining()) {
@@ -71,7 +77,9 @@ public final class PacketDecoder {
         return packet;
     }
 
-    /** Checks the first byte, so that the broker does not wait for the rest of a packet that it refuses anyway. */
+    /**
+     * Validates the first byte, so that the broker does not wait for the rest of a packet that it will reject anyway.
+     */
     private static PacketType checkedType(int firstByte, @Nullable ProtocolVersion spoken) {
         PacketType type = PacketType.of(firstByte >> 4);
         if (type == PacketType.CONNECT) {
@@ -89,7 +97,7 @@ public final class PacketDecoder {
         return type;
     }
 
-    /** Whether the client begins a TLS handshake. Its first bytes look like a CONNECT of three bytes, which cannot exist. */
+    /** Detects a TLS handshake. Its first bytes would parse as a three-byte CONNECT, which cannot be valid. */
     private static boolean isTls(ByteBuffer in) {
         return in.remaining() > 1 && in.getShort(in.position()) == TLS_HANDSHAKE;
     }
@@ -98,7 +106,7 @@ public final class PacketDecoder {
         byte[] name = reader.binary();
         int level = reader.u8();
         if (version == null && level == ProtocolVersion.V5.level()) {
-            version = ProtocolVersion.V5; // also with a wrong protocol name, so that the client can read the answer
+            version = ProtocolVersion.V5; // even with a wrong protocol name, so that the client can parse the CONNACK
         }
         ConnectReader connect = new ConnectReader(reader, name, level);
         if (version == null) {

@@ -3,7 +3,8 @@ package io.covey.protocol;
 import java.util.List;
 
 /**
- * Encodes packets of servers and clients. The broker sends PUBLISH through {@link PublishHead} instead, which is faster.
+ * Encodes packets of servers and clients. The broker sends PUBLISH through {@link PublishHead} instead, which is
+ * faster.
  *
  * <p>The encoder does not check values, so that tests can also send illegal ones.
  */
@@ -14,10 +15,12 @@ public final class PacketEncoder {
     private PacketEncoder() {}
 
     /**
-     * Appends a packet to {@code out}. Before MQTT 5.0 it has no properties and no reason code, except that CONNACK has a return code.
+     * Appends a packet to {@code out}. Before MQTT 5.0 it has no properties and no reason code, except that CONNACK has
+     * a return code.
      *
      * @param version the receiver's version; a CONNECT is encoded in its own version
-     * @throws IllegalArgumentException for AUTH before MQTT 5.0, and if the packet would be longer than MQTT can express
+     * @throws IllegalArgumentException for AUTH before MQTT 5.0, and if the packet would be longer than MQTT can
+     *     express
      */
     public static void encode(ControlPacket packet, ProtocolVersion version, ByteWriter out) {
         switch (packet.type()) {
@@ -58,7 +61,7 @@ public final class PacketEncoder {
         out.u8(version.level() | (packet.bridge() ? 0x80 : 0));
         out.u8(connectFlags(packet)).u16(packet.keepAliveSeconds());
         properties(packet.properties(), version, out);
-        out.mqttString(packet.clientId()); // [MQTT-3.1.3-1]: this order
+        out.mqttString(packet.clientId()); // payload fields go in this order [MQTT-3.1.3-1]
         Connect.Will will = packet.will();
         if (will != null) {
             properties(will.properties(), version, out);
@@ -93,7 +96,10 @@ public final class PacketEncoder {
         end(start, out);
     }
 
-    /** The CONNACK return code of MQTT 3.1 and 3.1.1 for a reason code of MQTT 5.0, or "server unavailable" if there is none. */
+    /**
+     * Returns the CONNACK return code of MQTT 3.1 and 3.1.1 for a reason code of MQTT 5.0, or "server unavailable" if
+     * there is none.
+     */
     static int returnCode(ReasonCode reason) {
         if (!reason.isError()) {
             return 0;

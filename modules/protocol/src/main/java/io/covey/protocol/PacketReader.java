@@ -3,10 +3,10 @@ package io.covey.protocol;
 import java.nio.ByteBuffer;
 
 /**
- * Finds the bounds of one packet in a buffer and reads the data types of MQTT [MQTT 5.0, 1.5] inside them. Owned by one thread.
+ * Frames one packet in a buffer and reads the MQTT data types [MQTT 5.0, 1.5] within it. Not thread-safe.
  *
- * <p>A client cannot make the broker reserve memory for bytes that it never sends: a packet is read only when it is complete, and each length in it is
- * checked against the bytes that are left.
+ * <p>A client cannot make the broker allocate memory for bytes that it never sends: a packet is read only once it is
+ * complete, and each length field is checked against the remaining bytes.
  */
 final class PacketReader {
     static final byte[] NO_BYTES = {};
@@ -23,8 +23,10 @@ final class PacketReader {
     private boolean lengthIsMinimal;
 
     /**
-     * @param sizeClause the clause that a packet beyond the largest size violates
-     * @param userPropertiesMax User Properties in one list of properties
+     * Creates a reader.
+     *
+     * @param sizeClause the specification clause to cite for an oversized packet
+     * @param userPropertiesMax the maximum number of User Properties in one property list
      */
     PacketReader(String sizeClause, int userPropertiesMax) {
         this.sizeClause = sizeClause;
@@ -36,7 +38,8 @@ final class PacketReader {
     }
 
     /**
-     * Reads the fixed header at the buffer's position, which does not move. If the packet is complete, the other methods can then read it.
+     * Reads the fixed header at the buffer's position, which does not move. If the packet is complete, the other
+     * methods can then read it.
      *
      * @param maximumSizeBytes the largest total size of this packet
      * @return whether the packet is complete
@@ -71,14 +74,14 @@ final class PacketReader {
         return true;
     }
 
-    /** Refuses a Remaining Length of more bytes than needed, which only MQTT 5.0 forbids. */
+    /** Rejects a Remaining Length that is not minimally encoded, which only MQTT 5.0 forbids. */
     void checkLength(ProtocolVersion version) {
         if (version.isV5() && !lengthIsMinimal) {
             throw ProtocolViolation.malformed("MQTT-1.5.5-1", "Remaining Length longer than needed"); // [MQTT-1.5.5-1]
         }
     }
 
-    /** Ends the packet and moves the buffer's position behind it. Refuses a packet with bytes that nobody has read. */
+    /** Finishes the packet and advances the buffer past it. Rejects a packet with unread trailing bytes. */
     void close() {
         if (index != end) {
             throw ProtocolViolation.malformed("2.1.4", "surplus bytes in a packet");
@@ -87,7 +90,10 @@ final class PacketReader {
         in = NO_BUFFER;
     }
 
-    /** Lets the next bytes, such as a list of properties, look like the whole packet. Returns a value for {@link #leave}. */
+    /**
+     * Restricts reading to the next {@code length} bytes, such as a property list. Returns the previous limit for
+     * {@link #leave}.
+     */
     int enter(int length) {
         need(length);
         int outer = end;
@@ -95,7 +101,7 @@ final class PacketReader {
         return outer;
     }
 
-    /** Ends what {@link #enter} began. */
+    /** Restores the limit returned by {@link #enter}. */
     void leave(int outer) {
         end = outer;
     }
@@ -114,13 +120,13 @@ final class PacketReader {
         }
     }
 
-    /** One byte, 0 to 255. */
+    /** Reads an unsigned byte. */
     int u8() {
         need(1);
         return in.get(index++) & 0xFF;
     }
 
-    /** A Two Byte Integer, 0 to 65535. */
+    /** Reads a Two Byte Integer, 0 to 65535. */
     int u16() {
         need(2);
         int value = (in.get(index) & 0xFF) << 8 | in.get(index + 1) & 0xFF;
@@ -128,12 +134,12 @@ final class PacketReader {
         return value;
     }
 
-    /** A Four Byte Integer, unsigned. */
+    /** Reads an unsigned Four Byte Integer. */
     long u32() {
         return (long) u16() << 16 | u16();
     }
 
-    /** A Variable Byte Integer, 0 to 268,435,455. */
+    /** Reads a Variable Byte Integer, 0 to 268,435,455. */
     int varInt() {
         int value = 0;
         for (int i = 0; i < VAR_INT_BYTES_MAX; i++) {
@@ -149,7 +155,7 @@ final class PacketReader {
         throw ProtocolViolation.malformed("1.5.5", "a number of more than four bytes");
     }
 
-    /** A Packet Identifier, 1 to 65535. */
+    /** Reads a Packet Identifier, 1 to 65535. */
     int packetId() {
         int id = u16();
         if (id == 0) {
@@ -159,7 +165,7 @@ final class PacketReader {
         return id;
     }
 
-    /** The next bytes, copied. */
+    /** Reads the next {@code length} bytes into a new array. */
     byte[] bytes(int length) {
         need(length);
         if (length == 0) {
@@ -171,18 +177,18 @@ final class PacketReader {
         return bytes;
     }
 
-    /** Binary Data. */
+    /** Reads length-prefixed Binary Data. */
     byte[] binary() {
         return bytes(u16());
     }
 
-    /** A UTF-8 Encoded String. */
+    /** Reads a UTF-8 Encoded String. */
     String string() {
         int length = u16();
         return length == 0 ? "" : Utf8.decode(bytes(length));
     }
 
-    /** Whether the next bytes are these. Does not read them. */
+    /** Returns whether the next bytes equal {@code expected}, without consuming them. */
     boolean startsWith(ByteBuffer expected) {
         int length = expected.remaining();
         if (length > end - index) {

@@ -22,12 +22,12 @@ public enum PacketType {
 
     private static final PacketType[] VALUES = values();
 
-    /** The type with this number, or null for 0, which is reserved. */
+    /** Returns the type with this number, or null for 0, which is reserved. */
     static @Nullable PacketType of(int value) {
         return value == 0 ? null : VALUES[value - 1];
     }
 
-    /** The number in the upper four bits of the first byte, 1 to 15. */
+    /** Returns the number in the upper four bits of the first byte, 1 to 15. */
     public int value() {
         return ordinal() + 1;
     }

@@ -3,14 +3,19 @@ package io.covey.protocol;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Decodes large payloads, and resolves back-references to earlier ones ({@link PayloadReferences}). Owned by one thread. */
+/**
+ * Decodes large payloads, and resolves back-references to earlier ones ({@link PayloadReferences}). Not thread-safe.
+ */
 public final class PayloadReader {
     private final Interner interner;
     private final List<byte[]> payloads = new ArrayList<>(0);
 
     /** Supplies the array for a decoded payload. */
     public interface Interner {
-        /** Returns an array with the bytes from {@code from} to {@code to}: a copy, or an equal payload that is in memory already. */
+        /**
+         * Returns an array with the bytes from {@code from} to {@code to}: a copy, or an equal payload that is in
+         * memory already.
+         */
         byte[] intern(byte[] source, int from, int to);
     }
 

@@ -5,8 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The large payloads that an encoder has written so far, numbered in order, so that a repeated one can be encoded as a back-reference. {@link
- * PayloadReader} is the decoder's counterpart. Payloads are compared by identity. Owned by one thread.
+ * The large payloads that an encoder has written so far, numbered in order, so that a repeated one can be encoded as a
+ * back-reference. {@link PayloadReader} is the decoder's counterpart. Payloads are compared by identity. Not
+ * thread-safe.
  */
 public final class PayloadReferences {
     private final IdentityHashMap<byte[], Integer> indexes = new IdentityHashMap<>(2);
@@ -15,7 +16,12 @@ public final class PayloadReferences {
     private int written;
     private boolean used;
 
-    /** @param repeatableBytes how many bytes of repeated payloads are still written in full before back-references are used */
+    /**
+     * Creates an empty reference table.
+     *
+     * @param repeatableBytes how many bytes of repeated payloads are still written in full before back-references are
+     *     used
+     */
     public PayloadReferences(long repeatableBytes) {
         this.repeatableBytes = repeatableBytes;
         this.external = null;

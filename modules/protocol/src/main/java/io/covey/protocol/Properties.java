@@ -6,10 +6,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable property list of an MQTT 5.0 packet, in the order of the wire.
+ * An immutable property list of an MQTT 5.0 packet, in wire order.
  *
- * <p>Values are {@code Long} for the numeric types, {@code String}, {@code byte[]} (not to be modified) or {@link UserProperty}.
- * Look-ups scan the list, since it is short. The decoder checks whether a packet may have a property, and how often.
+ * <p>Values are {@code Long} for the numeric types, {@code String}, {@code byte[]} (not to be modified) or
+ * {@link UserProperty}. Lookups scan the list, since it is short. The decoder checks which properties a packet may
+ * have, and how often.
  */
 public final class Properties {
     public static final Properties EMPTY = new Properties(List.of());
@@ -34,7 +35,7 @@ public final class Properties {
         return entries.isEmpty();
     }
 
-    /** The first value of this property, or null. */
+    /** Returns the first value of this property, or null. */
     public @Nullable Object value(Property property) {
         for (int i = 0; i < entries.size(); i++) {
             Entry entry = entries.get(i);
@@ -49,23 +50,23 @@ public final class Properties {
         return value(property) != null;
     }
 
-    /** The numeric value of this property, or {@code absent}. */
+    /** Returns the numeric value of this property, or {@code absent}. */
     public long number(Property property, long absent) {
         Object value = value(property);
         return value == null ? absent : (Long) value;
     }
 
-    /** The string value of this property, or null. */
+    /** Returns the string value of this property, or null. */
     public @Nullable String string(Property property) {
         return (String) value(property);
     }
 
-    /** The binary value of this property, or null; not to be modified. */
+    /** Returns the binary value of this property, or null; not to be modified. */
     public byte @Nullable [] binary(Property property) {
         return (byte[]) value(property);
     }
 
-    /** The User Properties in order. */
+    /** Returns the User Properties in order. */
     public List<UserProperty> userProperties() {
         List<UserProperty> result = new ArrayList<>();
         for (Entry entry : entries) {
@@ -76,17 +77,17 @@ public final class Properties {
         return result;
     }
 
-    /** An estimate of the bytes they hold in memory, for quotas; 0 without properties. */
+    /** Returns the estimated heap size of the properties in bytes, for quotas; 0 if there are none. */
     public int sizeBytes() {
         return entries.isEmpty() ? 0 : 64 * entries.size() + PropertyCodec.size(this);
     }
 
-    /** A builder that keeps the order in which values are added. */
+    /** Returns a builder that keeps the order in which values are added. */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** Collects properties. Owned by one thread. */
+    /** Collects properties. Not thread-safe. */
     public static final class Builder {
         private final List<Entry> entries = new ArrayList<>();
 

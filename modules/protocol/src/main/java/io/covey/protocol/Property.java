@@ -59,7 +59,7 @@ public enum Property {
         this.type = type;
     }
 
-    /** The identifier on the wire. */
+    /** Returns the identifier on the wire. */
     public int id() {
         return id;
     }
@@ -68,7 +68,7 @@ public enum Property {
         return type;
     }
 
-    /** The property with this identifier, or null where the specification has none. */
+    /** Returns the property with this identifier, or null if the specification has none. */
     public static @Nullable Property of(int id) {
         return id >= 0 && id < BY_ID.length ? BY_ID[id] : null;
     }

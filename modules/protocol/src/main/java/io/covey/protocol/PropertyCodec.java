@@ -36,7 +36,7 @@ final class PropertyCodec {
         }
     }
 
-    /** How many bytes {@link #writeEntries} writes: the value of Property Length. */
+    /** Returns how many bytes {@link #writeEntries} writes: the value of Property Length. */
     static int size(Properties properties) {
         List<Properties.Entry> entries = properties.entries();
         int size = 0;
@@ -62,7 +62,7 @@ final class PropertyCodec {
         };
     }
 
-    /** Reads what {@link #write} wrote; for trusted input. */
+    /** Reads the output of {@link #write} without validation. Use it only for trusted input. */
     static Properties read(ByteReader in) {
         int length = in.varInt();
         if (length == 0) {

@@ -44,7 +44,7 @@ final class PropertyReader {
                 || property == Property.SUBSCRIPTION_IDENTIFIER && contents == PacketContents.PUBLISH_FROM_SERVER;
     }
 
-    /** Refuses properties that only the other side may send in this packet. */
+    /** Rejects properties that only the other side may send in this packet. */
     private static void checkSender(Property property, PacketContents contents) {
         if (contents == PacketContents.PUBLISH_FROM_CLIENT && property == Property.SUBSCRIPTION_IDENTIFIER) {
             // [MQTT-3.3.4-6]
@@ -64,7 +64,7 @@ final class PropertyReader {
         switch (property.type()) {
             case BYTE -> {
                 int value = in.u8();
-                if (value > 1) { // all properties of one byte are 0 or 1
+                if (value > 1) { // all one-byte properties are booleans
                     throw ProtocolViolation.protocolError(contents.section(), "a property other than 0 or 1");
                 }
                 builder.add(property, value);
@@ -104,7 +104,10 @@ final class PropertyReader {
         return value;
     }
 
-    /** Refuses a malformed Topic Name. 0x90 is only for valid names that a server does not accept. */
+    /**
+     * Rejects a malformed Topic Name with 0x81. Reason code 0x90 is only for well-formed names that a server does not
+     * accept.
+     */
     static void checkTopicName(String name, String wildcardClause) {
         if (name.isEmpty()) {
             throw ProtocolViolation.malformed("MQTT-4.7.3-1", "an empty Topic Name"); // [MQTT-4.7.3-1]

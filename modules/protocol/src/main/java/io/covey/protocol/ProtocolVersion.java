@@ -1,6 +1,6 @@
 package io.covey.protocol;
 
-/** The protocol levels that Covey speaks. */
+/** The MQTT versions that Covey supports. */
 public enum ProtocolVersion {
     V3_1(3),
     V3_1_1(4),
@@ -12,12 +12,12 @@ public enum ProtocolVersion {
         this.level = level;
     }
 
-    /** The protocol level byte of CONNECT, without the private bridge bit. */
+    /** Returns the protocol level byte of CONNECT, without the non-standard bridge bit. */
     public int level() {
         return level;
     }
 
-    /** Whether packets of this version carry properties and reason codes. */
+    /** Returns whether packets of this version carry properties and reason codes. */
     public boolean isV5() {
         return this == V5;
     }

@@ -3,7 +3,8 @@ package io.covey.protocol;
 /**
  * Thrown when a client or server breaks a rule of the specification.
  *
- * <p>It has the reason code that the specification demands, and the clause. It has no stack trace, since a client could cause any number of them.
+ * <p>It has the reason code that the specification demands, and the clause. It has no stack trace, since a client could
+ * cause any number of them.
  */
 public final class ProtocolViolation extends RuntimeException {
     /** The message when a client begins with a TLS handshake. */
@@ -12,16 +13,18 @@ public final class ProtocolViolation extends RuntimeException {
     /** The message when a client begins with an HTTP request, as WebSocket clients do. */
     public static final String HTTP = "HTTP instead of MQTT";
 
-    /** The message when a client's packet does not come whole for so long that its beginning has to go. */
+    /** The message when a large packet arrives so slowly that its buffered part must be discarded. */
     public static final String SLOW_PACKET = "a large packet came too slowly";
 
     private final ReasonCode reason;
     private final String clause;
 
     /**
+     * Creates a violation.
+     *
      * @param reason the reason code with which to close the connection
      * @param clause the normative statement, such as {@code MQTT-3.1.0-2}, or a section number if the rule has none
-     * @param message the mistake in a few words; of the client's data it may have only numbers
+     * @param message a short description, which must not contain client data other than numbers
      */
     public ProtocolViolation(ReasonCode reason, String clause, String message) {
         super(message, null, false, false);
@@ -29,7 +32,7 @@ public final class ProtocolViolation extends RuntimeException {
         this.clause = clause;
     }
 
-    /** The reason code for CONNACK or DISCONNECT. */
+    /** Returns the reason code for CONNACK or DISCONNECT. */
     public ReasonCode reason() {
         return reason;
     }
@@ -38,12 +41,12 @@ public final class ProtocolViolation extends RuntimeException {
         return clause;
     }
 
-    /** A packet that cannot be parsed, 0x81. */
+    /** Returns a Malformed Packet violation (0x81), for a packet that cannot be parsed. */
     static ProtocolViolation malformed(String clause, String message) {
         return new ProtocolViolation(ReasonCode.MALFORMED_PACKET, clause, message);
     }
 
-    /** A packet that can be parsed but is not allowed, 0x82. */
+    /** Returns a Protocol Error violation (0x82), for a packet that can be parsed but is not allowed. */
     static ProtocolViolation protocolError(String clause, String message) {
         return new ProtocolViolation(ReasonCode.PROTOCOL_ERROR, clause, message);
     }

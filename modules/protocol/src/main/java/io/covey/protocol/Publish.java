@@ -5,11 +5,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * PUBLISH as it came from a peer or as a test sends it. What the broker forwards is a {@link Message}.
+ * A PUBLISH packet as received from a peer or sent by a test. The broker forwards it as a {@link Message}.
  *
  * @param topic the Topic Name; empty only together with a Topic Alias (MQTT 5.0)
  * @param packetId 1 to 65535, or 0 at QoS 0
- * @param payload the application message, not to be modified
+ * @param payload the application message; must not be modified
  */
 public record Publish(
         boolean dup, QoS qos, boolean retain, String topic, int packetId, Properties properties, byte[] payload)

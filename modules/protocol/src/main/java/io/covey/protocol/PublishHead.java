@@ -3,12 +3,13 @@ package io.covey.protocol;
 /**
  * The encoded bytes of a PUBLISH before its payload: fixed header, Topic Name, Packet Identifier and properties.
  *
- * <p>All receivers of a message share one head. The sender copies its bytes for each receiver, and then changes those that differ: the flags in byte 0, the
- * Packet Identifier at {@link #packetIdOffset} and the Message Expiry Interval at {@link #expiryOffset}.
+ * <p>All receivers of a message share one head. The sender copies it for each receiver and patches the fields that
+ * differ: the flags in byte 0, the Packet Identifier at {@link #packetIdOffset} and the Message Expiry Interval at
+ * {@link #expiryOffset}.
  *
- * @param bytes not to be modified
- * @param packetIdOffset where the two bytes of the Packet Identifier stand, or -1 at QoS 0
- * @param expiryOffset where the four bytes of the Message Expiry Interval stand, or -1
+ * @param bytes must not be modified
+ * @param packetIdOffset the offset of the two-byte Packet Identifier, or -1 at QoS 0
+ * @param expiryOffset the offset of the four-byte Message Expiry Interval, or -1 if there is none
  */
 public record PublishHead(byte[] bytes, int packetIdOffset, int expiryOffset) {
     private static final int TOPIC_ALIAS_SIZE = 3;
@@ -18,7 +19,8 @@ public record PublishHead(byte[] bytes, int packetIdOffset, int expiryOffset) {
      * Encodes the head of a PUBLISH with QoS 0, RETAIN 0, DUP 0 in byte 0.
      *
      * @param withPacketId whether room for a Packet Identifier is left (QoS 1 and 2)
-     * @param topicAlias 0 for none; a positive alias is sent with the Topic Name, and the absolute value of a negative one instead of the Topic Name
+     * @param topicAlias 0 for none; a positive alias is sent with the Topic Name, and the absolute value of a negative
+     *     one instead of the Topic Name
      * @param subscriptionIds the Subscription Identifiers of the receiver's matching subscriptions, in any order
      * @throws IllegalArgumentException if the packet would be longer than MQTT can express
      */

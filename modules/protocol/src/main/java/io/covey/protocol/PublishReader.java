@@ -3,12 +3,12 @@ package io.covey.protocol;
 import java.nio.ByteBuffer;
 
 /**
- * Reads PUBLISH packets. Owned by one thread.
+ * Parses PUBLISH packets. Not thread-safe.
  *
- * <p>It remembers the last Topic Name. So no new string is needed when a client publishes to the same topic again.
+ * <p>It caches the last Topic Name, so that repeated publishes to one topic allocate no new string.
  */
 final class PublishReader {
-    /** Longer Topic Names are not remembered, so that idle connections take little memory. */
+    /** Longer Topic Names are not cached, to keep idle connections small. */
     private static final int KEPT_TOPIC_BYTES_MAX = 512;
 
     private static final ByteBuffer NO_BYTES = ByteBuffer.allocate(0);
@@ -18,7 +18,9 @@ final class PublishReader {
     private String lastTopic = "";
 
     /**
-     * @param contents the properties that the packets may have, which depends on whether a client or a server sends them
+     * Creates a reader.
+     *
+     * @param contents the allowed properties, which depend on whether the sender is a client or a server
      */
     PublishReader(PacketContents contents) {
         this.contents = contents;
@@ -35,7 +37,7 @@ final class PublishReader {
         }
     }
 
-    /** Reads the rest of the packet. {@link #checkFlags} must be called before. */
+    /** Reads the rest of the packet. Call {@link #checkFlags} first. */
     Publish read(int firstByte, PacketReader in, ProtocolVersion version) {
         QoS qos = QoS.of(firstByte >> 1 & 3);
         String topic = topic(in);

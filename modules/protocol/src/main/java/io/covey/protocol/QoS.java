@@ -8,21 +8,24 @@ public enum QoS {
 
     private static final QoS[] VALUES = values();
 
-    /** The level's number on the wire, 0 to 2. */
+    /** Returns the QoS value on the wire, 0 to 2. */
     public int value() {
         return ordinal();
     }
 
     /**
-     * The level with this number.
+     * Returns the QoS with this value.
      *
-     * @param value 0 to 2; the decoder has checked values from clients
+     * @param value 0 to 2; the decoder has already validated values from clients
      */
     public static QoS of(int value) {
         return VALUES[value];
     }
 
-    /** The lower of the two levels: what a subscription of {@code other} receives of a message of this level. */
+    /**
+     * Returns the lower of the two levels, which is the delivery QoS of a message at this level for a subscription at
+     * {@code other}.
+     */
     public QoS min(QoS other) {
         return ordinal() <= other.ordinal() ? this : other;
     }

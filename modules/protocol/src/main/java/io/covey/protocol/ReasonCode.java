@@ -2,7 +2,10 @@ package io.covey.protocol;
 
 import org.jspecify.annotations.Nullable;
 
-/** The reason codes of MQTT 5.0, section 2.4; 0x00 stands for Success, Normal disconnection and Granted QoS 0 alike. */
+/**
+ * The reason codes of MQTT 5.0, section 2.4. 0x00 means Success, Normal disconnection or Granted QoS 0, depending on
+ * the packet.
+ */
 public enum ReasonCode {
     SUCCESS(0x00),
     GRANTED_QOS_1(0x01),
@@ -62,22 +65,22 @@ public enum ReasonCode {
         this.value = value;
     }
 
-    /** The number on the wire, 0 to 255. */
+    /** Returns the number on the wire, 0 to 255. */
     public int value() {
         return value;
     }
 
-    /** Whether the code reports a failure (0x80 and above). */
+    /** Returns whether the code reports a failure (0x80 and above). */
     public boolean isError() {
         return value >= 0x80;
     }
 
-    /** The code with this number, or null where the specification has none. */
+    /** Returns the code with this number, or null if the specification has none. */
     public static @Nullable ReasonCode of(int value) {
         return BY_VALUE[value & 0xFF];
     }
 
-    /** The SUBACK code that grants this level. */
+    /** Returns the SUBACK code that grants this level. */
     public static ReasonCode granted(QoS qos) {
         return switch (qos) {
             case AT_MOST_ONCE -> SUCCESS;

@@ -58,12 +58,12 @@ final class ReasonReader {
         return new Auth(reason, properties);
     }
 
-    /** A reason may be left out, and means Success then. */
+    /** Reads the optional reason code, which defaults to Success. */
     private static ReasonCode reason(PacketReader in, ProtocolVersion version, PacketContents contents) {
         return version.isV5() && in.hasRemaining() ? contents.reason(in.u8()) : ReasonCode.SUCCESS;
     }
 
-    /** Property Length and properties may be left out. */
+    /** Reads the optional Property Length and properties. */
     private static Properties properties(PacketReader in, ProtocolVersion version, PacketContents contents) {
         return version.isV5() && in.hasRemaining() ? PropertyReader.read(in, contents) : Properties.EMPTY;
     }

@@ -6,7 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes the packets that a server sends, as strictly as {@link PacketDecoder}: for clients of our own and for tests. Owned by one thread.
+ * Decodes the packets that a server sends, as strictly as {@link PacketDecoder}. Used by Covey's own MQTT clients and
+ * by tests. Not thread-safe.
  */
 public final class ServerPacketDecoder {
     private static final PingResp PING_RESP = new PingResp();
@@ -29,8 +30,10 @@ public final class ServerPacketDecoder {
     private final PublishReader publishReader = new PublishReader(PacketContents.PUBLISH_FROM_SERVER);
 
     /**
+     * Creates a strict decoder.
+     *
      * @param version the version of the client's CONNECT
-     * @param maximumPacketSizeBytes larger packets are refused with 0x95 before they take memory
+     * @param maximumPacketSizeBytes larger packets are rejected with 0x95 before they are buffered
      */
     public ServerPacketDecoder(ProtocolVersion version, int maximumPacketSizeBytes) {
         this(version, maximumPacketSizeBytes, false);
@@ -49,11 +52,11 @@ public final class ServerPacketDecoder {
     }
 
     /**
-     * Reads one complete packet from the buffer.
+     * Decodes one complete packet from the buffer.
      *
-     * @param in the bytes that have arrived; the position moves behind the packet, and does not move if the packet is incomplete
-     * @return the packet, or null while it is incomplete; return codes before MQTT 5.0 as the reason codes that replaced them
-     * @throws ProtocolViolation if the server breaks a rule; the decoder must not be used after that
+     * @param in the received bytes; the position advances past the packet, and is unchanged if the packet is incomplete
+     * @return the packet, or null if it is incomplete. MQTT 3 return codes are mapped to MQTT 5.0 reason codes
+     * @throws ProtocolViolation if the packet is invalid; the decoder must not be used afterwards
      */
     public @Nullable ControlPacket decode(ByteBuffer in) {
         if (!in.hasRemaining()) {

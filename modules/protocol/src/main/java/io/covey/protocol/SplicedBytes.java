@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encoded bytes that point to their large payloads instead of containing a copy. A caller encodes through {@link #writer()} and then streams the result
- * with {@link #writeTo}. Owned by one thread at a time.
+ * Encoded bytes that point to their large payloads instead of containing a copy. A caller encodes through
+ * {@link #writer()} and then streams the result with {@link #writeTo}. Not thread-safe.
  */
 public final class SplicedBytes {
     private final ByteWriter writer;
@@ -28,7 +28,11 @@ public final class SplicedBytes {
         this(capacity, null);
     }
 
-    /** @param references lets a repeated payload be encoded as a back-reference; null if the reader may not support that */
+    /**
+     * Creates an empty instance.
+     *
+     * @param references enables back-references for repeated payloads; null if the reader may not support them
+     */
     public SplicedBytes(int capacity, @Nullable PayloadReferences references) {
         this.writer = new ByteWriter(capacity, this);
         this.references = references;

@@ -1,8 +1,8 @@
 package io.covey.protocol;
 
 /**
- * The rules for Topic Names and Topic Filters [MQTT 5.0, 4.7] and for the filters of Shared Subscriptions [MQTT 5.0, 4.8.2] over plain
- * strings. Nothing here allocates, except where a part of a string is returned.
+ * Validates and matches Topic Names, Topic Filters [MQTT 5.0, 4.7] and Shared Subscription filters [MQTT 5.0, 4.8.2].
+ * The methods do not allocate, except for returned strings.
  */
 public final class TopicFilters {
     private static final String SHARE_PREFIX = "$share/";
@@ -10,14 +10,17 @@ public final class TopicFilters {
 
     private TopicFilters() {}
 
-    /** Whether this may be the Topic Name of a PUBLISH: not empty, no wildcards, no U+0000, at most 65,535 bytes. */
+    /**
+     * Returns whether this may be the Topic Name of a PUBLISH: not empty, no wildcards, no U+0000, at most 65,535
+     * bytes.
+     */
     public static boolean isValidName(String name) {
         return !name.isEmpty() // [MQTT-4.7.3-1]
                 && !hasWildcard(name) // [MQTT-3.3.2-2]
                 && Utf8.isSendable(name); // [MQTT-4.7.3-2] [MQTT-4.7.3-3]
     }
 
-    /** Whether the topic has a {@code +} or {@code #} anywhere. */
+    /** Returns whether the topic has a {@code +} or {@code #} anywhere. */
     public static boolean hasWildcard(String topic) {
         for (int i = 0; i < topic.length(); i++) {
             if (isWildcard(topic.charAt(i))) {
@@ -27,15 +30,16 @@ public final class TopicFilters {
         return false;
     }
 
-    /** Whether this is a valid Topic Filter, of a Shared Subscription or not. */
+    /** Returns whether this is a valid Topic Filter, of a Shared Subscription or not. */
     public static boolean isValid(String filter) {
         return isShared(filter) ? isValidShared(filter) : isValidFilter(filter);
     }
 
     /**
-     * Whether this is a valid Topic Filter without a share prefix: wildcards stand alone in their level, {@code #} last.
+     * Returns whether this is a valid Topic Filter without a share prefix: each wildcard occupies a whole level, and
+     * {@code #} comes last.
      *
-     * <p>A filter for which {@link #isShared} holds is to be checked with {@link #isValidShared} instead.
+     * <p>If {@link #isShared} is true, use {@link #isValidShared} instead.
      */
     public static boolean isValidFilter(String filter) {
         return hasValidLevels(filter, 0) && Utf8.isSendable(filter); // [MQTT-4.7.3-2] [MQTT-4.7.3-3]
@@ -61,19 +65,25 @@ public final class TopicFilters {
         return true;
     }
 
-    /** Whether the filter asks for a Shared Subscription, well formed or not: it begins with {@code $share/} [MQTT-4.8.2-1]. */
+    /**
+     * Returns whether the filter starts with {@code $share/}, whether or not the rest is well formed [MQTT-4.8.2-1].
+     */
     public static boolean isShared(String filter) {
         return filter.startsWith(SHARE_PREFIX);
     }
 
     /**
-     * Replaces EMQX's form {@code $queue/t} of a Shared Subscription by {@code $share/$queue/t}, and returns other filters unchanged.
+     * Replaces EMQX's form {@code $queue/t} of a Shared Subscription by {@code $share/$queue/t}, and returns other
+     * filters unchanged.
      */
     public static String canonical(String filter) {
         return filter.startsWith(QUEUE_PREFIX) ? SHARE_PREFIX + filter : filter;
     }
 
-    /** Whether this is {@code $share/name/filter} with a Share Name of at least one character and a valid Topic Filter. */
+    /**
+     * Returns whether this is {@code $share/name/filter} with a Share Name of at least one character and a valid Topic
+     * Filter.
+     */
     public static boolean isValidShared(String filter) {
         if (!isShared(filter)) {
             return false;
@@ -91,15 +101,15 @@ public final class TopicFilters {
     }
 
     /**
-     * The filter without {@code $share/} and the Share Name, if it is a Shared Subscription.
+     * Strips {@code $share/} and the Share Name from a Shared Subscription filter, and returns other filters unchanged.
      *
-     * @param filter one for which {@link #isValid} holds
+     * @param filter a filter that satisfies {@link #isValid}
      */
     public static String plainFilter(String filter) {
         return isShared(filter) ? filter.substring(filter.indexOf('/', SHARE_PREFIX.length()) + 1) : filter;
     }
 
-    /** How many levels a Topic Name or Topic Filter has: one more than its slashes. */
+    /** Returns how many levels a Topic Name or Topic Filter has: one more than its slashes. */
     public static int levels(String topic) {
         int levels = 1;
         for (int i = 0; i < topic.length(); i++) {
@@ -111,7 +121,8 @@ public final class TopicFilters {
     }
 
     /**
-     * Whether the name matches the filter; a name that starts with {@code $} is not matched by a leading wildcard [MQTT-4.7.2-1].
+     * Returns whether the name matches the filter; a name that starts with {@code $} is not matched by a leading
+     * wildcard [MQTT-4.7.2-1].
      *
      * @param filter a valid Topic Filter without a share prefix
      * @param name a valid Topic Name
@@ -123,7 +134,10 @@ public final class TopicFilters {
         return matchesRest(filter, 0, name, 0);
     }
 
-    /** Whether the rest of a name matches the rest of a filter. Each begins at an index: at the end of a level, or at the start of the first one. */
+    /**
+     * Returns whether the rest of a name matches the rest of a filter. Each start index must be 0 or the end of a
+     * level.
+     */
     public static boolean matchesRest(String filter, int filterFrom, String name, int nameFrom) {
         int filterEnd = filter.length();
         int nameEnd = name.length();

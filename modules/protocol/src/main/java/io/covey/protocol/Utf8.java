@@ -11,7 +11,10 @@ public final class Utf8 {
 
     private Utf8() {}
 
-    /** How many bytes the string takes in UTF-8; an unpaired surrogate counts one byte, as it is written as a question mark. */
+    /**
+     * Returns how many bytes the string takes in UTF-8; an unpaired surrogate counts one byte, as it is written as a
+     * question mark.
+     */
     static int length(String value) {
         int length = value.length();
         int bytes = length;
@@ -32,7 +35,7 @@ public final class Utf8 {
         return bytes;
     }
 
-    /** Whether a string can be sent: no unpaired surrogate, no U+0000 and at most 65,535 bytes. */
+    /** Returns whether a string can be sent: no unpaired surrogate, no U+0000 and at most 65,535 bytes. */
     static boolean isSendable(String value) {
         for (int i = 0; i < value.length(); i++) {
             char c = value.charAt(i);
@@ -46,7 +49,7 @@ public final class Utf8 {
                 i++;
             }
         }
-        // A char takes three bytes at most, so most strings need no second look.
+        // A char needs at most three bytes, so most strings are short enough to skip the exact count.
         return value.length() <= BYTES_MAX / 3 || length(value) <= BYTES_MAX;
     }
 
@@ -57,9 +60,9 @@ public final class Utf8 {
     }
 
     /**
-     * The string that these bytes encode.
+     * Decodes a UTF-8 Encoded String.
      *
-     * @throws ProtocolViolation if they are not well formed or hold U+0000
+     * @throws ProtocolViolation if the bytes are not well formed or contain U+0000
      */
     static String decode(byte[] bytes) {
         for (byte b : bytes) {
@@ -83,7 +86,7 @@ public final class Utf8 {
         }
     }
 
-    /** Whether these bytes are well-formed UTF-8. U+0000 is allowed here, since payloads may have it. */
+    /** Returns whether these bytes are well-formed UTF-8. U+0000 is allowed here, since payloads may have it. */
     public static boolean isWellFormed(byte[] bytes) {
         int i = 0;
         while (i < bytes.length) {
@@ -102,13 +105,16 @@ public final class Utf8 {
         return true;
     }
 
-    /** The length of a sequence of two to four bytes by its lead byte, its second byte checked (Unicode, table 3-7). */
+    /**
+     * Returns the length (2 to 4) of a multi-byte sequence from its lead byte, after validating its second byte
+     * (Unicode, table 3-7).
+     */
     private static int sequenceLength(byte[] bytes, int index, int lead) {
         if (lead < 0xC2 || lead > 0xF4 || index + 1 >= bytes.length) {
-            return ILL_FORMED; // a continuation, an overlong form, beyond U+10FFFF, or cut off
+            return ILL_FORMED; // a continuation byte, an overlong form, above U+10FFFF, or truncated
         }
-        int lowest = lead == 0xE0 ? 0xA0 : lead == 0xF0 ? 0x90 : 0x80; // below: overlong
-        int highest = lead == 0xED ? 0x9F : lead == 0xF4 ? 0x8F : 0xBF; // above: surrogates, or beyond U+10FFFF
+        int lowest = lead == 0xE0 ? 0xA0 : lead == 0xF0 ? 0x90 : 0x80; // lower values are overlong forms
+        int highest = lead == 0xED ? 0x9F : lead == 0xF4 ? 0x8F : 0xBF; // higher values are surrogates or above U+10FFFF
         int second = bytes[index + 1] & 0xFF;
         if (second < lowest || second > highest) {
             return ILL_FORMED;

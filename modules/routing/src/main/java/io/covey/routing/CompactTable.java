@@ -5,27 +5,28 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hash table of elements that know their key, which is a text. Takes about 13 bytes for each element, a third of what a {@code HashMap} takes.
+ * A memory-efficient hash table of elements that contain their own string key. It uses about 13 bytes per element, a
+ * third of a {@code HashMap}.
  *
- * <p>The table grows by one place at a time (linear hashing, Litwin 1980), so no change takes long, however large the table is. A place has an element, or an
- * array of elements in the order of their hashes and keys. So a client that chooses colliding names costs only a binary search.
+ * <p>The table grows one slot at a time (linear hashing, Litwin 1980), so no operation pauses for a full rehash. A slot
+ * holds one element, or an array sorted by hash and key, so a hash-flooding client causes only a binary search.
  */
 abstract class CompactTable {
     private static final int FIRST_CAPACITY = 4;
 
     private @Nullable Object[] places = new @Nullable Object[1];
-    /** How many places are in use. */
+    /** The number of slots in use. */
     private int count = 1;
 
     private int size;
 
-    /** The hash of an element's key. */
+    /** Returns the hash of an element's key. */
     abstract int hashOf(Object element);
 
-    /** Compares an element's key with a part of a text. */
+    /** Compares an element's key with a substring of {@code text}. */
     abstract int compare(Object element, String text, int from, int to);
 
-    /** Whether an element has this key. A subclass may know a faster way than by the hash. */
+    /** Returns whether an element has this key. Subclasses can override it to avoid computing the element's hash. */
     boolean hasKey(Object element, String text, int from, int to, int hash) {
         return hashOf(element) == hash && compare(element, text, from, to) == 0;
     }
@@ -50,7 +51,7 @@ abstract class CompactTable {
         return order != 0 ? order : compare(element, text, from, to);
     }
 
-    /** The element with this key, or null. */
+    /** Returns the element with this key, or null. */
     final @Nullable Object find(String text, int from, int to, int hash) {
         Object place = places[place(hash)];
         if (place instanceof Object[] several) {
@@ -60,7 +61,7 @@ abstract class CompactTable {
         return place != null && hasKey(place, text, from, to, hash) ? place : null;
     }
 
-    /** The index of an element, or {@code -1 - index} for the index at which it would be inserted. */
+    /** Returns the index of the element with this key, or {@code -1 - insertionPoint} if there is none. */
     private int search(Object[] several, String text, int from, int to, int hash) {
         int low = 0;
         int high = several.length - 1;
@@ -79,7 +80,7 @@ abstract class CompactTable {
         return -1 - low;
     }
 
-    /** Adds an element, unless there is one with this key, which is returned then. */
+    /** Adds an element and returns null, or returns the existing element with this key. */
     final @Nullable Object putIfAbsent(Object element, String text, int from, int to, int hash) {
         int index = place(hash);
         Object place = places[index];
@@ -97,7 +98,7 @@ abstract class CompactTable {
         return null;
     }
 
-    /** Puts an element in the place of the one with this key, which the table must have. */
+    /** Replaces the element with this key, which must exist. */
     final void replace(Object element, String text, int from, int to, int hash) {
         int index = place(hash);
         if (places[index] instanceof Object[] several) {
@@ -115,7 +116,7 @@ abstract class CompactTable {
         return longer;
     }
 
-    /** Divides the elements of one place between it and a new one. */
+    /** Adds one slot, and splits an existing slot's elements between the two. */
     private void grow() {
         int half = Integer.highestOneBit(count);
         int divided = count - half;
@@ -188,7 +189,7 @@ abstract class CompactTable {
         return shorter;
     }
 
-    /** Some element, or null if there is none. */
+    /** Returns an arbitrary element, or null if the table is empty. */
     final @Nullable Object first() {
         for (int i = 0; i < count; i++) {
             if (places[i] != null) {

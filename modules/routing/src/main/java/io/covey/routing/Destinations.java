@@ -4,15 +4,15 @@ import java.util.Arrays;
 import java.util.function.UnaryOperator;
 
 /**
- * The partitions, shards and groups that want the publishes matching one filter. They never change.
+ * The immutable set of partitions, shards and Shared Subscription groups that subscribe to one filter.
  *
- * <p>Both arrays are in ascending order. An entry for a shard is the shard's index in the {@link RouteTable}, followed by two bits of
+ * <p>Both arrays are sorted. A shard entry packs the shard's index in the {@link RouteTable} with two bits of
  * {@link ShardRoute} flags.
  */
 final class Destinations {
     static final Destinations NONE = new Destinations(new int[0], new int[0], SharedDestinations.NONE);
 
-    /** With so many partitions or shards, or fewer, destinations are {@link #isCommon}. */
+    /** The maximum number of partitions or shards for which destinations are interned ({@link #isCommon}). */
     private static final int COMMON_MAX = 2;
 
     private static final int FLAG_BITS = 2;
@@ -36,14 +36,14 @@ final class Destinations {
         return Arrays.binarySearch(partitions, partition) >= 0;
     }
 
-    /** The flags of this shard, or 0. */
+    /** Returns the flags of this shard, or 0. */
     int flagsOf(int shard) {
         int first = Arrays.binarySearch(shards, shard << FLAG_BITS);
         int at = first >= 0 ? first : -1 - first;
         return at < shards.length && shards[at] >>> FLAG_BITS == shard ? shards[at] & FLAGS : 0;
     }
 
-    /** Whether other filters are likely to have the same destinations. */
+    /** Returns whether other filters are likely to have the same destinations. */
     boolean isCommon() {
         return partitions.length <= COMMON_MAX && shards.length <= COMMON_MAX && shared.length == 0;
     }
@@ -91,7 +91,7 @@ final class Destinations {
         return at < 0 ? this : new Destinations(Ints.removed(partitions, at), shards, shared);
     }
 
-    /** A copy with these flags for the shard; flags of 0 remove the shard. */
+    /** Returns a copy with these flags for the shard; flags of 0 remove the shard. */
     Destinations withShard(int shard, int flags) {
         int first = Arrays.binarySearch(shards, shard << FLAG_BITS);
         int at = first >= 0 ? first : -1 - first;
@@ -119,7 +119,7 @@ final class Destinations {
         return shared[i];
     }
 
-    /** A copy with changed Shared Subscriptions. */
+    /** Returns a copy with changed Shared Subscriptions. */
     Destinations withShared(UnaryOperator<SharedDestinations[]> change) {
         return new Destinations(partitions, shards, change.apply(shared));
     }

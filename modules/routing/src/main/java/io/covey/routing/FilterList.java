@@ -4,14 +4,20 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The subscriptions of one session, oldest first. Finds them by their filters: a few by comparing, more by a table. */
+/**
+ * The subscriptions of one session in insertion order. Lookup by filter is a linear scan for small lists and uses a
+ * hash table for larger ones.
+ */
 public final class FilterList<E extends Subscribed> {
-    /** With more elements, comparing takes longer than hashing. */
+    /** The size above which a hash table is faster than a linear scan. */
     private static final int COMPARED_MAX = 8;
 
     private static final @Nullable Object[] NONE = new @Nullable Object[0];
 
-    /** With a table, also elements that are removed; they go when they are half of all. */
+    /**
+     * The elements in insertion order. Once a table exists, removed elements stay here until they make up half of the
+     * array.
+     */
     private @Nullable Object[] elements = NONE;
 
     private int used;
@@ -26,7 +32,7 @@ public final class FilterList<E extends Subscribed> {
         return size == 0;
     }
 
-    /** The element with this filter, or null. */
+    /** Returns the element with this filter, or null. */
     public @Nullable E get(String filter) {
         if (table != null) {
             return element(table.get(filter));
@@ -44,7 +50,7 @@ public final class FilterList<E extends Subscribed> {
         return -1;
     }
 
-    /** Adds an element whose filter the list does not have. */
+    /** Adds an element whose filter is not yet in the list. */
     public void add(E element) {
         if (used == elements.length) {
             elements = Arrays.copyOf(elements, used + Math.max(1, used >> 1));

@@ -2,7 +2,7 @@ package io.covey.routing;
 
 import org.jspecify.annotations.Nullable;
 
-/** Finds elements by their Topic Filters. An element is {@link Subscribed}, a {@link ValueSet}, or the text of a filter itself. */
+/** A hash table keyed by Topic Filter. An element is a {@link Subscribed}, a {@link ValueSet}, or a filter string. */
 final class FilterTable extends CompactTable {
     static String filterOf(Object element) {
         if (element instanceof String filter) {
@@ -28,14 +28,14 @@ final class FilterTable extends CompactTable {
         return find(filter, 0, filter.length(), filter.hashCode());
     }
 
-    /** Adds an element, unless there is one with its filter, which is returned then. */
+    /** Adds an element and returns null, or returns the existing element with the same filter. */
     @Nullable
     Object putIfAbsent(Object element) {
         String filter = filterOf(element);
         return putIfAbsent(element, filter, 0, filter.length(), filter.hashCode());
     }
 
-    /** Puts an element in the place of the one with its filter, which the table must have. */
+    /** Replaces the element with the same filter, which must exist. */
     void replace(Object element) {
         String filter = filterOf(element);
         replace(element, filter, 0, filter.length(), filter.hashCode());

@@ -5,20 +5,21 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable hash map in the form of a trie. A changed map shares all nodes with the old one, except those on the path to the change.
+ * A persistent (immutable) hash array mapped trie. An update copies only the path to the changed entry and shares all
+ * other nodes.
  *
- * <p>Each level of the trie uses five bits of the hash, so a node has up to 32 places. Two bit maps tell which places have an entry and which have a further
- * node (the compressed form by Steindorfer and Vinju, 2015). Keys with equal hashes are in a sorted array: so a client that chooses colliding names costs
- * only a binary search.
+ * <p>Each level consumes five bits of the hash, so a node has up to 32 positions. Two bitmaps mark the positions that
+ * hold an entry or a child node (CHAMP, Steindorfer and Vinju 2015). Keys with equal hashes are kept in a sorted array,
+ * so a hash-flooding client causes only a binary search.
  *
- * <p>For many changes at once use an {@link Editor}, which copies each node only once.
+ * <p>For bulk updates use an {@link Editor}, which copies each node only once.
  *
- * @param <K> keys with {@code hashCode}, {@code equals} and an order that agrees with it
+ * @param <K> the key type, whose order must be consistent with {@code equals}
  */
-@SuppressWarnings("unchecked") // a node's places hold a K, then a V, or a Node, as its bit maps tell
+@SuppressWarnings("unchecked") // the bitmaps determine whether a slot holds a K, a V or a Node
 final class HashTrie<K extends Comparable<K>, V> {
     private static final int BITS = 5;
-    /** After this shift no bits of the hash are left, so deeper nodes have colliding keys. */
+    /** The shift at which the hash bits are exhausted; deeper nodes are collision nodes. */
     private static final int SHIFT_MAX = 30;
 
     private static final HashTrie<?, ?> EMPTY = new HashTrie<String, Object>(Node.EMPTY, 0);
@@ -36,13 +37,13 @@ final class HashTrie<K extends Comparable<K>, V> {
     }
 
     /**
-     * A node. Its {@code slots} have first the keys and values of entries, in ascending order of their places, and then the further nodes, in descending
-     * order. A node of colliding keys has no bit maps, only keys and values in ascending order of the keys.
+     * A trie node. {@code slots} holds the key-value pairs in ascending position order, followed by the child nodes in
+     * descending order. A collision node has no bitmaps, only key-value pairs sorted by key.
      */
     private static final class Node {
         private static final Node EMPTY = new Node(null, 0, 0, new Object[0]);
 
-        /** The editor with this token has created the node, and may change it in place. */
+        /** The token of the editor that created this node and may mutate it in place. */
         private final @Nullable Object token;
 
         private int entries;
@@ -69,7 +70,7 @@ final class HashTrie<K extends Comparable<K>, V> {
         }
     }
 
-    /** Mixes the bits, since those of similar texts are similar. */
+    /** Mixes the hash bits, since similar strings have similar hash codes. */
     static int spread(int hash) {
         int h = (hash ^ hash >>> 16) * 0x85EBCA6B;
         return h ^ h >>> 13;
@@ -92,7 +93,7 @@ final class HashTrie<K extends Comparable<K>, V> {
         return (V) find(root, key, 1);
     }
 
-    /** Finds an entry. Returns its key with {@code part} 0, its value with 1; null if there is none. */
+    /** Looks up an entry and returns its key if {@code part} is 0, its value if 1, or null if there is none. */
     private static <K extends Comparable<K>> @Nullable Object find(Node root, K key, int part) {
         int hash = spread(key.hashCode());
         Node node = root;
@@ -111,7 +112,7 @@ final class HashTrie<K extends Comparable<K>, V> {
         return index >= 0 ? node.slots[index + part] : null;
     }
 
-    /** The index of a colliding key, or {@code -1 - index} for the index at which it would be inserted. */
+    /** Returns the index of a key in a collision node, or {@code -1 - insertionPoint} if it is absent. */
     private static <K extends Comparable<K>> int search(Node node, K key) {
         int low = 0;
         int high = node.slots.length / 2 - 1;
@@ -146,7 +147,7 @@ final class HashTrie<K extends Comparable<K>, V> {
         return new Editor<>(this);
     }
 
-    /** Passes all entries to the sink. Equal maps have the same order, however they were made. */
+    /** Passes all entries to the sink. Equal maps iterate in the same order, regardless of insertion order. */
     void forEach(BiConsumer<? super K, ? super V> sink) {
         walk(root, sink);
     }
@@ -162,12 +163,12 @@ final class HashTrie<K extends Comparable<K>, V> {
         }
     }
 
-    /** Whether the other map has equal keys and the very same values. */
+    /** Returns whether the other map has equal keys and identical ({@code ==}) values. */
     boolean hasSameValues(HashTrie<K, V> other) {
         return size == other.size && areSame(root, other.root);
     }
 
-    /** Equal maps have equal nodes, however they were made. */
+    /** Compares two subtrees structurally, which works because equal maps have the same shape. */
     private static boolean areSame(Node one, Node other) {
         if (one == other) {
             return true;
@@ -189,19 +190,22 @@ final class HashTrie<K extends Comparable<K>, V> {
         return true;
     }
 
-    /** A hash that agrees with {@link #hasSameValues}. */
+    /** Returns a hash code that is consistent with {@link #hasSameValues}. */
     int hashOfValues() {
         int[] hash = {size};
         forEach((key, value) -> hash[0] = 31 * (31 * hash[0] + key.hashCode()) + System.identityHashCode(value));
         return hash[0];
     }
 
-    /** Makes many changes to a map. Only one thread may use an editor. */
+    /** A mutable builder for bulk updates of a map. Not thread-safe. */
     static final class Editor<K extends Comparable<K>, V> {
         private HashTrie<K, V> built;
         private Node root;
         private int size;
-        /** Marks the nodes created since the last {@link #build}. Not the editor itself, since nodes would then keep older maps in memory. */
+        /**
+         * Marks the nodes created since the last {@link #build}. A separate object, because a reference to the editor
+         * would keep older maps alive.
+         */
         private Object token = new Object();
 
         private Editor(HashTrie<K, V> built) {
@@ -219,7 +223,7 @@ final class HashTrie<K extends Comparable<K>, V> {
             return (V) find(root, key, 1);
         }
 
-        /** The map's own key that equals this one, or null. */
+        /** Returns the stored key instance that equals the given key, or null. */
         @Nullable
         K key(K key) {
             return (K) find(root, key, 0);
@@ -233,7 +237,7 @@ final class HashTrie<K extends Comparable<K>, V> {
             root = remove(root, spread(key.hashCode()), 0, key);
         }
 
-        /** The map with all changes so far. Later changes do not affect it. Returns the same object if nothing has changed since the last call. */
+        /** Returns an immutable snapshot with all changes so far, or the previous snapshot if nothing has changed. */
         HashTrie<K, V> build() {
             if (root != built.root) {
                 built = new HashTrie<>(root, size);
@@ -265,7 +269,7 @@ final class HashTrie<K extends Comparable<K>, V> {
             return entryToNode(node, bit, index, pair);
         }
 
-        /** A node for two keys whose hashes are equal in all bits below the shift. */
+        /** Creates a node for two keys whose hashes are equal in all bits below the shift. */
         private Node pair(int shift, K first, V firstValue, K second, V secondValue, int secondHash) {
             if (shift > SHIFT_MAX) {
                 return new Node(
@@ -336,7 +340,7 @@ final class HashTrie<K extends Comparable<K>, V> {
             return changed(node, entries, node.nodes, slots);
         }
 
-        /** Replaces a child that has only one entry by this entry, so that equal maps have equal nodes. */
+        /** Inlines a child that has only one entry, so that equal maps keep the same shape. */
         private Node nodeToEntry(Node node, int bit, Node child) {
             int entries = node.entries | bit;
             int index = 2 * Integer.bitCount(entries & (bit - 1));

@@ -1,10 +1,10 @@
 package io.covey.routing;
 
-/** Changes arrays of ints by copying them. */
+/** Copy-on-write operations on int arrays. */
 final class Ints {
     private Ints() {}
 
-    /** A copy with this value inserted at the index. */
+    /** Returns a copy with this value inserted at the index. */
     static int[] inserted(int[] values, int at, int value) {
         int[] longer = new int[values.length + 1];
         System.arraycopy(values, 0, longer, 0, at);
@@ -13,7 +13,7 @@ final class Ints {
         return longer;
     }
 
-    /** A copy without the value at the index. */
+    /** Returns a copy without the value at the index. */
     static int[] removed(int[] values, int at) {
         int[] shorter = new int[values.length - 1];
         System.arraycopy(values, 0, shorter, 0, at);

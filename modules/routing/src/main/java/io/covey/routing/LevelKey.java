@@ -1,23 +1,27 @@
 package io.covey.routing;
 
 /**
- * One level of a Topic Name or Topic Filter as a key for maps. A key can refer to a part of a longer string, so that matching needs no substrings.
+ * A map key for one level of a Topic Name or Topic Filter. It can refer to a range of a longer string, so that matching
+ * allocates no substrings.
  *
- * <p>Keys in a map never change. For look-ups, the caller has one more key as a probe, and points it at one level after
- * the other. Keys are comparable, so that maps can sort levels whose hashes collide.
+ * <p>Keys stored in a map never change. For lookups, the caller reuses one mutable key as a probe. Keys are comparable,
+ * so that maps can sort levels whose hashes collide.
  */
 public final class LevelKey implements Comparable<LevelKey> {
-    /** A longer filter is not kept for the sake of one level: the client may have left it long ago. */
+    /**
+     * A key copies its level out of a filter longer than this, so that it does not keep an unsubscribed filter in
+     * memory.
+     */
     static final int KEPT_FILTER_MAX = 128;
 
     private String text = "";
-    /** Neither topics nor filters are longer than a char can count. */
+    /** The start offset. A char suffices, because topics and filters have at most 65,535 characters. */
     private char from;
 
     private char to;
     private int hash;
 
-    /** A new key that can be put into a map. */
+    /** Returns a new key that can be put into a map. */
     public static LevelKey of(String topic, int from, int to) {
         return topic.length() <= KEPT_FILTER_MAX
                 ? new LevelKey().point(topic, from, to)
@@ -33,7 +37,7 @@ public final class LevelKey implements Comparable<LevelKey> {
         return this;
     }
 
-    /** The hash of a level. */
+    /** Returns the hash of a level. */
     static int hash(String topic, int start, int end) {
         int h = 0;
         for (int i = start; i < end; i++) {
@@ -42,12 +46,15 @@ public final class LevelKey implements Comparable<LevelKey> {
         return h;
     }
 
-    /** Whether this is a level of a topic. Costs less than to point a probe at it and to compare the two. */
+    /** Returns whether this key equals the given range of a topic. Cheaper than comparing with a probe. */
     public boolean isLevelOf(String topic, int start, int end) {
         return to - from == end - start && text.regionMatches(from, topic, start, end - start);
     }
 
-    /** The index at which the level that starts at {@code from} ends: that of the next slash, or the length of the topic. */
+    /**
+     * Returns the end of the level that starts at {@code from}: the index of the next slash, or the length of the
+     * topic.
+     */
     public static int endOfLevel(String topic, int from) {
         int slash = topic.indexOf('/', from);
         return slash < 0 ? topic.length() : slash;

@@ -15,10 +15,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The subscriptions of all sessions that are connected to one shard, and the shard's routes that follow from them. Only the shard's event loop may use it.
- * A {@link Sink} must not change subscriptions.
+ * The subscriptions of all sessions connected to one shard, and the shard routes derived from them. Confined to the
+ * shard's event loop. A {@link Sink} must not change subscriptions.
  *
- * @param <S> the connected sessions
+ * @param <S> the type of a connected session
  */
 public final class LocalSubscriptions<S extends Subscriber> {
     private static final int[] NO_IDS = {};
@@ -26,13 +26,13 @@ public final class LocalSubscriptions<S extends Subscriber> {
     private final TopicTrie<Entry<S>> trie = new TopicTrie<>();
     private final SharedMembers<Entry<S>> shared = new SharedMembers<>();
     private final IdentityHashMap<S, Held<S>> sessions = new IdentityHashMap<>();
-    /** What the subscriptions with each shared filter want. */
+    /** The subscription counts of each Shared Subscription filter. */
     private final Map<String, SharedWants> sharedWants = new HashMap<>();
-    /** Filters whose subscriptions have changed since the last {@link #takeRouteChanges}, each with the flags that the shard has announced. */
+    /** The filters changed since the last {@link #takeRouteChanges}, each mapped to its last announced route flags. */
     private Map<String, Integer> touched = new LinkedHashMap<>();
 
     private long version;
-    /** How many subscriptions transient sessions have. */
+    /** The number of non-shared subscriptions of transient sessions. */
     private int transients;
 
     private int sharedTransients;
@@ -75,7 +75,10 @@ public final class LocalSubscriptions<S extends Subscriber> {
             return subscription.filter();
         }
 
-        /** The publishes that this subscription needs from the shard. Others reach the session through its bucket. */
+        /**
+         * Returns the route flags of this subscription. Persistent sessions get QoS 1 and 2 messages through their
+         * bucket instead.
+         */
         @Override
         public int wants() {
             boolean throughBucket = held.session.persistent() && subscription.qos() != QoS.AT_MOST_ONCE;
@@ -83,7 +86,7 @@ public final class LocalSubscriptions<S extends Subscriber> {
         }
     }
 
-    /** The subscriptions of one session. During {@link #match}, also the merged ones that match the topic. */
+    /** The subscriptions of one session, plus scratch state for merging those that match during {@link #match}. */
     private static final class Held<S extends Subscriber> {
         private final S session;
         private final FilterList<Entry<S>> entries = new FilterList<>();
@@ -97,7 +100,7 @@ public final class LocalSubscriptions<S extends Subscriber> {
         }
     }
 
-    /** Counts the subscriptions with one shared filter by the publishes that they need. */
+    /** Counts the subscriptions to one Shared Subscription filter by route flag. */
     private static final class SharedWants {
         private int wantQos0;
         private int wantQosAbove0;
@@ -157,14 +160,14 @@ public final class LocalSubscriptions<S extends Subscriber> {
             shared.remove(filter, entry);
             sharedWants.computeIfPresent(filter, (name, wants) -> {
                 wants.count(entry.wants(), -1);
-                return wants.wantQos0 == 0 ? null : wants; // each subscription wants at least QoS 0
+                return wants.wantQos0 == 0 ? null : wants; // every subscription has the QoS 0 flag
             });
         } else {
             trie.remove(entry);
         }
     }
 
-    /** The flags of the shard's route for this filter; 0 means that no session has the filter. */
+    /** Returns the flags of the shard's route for this filter; 0 means that no session has the filter. */
     private int flags(String filter) {
         if (TopicFilters.isShared(filter)) {
             SharedWants wants = sharedWants.get(filter);
@@ -212,12 +215,13 @@ public final class LocalSubscriptions<S extends Subscriber> {
     }
 
     /**
-     * Delivers a publish to all transient sessions with a matching subscription, and to persistent ones if the delivery is of QoS 0. Persistent sessions
-     * get QoS 1 and 2 through their buckets.
+     * Delivers a publish to all transient sessions with a matching subscription, and to persistent ones if the delivery
+     * is of QoS 0. Persistent sessions get QoS 1 and 2 through their buckets.
      *
-     * <p>If several subscriptions of a session match, the session gets one delivery at the highest granted QoS [MQTT-3.3.4-2] with all Subscription
-     * Identifiers [MQTT-3.3.4-4]. The standard does not say which Retain As Published option counts then; here one of them is enough. A No Local
-     * subscription does not match publishes of its own client [MQTT-3.8.3-3].
+     * <p>If several subscriptions of a session match, the session gets one delivery at the highest granted QoS
+     * [MQTT-3.3.4-2] with all Subscription Identifiers [MQTT-3.3.4-4]. The standard does not say which Retain As
+     * Published option counts then; here one of them is enough. A No Local subscription does not match publishes of its
+     * own client [MQTT-3.8.3-3].
      *
      * @param publisher the publisher's client id
      */
@@ -238,10 +242,12 @@ public final class LocalSubscriptions<S extends Subscriber> {
     }
 
     /**
-     * Chooses the next member of a Shared Subscription [MQTT 5.0, 4.8.2]. Returns null if no member is suitable.
+     * Selects the next member of a Shared Subscription in round-robin order [MQTT 5.0, 4.8.2], or returns null if none
+     * is eligible.
      *
      * @param filter the filter with its {@code $share/name/} prefix
-     * @param above0 whether the publish is of QoS 1 or 2; then persistent sessions are not suitable, since they get it through their buckets
+     * @param above0 whether the publish has QoS 1 or 2, which excludes the persistent sessions that get it through
+     *     their buckets
      */
     public @Nullable SharedMember<S> nextShared(String filter, boolean above0, Predicate<? super S> suitable) {
         Entry<S> entry = shared.next(
@@ -253,13 +259,13 @@ public final class LocalSubscriptions<S extends Subscriber> {
 
     /** A member of a Shared Subscription. */
     public record SharedMember<S>(S session, Subscription subscription) {
-        /** The Subscription Identifier, or an empty array. */
+        /** Returns the Subscription Identifier, or an empty array. */
         public int[] subscriptionIds() {
             return idsOf(subscription);
         }
     }
 
-    /** The Subscription Identifier, or an empty array. */
+    /** Returns the Subscription Identifier, or an empty array. */
     public static int[] idsOf(Subscription subscription) {
         return subscription.subscriptionId() == 0 ? NO_IDS : new int[] {subscription.subscriptionId()};
     }
@@ -291,15 +297,15 @@ public final class LocalSubscriptions<S extends Subscriber> {
     }
 
     /**
-     * The routes that have changed since the last call; flags of 0 mean that no session has the filter any more. If there are any, the {@link #version}
-     * grows by one.
+     * Returns the routes changed since the last call, and increments {@link #version} if there are any. Flags of 0 mean
+     * that the route was removed.
      */
     public List<ShardRoute> takeRouteChanges() {
         if (touched.isEmpty()) {
             return List.of();
         }
         Map<String, Integer> announced = touched;
-        touched = new LinkedHashMap<>(); // a map that had many entries would stay large
+        touched = new LinkedHashMap<>(); // a cleared map would keep its large table
         List<ShardRoute> changes = new ArrayList<>(announced.size());
         announced.forEach((filter, before) -> {
             int flags = flags(filter);
@@ -311,12 +317,12 @@ public final class LocalSubscriptions<S extends Subscriber> {
         return changes;
     }
 
-    /** The version of the shard's routes after the last {@link #takeRouteChanges}. */
+    /** Returns the version of the shard's routes after the last {@link #takeRouteChanges}. */
     public long version() {
         return version;
     }
 
-    /** The session's subscriptions, oldest first. */
+    /** Returns the session's subscriptions, oldest first. */
     public List<Subscription> subscriptions(S session) {
         Held<S> held = sessions.get(session);
         if (held == null) {
@@ -327,14 +333,17 @@ public final class LocalSubscriptions<S extends Subscriber> {
         return all;
     }
 
-    /** The session's subscription with this filter, or null. */
+    /** Returns the session's subscription with this filter, or null. */
     public @Nullable Subscription subscription(S session, String filter) {
         Held<S> held = sessions.get(session);
         Entry<S> entry = held == null ? null : held.entries.get(filter);
         return entry == null ? null : entry.subscription;
     }
 
-    /** Hands over the subscriptions of transient sessions that match a topic, also Shared Subscriptions. Looks at every filter that is shared here. */
+    /**
+     * Passes each matching subscription of a transient session to the consumer, including Shared Subscriptions. Scans
+     * all shared filters of the shard.
+     */
     public void findTransient(String topic, BiConsumer<S, Subscription> each) {
         Consumer<Entry<S>> found = entry -> {
             if (!entry.held.session.persistent()) {
@@ -345,17 +354,17 @@ public final class LocalSubscriptions<S extends Subscriber> {
         shared.match(topic, found);
     }
 
-    /** How many Shared Subscriptions transient sessions have. */
+    /** Returns how many Shared Subscriptions transient sessions have. */
     public int sharedTransients() {
         return sharedTransients;
     }
 
-    /** How many subscriptions transient sessions have, without shared ones. */
+    /** Returns the number of non-shared subscriptions of transient sessions. */
     public int transients() {
         return transients;
     }
 
-    /** How many subscriptions all sessions have, without shared ones. */
+    /** Returns the number of non-shared subscriptions of all sessions. */
     public int size() {
         return trie.size();
     }

@@ -4,7 +4,9 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Working memory for {@link RouteTable#match}. Each event loop has its own and uses it for all publishes, so that matching creates no garbage. */
+/**
+ * Scratch space for {@link RouteTable#match}. Each event loop reuses one instance, so that matching does not allocate.
+ */
 public final class Matches {
     final LevelKey probe = new LevelKey();
 
@@ -56,7 +58,10 @@ public final class Matches {
         return any;
     }
 
-    /** Passes Shared Subscriptions to the sink. Each belongs to one filter only, so that none can come twice. */
+    /**
+     * Passes the matching Shared Subscriptions to the sink. Each belongs to exactly one filter, so no deduplication is
+     * needed.
+     */
     private static boolean reportShared(
             Destinations destinations, int flag, @Nullable ShardAddress[] shards, RouteSink sink) {
         boolean any = false;

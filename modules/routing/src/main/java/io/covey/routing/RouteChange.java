@@ -1,11 +1,13 @@
 package io.covey.routing;
 
-/** What {@link RouteTableWriter} did with a change of routes. */
+/** The outcome of applying a route change in {@link RouteTableWriter}. */
 public enum RouteChange {
     /** The change follows the known version, and was applied. */
     APPLIED,
-    /** The change was known before; nothing changed. */
+    /** The version was already applied, so nothing changed. */
     STALE,
-    /** Changes before this one are missing. Nothing changed, and the caller must ask for all routes of the shard or partition. */
+    /**
+     * Earlier versions are missing, so nothing changed. The caller must request all routes of the shard or partition.
+     */
     GAP
 }

@@ -4,16 +4,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node of the immutable trie of filters with wildcards. A change copies only the nodes on its path.
+ * A node of the immutable trie of wildcard filters. An update copies only the nodes on its path.
  *
- * <p>The filters of one device mostly go on like those of all others, as in {@code device/4711/+/set}, and to the same destinations. So nodes with few
- * filters are shared wherever they are equal.
+ * <p>Per-device filters such as {@code device/4711/+/set} usually have the same suffix and destinations, so equal small
+ * subtrees are interned.
  *
- * @param children the nodes for the next level, without wildcards
+ * @param children the nodes for literal next levels
  * @param plus the node for {@code +} as the next level
  * @param own the destinations of the filter that ends at this node
  * @param rest the destinations of the filter that ends with {@code #} after this node
- * @param filters how many filters end here or pass here
+ * @param filters the number of filters in this subtree
  */
 record RouteNode(
         HashTrie<LevelKey, RouteNode> children,
@@ -23,10 +23,10 @@ record RouteNode(
         int filters) {
     static final RouteNode EMPTY = new RouteNode(HashTrie.empty(), null, null, null, 0);
 
-    /** Nodes with more filters are hardly ever equal. */
+    /** The maximum number of filters in an interned subtree. Larger subtrees are rarely equal. */
     private static final int SHARED_FILTERS_MAX = 8;
 
-    /** The destinations of this very filter, or null. */
+    /** Returns the destinations of exactly this filter, or null. */
     static @Nullable Destinations find(RouteNode root, String filter) {
         LevelKey probe = new LevelKey();
         RouteNode node = root;
@@ -41,7 +41,10 @@ record RouteNode(
         return node == null ? null : node.own;
     }
 
-    /** A copy of this trie with other destinations for a filter, of which {@code from} is the next level; null removes the filter. */
+    /**
+     * Returns a copy of this subtree with new destinations for a filter, whose next level starts at {@code from}. Null
+     * destinations remove the filter.
+     */
     RouteNode with(String filter, int from, @Nullable Destinations destinations, Interner<RouteNode> common) {
         int added = destinations == null ? 0 : 1;
         if (from > filter.length()) {
@@ -71,7 +74,10 @@ record RouteNode(
         return end == from + 1 && filter.charAt(from) == wildcard;
     }
 
-    /** Whether the other node has the same content. Nodes below are compared by identity, since equal ones are shared already. */
+    /**
+     * Returns whether the other node has the same content. Child nodes are compared by identity, since equal ones are
+     * already interned.
+     */
     @Override
     public boolean equals(Object other) {
         return other instanceof RouteNode that

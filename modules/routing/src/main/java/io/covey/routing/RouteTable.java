@@ -3,8 +3,9 @@ package io.covey.routing;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All routes of the cluster: tells which partitions and shards want the publishes to a topic. Immutable, so that all event loops can read it without locks.
- * {@link RouteTableWriter} makes a new table after each change, which shares most of its memory with the old one.
+ * The cluster-wide routing table, which maps a topic to the partitions and shards that subscribe to it. Immutable, so
+ * that all event loops can read it without locks. {@link RouteTableWriter} creates a new table after each change,
+ * sharing most of its structure with the old one.
  */
 public final class RouteTable {
     /** A table without routes. */
@@ -13,7 +14,7 @@ public final class RouteTable {
 
     private final HashTrie<String, Destinations> exact;
     private final RouteNode wildcards;
-    /** The shards to whose indexes {@link Destinations} refer. */
+    /** The shards by index, as referenced by {@link Destinations}. */
     private final @Nullable ShardAddress[] shards;
 
     RouteTable(HashTrie<String, Destinations> exact, RouteNode wildcards, @Nullable ShardAddress[] shards) {
@@ -23,11 +24,11 @@ public final class RouteTable {
     }
 
     /**
-     * Finds the destinations of a publish: the shards that want its QoS, and for QoS 1 and 2 also the partitions. Each destination comes once, even if
-     * several of its filters match.
+     * Finds the destinations of a publish: the shards subscribed at its QoS, and for QoS 1 and 2 also the partitions.
+     * Each destination is reported once, even if several of its filters match.
      *
      * @param topic a valid Topic Name
-     * @param scratch working memory of the calling event loop
+     * @param scratch the scratch space of the calling event loop
      * @return whether there is any destination
      */
     public boolean match(String topic, boolean qosAbove0, Matches scratch, RouteSink sink) {
@@ -43,7 +44,12 @@ public final class RouteTable {
         return scratch.report(qosAbove0, shards, sink);
     }
 
-    /** @param literalOnly whether wildcards must not match this level, because it is the first one and starts with {@code $} */
+    /**
+     * Collects the matching destinations in a subtree.
+     *
+     * @param literalOnly whether wildcards must not match this level, because it is the first one and starts with
+     *     {@code $}
+     */
     private static void match(RouteNode node, String topic, int from, boolean literalOnly, Matches scratch) {
         if (node.rest() != null && !literalOnly) {
             scratch.add(node.rest()); // before the end of the topic is checked: "sport/#" matches "sport" [MQTT 5.0,
@@ -68,7 +74,7 @@ public final class RouteTable {
         }
     }
 
-    /** How many filters the table has. */
+    /** Returns how many filters the table has. */
     public int filters() {
         return exact.size() + wildcards.filters();
     }

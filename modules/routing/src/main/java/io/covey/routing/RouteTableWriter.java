@@ -11,10 +11,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the routes of all partitions and shards of the cluster, and makes {@link RouteTable}s of them. A partition has the routes of its persistent
- * sessions, and a shard those of its connected sessions. Both number the versions of their routes; version 0 has none. Only one thread may use a writer.
+ * Collects the routes of all partitions and shards in the cluster, and builds {@link RouteTable}s from them. A
+ * partition contributes the routes of its persistent sessions, and a shard those of its connected sessions. Each has
+ * its own version sequence, in which version 0 is empty. Not thread-safe.
  *
- * <p>The time for a change does not grow with the number of routes: it is about a microsecond, plus some for each level of the filter.
+ * <p>The cost of a change is independent of the number of routes: about a microsecond, plus a little for each level of
+ * the filter.
  */
 public final class RouteTableWriter {
     private static final int PARTITION_FLAGS = 1;
@@ -33,12 +35,12 @@ public final class RouteTableWriter {
 
     private RouteTable current = RouteTable.EMPTY;
     private boolean changed;
-    /** Most filters have the same few destinations as many others. */
+    /** Interns small destination sets, which many filters have in common. */
     private final Interner<Destinations> commonDestinations = new Interner<>();
 
     private final Interner<RouteNode> commonNodes = new Interner<>();
 
-    /** The routes of one partition or shard: its filters. Their flags are in the table's {@link Destinations}. */
+    /** The filters of one partition or shard. Their flags are stored in the table's {@link Destinations}. */
     private static final class Source {
         private final boolean isPartition;
         private final int index;
@@ -138,7 +140,7 @@ public final class RouteTableWriter {
         source.version = version;
     }
 
-    /** Removes all shards of a node that is gone, with their routes. */
+    /** Removes all shards of a departed node, with their routes. */
     public void removeNode(long node) {
         for (ShardAddress shard : new ArrayList<>(shards.keySet())) {
             if (shard.node() == node) {
@@ -209,7 +211,7 @@ public final class RouteTableWriter {
         } else if (flagsBefore == 0) {
             String known = exact.key(filter);
             source.filters.putIfAbsent(
-                    known == null ? filter : known); // one text is enough for a filter of several sources
+                    known == null ? filter : known); // share one string instance between all sources of the filter
         }
         source.digest += hash(filter, flags) - hash(filter, flagsBefore);
         changed = true;
@@ -226,7 +228,7 @@ public final class RouteTableWriter {
         }
     }
 
-    /** The flags that the source has for a filter with these destinations, or 0. */
+    /** Returns the flags that the source has for a filter with these destinations, or 0. */
     private static int flags(Destinations destinations, String filter, Source source) {
         if (TopicFilters.isShared(filter)) {
             return SharedDestinations.flags(destinations, filter, source.isPartition, source.index);
@@ -250,7 +252,7 @@ public final class RouteTableWriter {
         return flags == 0 ? destinations.withoutPartition(index) : destinations.withPartition(index);
     }
 
-    /** The table of all present routes. Returns the same object while nothing changes. */
+    /** Returns the table with all current routes. The instance is reused until something changes. */
     public RouteTable current() {
         if (changed) {
             current = new RouteTable(exact.build(), wildcards, shardsByIndex);
@@ -260,19 +262,19 @@ public final class RouteTableWriter {
         return current;
     }
 
-    /** The known version of a partition's routes, or 0. */
+    /** Returns the known version of a partition's routes, or 0. */
     public long version(int partition) {
         Source source = partition < partitions.length ? partitions[partition] : null;
         return source == null ? 0 : source.version;
     }
 
-    /** The known version of a shard's routes, or 0. */
+    /** Returns the known version of a shard's routes, or 0. */
     public long version(ShardAddress shard) {
         Source source = shards.get(shard);
         return source == null ? 0 : source.version;
     }
 
-    /** The known routes of a shard. */
+    /** Returns the known routes of a shard. */
     public List<ShardRoute> routes(ShardAddress shard) {
         Source source = shards.get(shard);
         if (source == null) {
@@ -290,24 +292,24 @@ public final class RouteTableWriter {
         return routes;
     }
 
-    /** A hash of the partition's routes, by which nodes with the same version can compare them. */
+    /** Returns a hash of the partition's routes, by which nodes with the same version can compare them. */
     public long digest(int partition) {
         Source source = partition < partitions.length ? partitions[partition] : null;
         return source == null ? 0 : source.digest;
     }
 
-    /** A hash of the shard's routes, by which nodes with the same version can compare them. */
+    /** Returns a hash of the shard's routes, by which nodes with the same version can compare them. */
     public long digest(ShardAddress shard) {
         Source source = shards.get(shard);
         return source == null ? 0 : source.digest;
     }
 
-    /** All known shards, in the order in which their first routes came. */
+    /** Returns all known shards, in the order in which their first routes came. */
     public List<ShardAddress> shards() {
         return List.copyOf(shards.keySet());
     }
 
-    /** A hash of all routes and their versions. */
+    /** Returns a hash of all routes and their versions. */
     public long digest() {
         long digest = 0;
         for (Source source : partitions) {

@@ -4,9 +4,9 @@ import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 
 /**
- * Names one shard of one node. Connections belong to a shard, and shards send batches to buckets.
+ * The cluster-wide address of a shard. A shard owns connections and sends batches to buckets.
  *
- * @param node the node's incarnation: a random number for the time from the node's start, or the loss of its lease, to the next such loss
+ * @param node the node's incarnation: a random id that changes when the node restarts or loses its lease
  * @param shard the index of the shard's event loop in the node, from 0
  */
 public record ShardAddress(long node, int shard) {

@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The partition and the shards that have members of one Shared Subscription. Immutable. The shards are given by their indexes in the {@link RouteTable}, in
- * ascending order; {@code flags} has the {@link ShardRoute} flags of each.
+ * The partition and the shards that have members of one Shared Subscription. Immutable. The shards are given by their
+ * indexes in the {@link RouteTable}, in ascending order; {@code flags} has the {@link ShardRoute} flags of each.
  */
 final class SharedDestinations {
     static final SharedDestinations[] NONE = {};
@@ -26,18 +26,26 @@ final class SharedDestinations {
         this.flags = flags;
     }
 
-    /** A copy of these groups in which the one with this filter has this partition, or none with {@link SharedRoute#NO_PARTITION}. */
+    /**
+     * Returns a copy of {@code groups} with the partition of the given group replaced. {@link SharedRoute#NO_PARTITION}
+     * clears it.
+     */
     static SharedDestinations[] withPartition(SharedDestinations[] groups, String filter, int partition) {
         SharedDestinations group = find(groups, filter);
         return replaced(groups, new SharedDestinations(filter, partition, group.shards, group.flags));
     }
 
-    /** A copy of these groups in which the one with this filter has these flags for the shard; flags of 0 remove the shard. */
+    /**
+     * Returns a copy of {@code groups} with a shard's flags in the given group replaced. Flags of 0 remove the shard.
+     */
     static SharedDestinations[] withShard(SharedDestinations[] groups, String filter, int shard, int newFlags) {
         return replaced(groups, find(groups, filter).withShard(shard, newFlags));
     }
 
-    /** The flags that a partition or a shard has for this group, or 0; those of a partition are 1. */
+    /**
+     * Returns the route flags of a partition or shard in this group, or 0 if it has no route. A partition's flags are
+     * always 1.
+     */
     static int flags(Destinations destinations, String filter, boolean ofPartition, int index) {
         for (int i = 0; i < destinations.sharedCount(); i++) {
             SharedDestinations group = destinations.shared(i);
@@ -91,7 +99,7 @@ final class SharedDestinations {
         return next.isEmpty() ? NONE : next.toArray(NONE);
     }
 
-    /** The members that want publishes with this flag, or null if there are none. */
+    /** Returns the route to the members that have the given QoS flag, or null if there are none. */
     @Nullable
     SharedRoute route(int flag, @Nullable ShardAddress[] table) {
         List<ShardAddress> wanting = new ArrayList<>(shards.length);

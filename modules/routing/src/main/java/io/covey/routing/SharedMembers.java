@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of Shared Subscriptions that are connected to one shard. The members of each group get publishes one after the other, in the order in which
- * they joined. Only the shard's event loop may use it.
+ * The Shared Subscription members connected to one shard. Each group's members are selected round-robin, in join order.
+ * Confined to the shard's event loop.
  */
 final class SharedMembers<M> {
     private final Map<String, Group<M>> groups = new HashMap<>();
@@ -38,7 +38,7 @@ final class SharedMembers<M> {
         }
     }
 
-    /** Hands over all members of groups whose filter matches the topic. */
+    /** Passes every member of each group whose filter matches the topic to the consumer. */
     void match(String topic, Consumer<? super M> each) {
         groups.forEach((filter, group) -> {
             if (TopicFilters.matches(TopicFilters.plainFilter(filter), topic)) {
@@ -47,7 +47,7 @@ final class SharedMembers<M> {
         });
     }
 
-    /** The next suitable member of a group, or null if none is suitable. */
+    /** Returns the next suitable member of a group, or null if none is suitable. */
     @Nullable
     M next(String filter, Predicate<? super M> suitable) {
         Group<M> group = groups.get(filter);

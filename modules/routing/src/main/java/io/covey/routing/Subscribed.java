@@ -1,14 +1,17 @@
 package io.covey.routing;
 
-/** What stands under a Topic Filter: a subscription of a session. Its filter never changes. */
+/** A subscription as stored in a {@link TopicTrie} or {@link FilterList}. Its Topic Filter never changes. */
 public interface Subscribed {
     String filter();
 
-    /** The filter's {@code hashCode}. An object that keeps it spares tables the way to the filter. */
+    /** Returns the filter's {@code hashCode}. Implementations can cache it to save a pointer dereference. */
     default int filterHash() {
         return filter().hashCode();
     }
 
-    /** The publishes that it wants, as flags of {@link ShardRoute}. Changes only while it is in no {@link TopicTrie}. */
+    /**
+     * Returns the {@link ShardRoute} flags of this subscription. They must not change while it is in a
+     * {@link TopicTrie}.
+     */
     int wants();
 }

@@ -2,9 +2,12 @@ package io.covey.routing;
 
 /** A connected session with subscriptions. Compared by identity. */
 public interface Subscriber {
-    /** The client id, whose own publishes No Local subscriptions leave out. */
+    /** Returns the client id, which No Local subscriptions use to exclude the client's own publishes. */
     String clientId();
 
-    /** Whether the session outlives its connection, so that it gets QoS 1 and 2 through its bucket. Never changes. */
+    /**
+     * Returns whether the session outlives its connection, so that it gets QoS 1 and 2 through its bucket. Never
+     * changes.
+     */
     boolean persistent();
 }

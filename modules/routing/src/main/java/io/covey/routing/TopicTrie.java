@@ -5,13 +5,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores subscriptions under their Topic Filters, and finds all whose filters match a Topic Name [MQTT 5.0, 4.7]. Only one thread may use a trie, and the sink
- * of {@link #match} must not change it.
+ * Stores subscriptions by Topic Filter, and finds all that match a Topic Name [MQTT 5.0, 4.7]. Not thread-safe, and the
+ * sink of {@link #match} must not modify the trie.
  *
- * <p>A hash table finds the filter that equals the name. Only filters with wildcards are in the trie. Matching creates no garbage. Methods recurse once per
- * level of a filter, so callers must bound the levels of the filters that they add.
+ * <p>Filters without wildcards are in a hash table; only wildcard filters are in the trie. Matching does not allocate.
+ * Methods recurse once per filter level, so callers must limit the number of levels.
  *
- * <p>Most filters have one subscription, which then stands for itself; more are in a {@link ValueSet}.
+ * <p>Most filters have one subscription, which is stored directly. Several are wrapped in a {@link ValueSet}.
  */
 public final class TopicTrie<V extends Subscribed> {
     /** The values of all filters without wildcards. */
@@ -22,9 +22,9 @@ public final class TopicTrie<V extends Subscribed> {
     private int size;
 
     /**
-     * Adds a value under its filter, which must be valid and without a share prefix.
+     * Adds a value under its filter, which must be valid and have no share prefix.
      *
-     * @return false if the filter had the value before
+     * @return false if the value was already present
      */
     public boolean add(V value) {
         String filter = value.filter();
@@ -49,7 +49,7 @@ public final class TopicTrie<V extends Subscribed> {
         return true;
     }
 
-    /** What stands under this filter: null, a value or a {@link ValueSet}. */
+    /** Returns the entry for this filter: null, a single value or a {@link ValueSet}. */
     private @Nullable Object find(String filter) {
         return TopicFilters.hasWildcard(filter) ? root.find(filter) : exact.get(filter);
     }
@@ -57,7 +57,7 @@ public final class TopicTrie<V extends Subscribed> {
     /**
      * Removes a value from its filter.
      *
-     * @return false if the filter did not have the value
+     * @return false if the value was not present
      */
     public boolean remove(V value) {
         String filter = value.filter();
@@ -86,7 +86,7 @@ public final class TopicTrie<V extends Subscribed> {
     }
 
     /**
-     * Passes the values of all matching filters to the sink. The values of one filter come in the order in which they were added.
+     * Passes the values of all matching filters to the sink. The values of one filter are passed in insertion order.
      *
      * @param topic a valid Topic Name
      */
@@ -97,22 +97,22 @@ public final class TopicTrie<V extends Subscribed> {
         }
     }
 
-    @SuppressWarnings("unchecked") // what stands under a filter and is no set is a V
+    @SuppressWarnings("unchecked") // an entry that is not a ValueSet is a V
     private V value(Object under) {
         return (V) under;
     }
 
-    /** Whether the trie has no values. */
+    /** Returns whether the trie has no values. */
     public boolean isEmpty() {
         return size == 0;
     }
 
-    /** The number of values. */
+    /** Returns the number of values. */
     public int size() {
         return size;
     }
 
-    /** The publishes that the values under exactly this filter want, as flags of {@link ShardRoute}. */
+    /** Returns the combined {@link ShardRoute} flags of the values stored under exactly this filter. */
     public int wants(String filter) {
         Object under = find(filter);
         if (under instanceof ValueSet<?> values) {

@@ -6,14 +6,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node of a {@link TopicTrie}: one level at which filters with wildcards part. Its name is a piece of the filter that made it, so that it needs no text of
- * its own.
+ * A node of a {@link TopicTrie}: a level at which wildcard filters branch. Its name is a range of the filter that
+ * created it, which avoids a separate string.
  *
- * <p>What stands under a filter is one value or a {@link ValueSet}. Where only one filter goes on at some level, that stands there itself, without nodes for
- * the filter's further levels: most clients have filters that no other client has. So a place for a next level is empty, or has a node, or what stands
- * under the only filter that goes on there.
+ * <p>A filter's <em>entry</em> is one value or a {@link ValueSet}. Paths are compressed, because most clients have
+ * filters that no other client has: if only one filter continues at some level, its entry is stored there directly. So
+ * a <em>slot</em> for a next level holds null, a node, or an entry.
  *
- * <p>All filters that pass a node have the same length up to there. Methods take as {@code at} where in these filters the level after this node begins.
+ * <p>All filters that pass through a node share the same prefix. The parameter {@code at} is the offset in those
+ * filters at which the level after this node starts.
  */
 final class TrieNode {
     private final String text;
@@ -21,16 +22,16 @@ final class TrieNode {
     private final char to;
     private final int hash;
 
-    /** What stands under the filter that ends at this node. */
+    /** The entry of the filter that ends at this node. */
     private @Nullable Object own;
-    /** What stands under the filter that ends with {@code #} after this node. */
+    /** The entry of the filter that ends with {@code #} after this node. */
     private @Nullable Object rest;
-    /** The place for {@code +} as the next level. */
+    /** The slot for {@code +} as the next level. */
     private @Nullable Object plus;
-    /** The places for other next levels: null, the only one, or {@link Children}. */
+    /** The slots for literal next levels: null, a single slot, or {@link Children}. */
     private @Nullable Object children;
 
-    /** The places for the next levels after one node, if there are several. */
+    /** A hash table of the literal next levels of a node that has several. */
     private static final class Children extends CompactTable {
         private final int at;
 
@@ -71,7 +72,7 @@ final class TrieNode {
 
         @Override
         boolean hasKey(Object place, String text, int from, int to, int hash) {
-            return isAt(place, at, text, from, to); // the hash of a filter's level would take longer
+            return isAt(place, at, text, from, to); // faster than hashing the filter's level
         }
 
         private void add(Object place) {
@@ -100,7 +101,7 @@ final class TrieNode {
         return end == from + 1 && filter.charAt(from) == wildcard;
     }
 
-    /** Whether this level of a topic or filter leads to a place. */
+    /** Returns whether the slot belongs to the given level of a topic or filter. */
     private static boolean isAt(Object place, int at, String topic, int start, int end) {
         int length = end - start;
         if (place instanceof TrieNode node) {
@@ -111,7 +112,7 @@ final class TrieNode {
                 && (at + length == filter.length() || filter.charAt(at + length) == '/');
     }
 
-    /** The place for a next level that is no wildcard, or null. */
+    /** Returns the slot for a literal next level, or null. */
     private @Nullable Object child(String topic, int start, int end, int at) {
         if (children instanceof Children several) {
             return several.find(topic, start, end, LevelKey.hash(topic, start, end));
@@ -119,7 +120,7 @@ final class TrieNode {
         return children != null && isAt(children, at, topic, start, end) ? children : null;
     }
 
-    /** What stands under this filter, or null. */
+    /** Returns the entry of this filter, or null. */
     @Nullable
     Object find(String filter) {
         TrieNode node = this;
@@ -138,7 +139,7 @@ final class TrieNode {
         return node.own;
     }
 
-    /** Puts what stands under a filter into the trie, in the place of what stood there before. */
+    /** Stores the entry of a filter, replacing any previous entry. */
     void put(String filter, int at, Object under) {
         if (at > filter.length()) {
             own = under;
@@ -158,7 +159,7 @@ final class TrieNode {
         }
     }
 
-    /** A place after a further filter has come to it. */
+    /** Adds a filter's entry to a slot, and returns the slot's new content. */
     private static Object joined(@Nullable Object place, String filter, int at, int end, Object under) {
         if (place instanceof TrieNode node) {
             node.put(filter, end + 1, under);
@@ -200,7 +201,7 @@ final class TrieNode {
         }
     }
 
-    /** Removes a filter that the trie has. */
+    /** Removes a filter, which must be in the trie. */
     void remove(String filter, int at) {
         if (at > filter.length()) {
             own = null;
@@ -222,7 +223,7 @@ final class TrieNode {
         }
     }
 
-    /** A place after this filter has gone from it. */
+    /** Removes a filter from a slot, and returns the slot's new content. */
     private static @Nullable Object without(@Nullable Object place, String filter, int end) {
         if (!(place instanceof TrieNode node)) {
             return null;
@@ -231,7 +232,7 @@ final class TrieNode {
         return node.reduced();
     }
 
-    /** This node; or what stands under its only filter, which needs no node any more. */
+    /** Compresses the path: returns the node's only remaining entry, or the node itself if it still branches. */
     private Object reduced() {
         Object only = null;
         for (Object each : new @Nullable Object[] {own, rest, plus, children}) {
@@ -271,7 +272,10 @@ final class TrieNode {
         }
     }
 
-    /** Goes on at a place. The ends are those of the level that leads there, in the topic and in the filters. */
+    /**
+     * Continues matching in a slot. {@code end} and {@code filterEnd} are the end offsets of the slot's level in the
+     * topic and in the filters.
+     */
     private static <V extends Subscribed> void match(
             Object place, String topic, int end, int filterEnd, Consumer<? super V> sink) {
         if (place instanceof TrieNode node) {
@@ -281,7 +285,7 @@ final class TrieNode {
         }
     }
 
-    /** Passes what stands under each filter to the sink. */
+    /** Passes the entry of each filter to the sink. */
     void each(Consumer<Object> sink) {
         for (Object place : new @Nullable Object[] {own, rest, plus}) {
             each(place, sink);

@@ -6,9 +6,12 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The values under one filter, in the order in which they were added. A few values are in an array; more are in a linked hash set. */
+/**
+ * The values under one filter, in the order in which they were added. A few values are in an array; more are in a
+ * linked hash set.
+ */
 final class ValueSet<V extends Subscribed> {
-    /** With more values, searching an array takes longer than hashing. */
+    /** The size above which a hash set is faster than scanning an array. */
     private static final int SMALL_MAX = 8;
 
     private final String filter;
@@ -31,7 +34,7 @@ final class ValueSet<V extends Subscribed> {
         return (ValueSet<V>) values;
     }
 
-    /** Passes what stands under a filter to the sink: nothing, one value or a set of them. */
+    /** Passes the values of a filter's entry to the sink. The entry is null, a single value or a set. */
     @SuppressWarnings("unchecked") // a trie has only values of one type
     static <V extends Subscribed> void pass(@Nullable Object under, Consumer<? super V> sink) {
         if (under instanceof ValueSet<?> values) {
@@ -45,7 +48,7 @@ final class ValueSet<V extends Subscribed> {
         return filter;
     }
 
-    /** The publishes that any of the values wants. */
+    /** Returns the union of the values' {@link ShardRoute} flags. */
     int wants() {
         return (wantQos0 > 0 ? ShardRoute.WANTS_QOS_0 : 0) | (wantQosAbove0 > 0 ? ShardRoute.WANTS_QOS_ABOVE_0 : 0);
     }
@@ -55,7 +58,7 @@ final class ValueSet<V extends Subscribed> {
         wantQosAbove0 += (value.wants() & ShardRoute.WANTS_QOS_ABOVE_0) != 0 ? by : 0;
     }
 
-    /** Adds a value. Returns false if the set had it before. */
+    /** Adds a value. Returns false if it was already present. */
     boolean add(V value) {
         boolean added = large != null ? large.add(value) : addToFew(value);
         if (added) {

@@ -14,10 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A backup of all sessions and retained messages in one file. It has the newest sound copy of each bucket from the directories of stopped nodes.
+ * A backup of all sessions and retained messages in one file. It has the newest intact replica of each bucket from the
+ * data directories of stopped nodes.
  *
- * <p>The file begins with {@code COVEYBAK}, the format, the number of partitions and the number of buckets. Then each bucket follows with its partition,
- * length, CRC32C and bytes. All numbers have four bytes.
+ * <p>The file starts with {@code COVEYBAK}, the format version, the number of partitions and the number of buckets.
+ * Each bucket follows with its partition, length, CRC32C and bytes. All numbers are four bytes long.
  */
 public final class BackupFile {
     static final long MAGIC = 0x434F_5645_5942_414BL; // "COVEYBAK"
@@ -25,9 +26,10 @@ public final class BackupFile {
     private BackupFile() {}
 
     /**
-     * Writes a backup of stopped nodes to a new file. After a failure, the file does not exist.
+     * Writes a backup of stopped nodes to a new file. No file is left after a failure.
      *
-     * @throws StorageException if a partition is damaged in all directories, the directories do not belong together, or the file exists
+     * @throws StorageException if a partition is damaged in all directories, the directories are from different
+     *     clusters, or the file exists
      */
     public static BackupContents write(List<Path> directories, Path file) {
         if (Files.exists(file)) {
@@ -54,8 +56,8 @@ public final class BackupFile {
     }
 
     /**
-     * Verifies the backup of a running cluster while it arrives, and then replaces the file atomically. After a failure,
-     * the file is unchanged.
+     * Verifies the backup of a running cluster while it arrives, and then replaces the file atomically. After a
+     * failure, the file is unchanged.
      *
      * @param source the backup; an {@link IOException} from it is reported as a failure to write the file
      * @param name what error messages call the source
@@ -91,12 +93,14 @@ public final class BackupFile {
         out.writeInt(buckets);
     }
 
-    /** The first bytes of a backup that has a bucket for every partition. {@link #part} makes what follows, partition by partition. */
+    /**
+     * Returns the header of a backup that has every partition. It must be followed by one {@link #part} per partition.
+     */
     public static byte[] head(int partitions) {
         return bytes(out -> writeHead(LogFormat.VERSION, partitions, partitions, out));
     }
 
-    /** The part of a backup with one bucket. */
+    /** Serializes one bucket as a section of a backup file. */
     public static byte[] part(int partition, Bucket bucket) {
         SplicedBytes snapshot = bucket.snapshot();
         ByteWriter part = new ByteWriter(3 * Integer.BYTES + snapshot.length());
@@ -114,7 +118,7 @@ public final class BackupFile {
         try {
             written.to(new DataOutputStream(bytes));
         } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible); // memory takes all bytes
+            throw new UncheckedIOException(impossible); // an in-memory stream never fails
         }
         return bytes.toByteArray();
     }

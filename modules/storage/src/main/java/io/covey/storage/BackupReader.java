@@ -31,7 +31,11 @@ final class BackupReader {
         void bucket(int partition, Bucket bucket, byte[] bytes) throws IOException;
     }
 
-    /** @param name what error messages call the source */
+    /**
+     * Creates a reader.
+     *
+     * @param name the name of the source in error messages
+     */
     BackupReader(InputStream in, String name) {
         this.in = new DataInputStream(in);
         this.name = name;

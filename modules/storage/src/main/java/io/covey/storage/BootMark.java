@@ -6,23 +6,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells whether the system's cache has survived since a directory was written. Then recovery finds all that a crashed process has written, synced or not, and
- * can tell a torn log from a corrupt one.
+ * Records whether the OS page cache has survived since a directory was last written. If it has, recovery sees
+ * everything that a crashed process wrote, synced or not, and can distinguish a torn tail from corruption.
  *
- * <p>A small file names the start of the machine during which the directory was written. After a failed sync it says so instead, since the cache may
- * have lost data. The file needs no sync: after a loss of power its content does not matter.
+ * <p>A small file holds the boot id under which the directory was written, or a marker after a failed fsync, since the
+ * page cache may then have lost data. The file itself needs no fsync, because its content is irrelevant after a power
+ * loss.
  */
 enum BootMark {
-    /** The machine has not been started since, so the files are as the last process wrote them. */
+    /** The machine has not rebooted, so the files are exactly as the last process wrote them. */
     SAME,
-    /** The machine was started since, or that is unknown. */
+    /** The machine has rebooted, or its boot id is unknown. */
     OTHER,
-    /** A sync has failed. The files may lack data, and what can be read may not be on the device. */
+    /** An fsync has failed. The files may be missing data, and readable data may not be on the device. */
     DISTRUSTED;
 
     static final String FILE = "covey.boot";
 
-    /** Stands in the file instead of the name of a start. */
+    /** Written in place of the boot id after a failed fsync. */
     private static final String SYNC_FAILED = "sync failed";
 
     private static final Logger LOG = LoggerFactory.getLogger(BootMark.class);
@@ -35,12 +36,12 @@ enum BootMark {
         return !noted.isEmpty() && noted.equals(disk.boot()) ? SAME : OTHER;
     }
 
-    /** Writes the name of the machine's present start. */
+    /** Writes the current boot id. */
     static void write(Disk disk) throws IOException {
         write(disk, disk.boot());
     }
 
-    /** Writes that a sync has failed. */
+    /** Records that an fsync has failed. */
     static void distrust(Disk disk) {
         try {
             write(disk, SYNC_FAILED);

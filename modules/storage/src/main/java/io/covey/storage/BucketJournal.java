@@ -6,11 +6,12 @@ import io.covey.protocol.SplicedBytes;
 import java.util.function.Consumer;
 
 /**
- * Writes down the batches that replicas apply, so that a start can recover the buckets. Calls for one partition come from the partition's thread; calls
- * for different partitions may come at the same time. A call may write to the system's cache, but never waits for the device.
+ * The write-ahead log of the batches that replicas apply, from which the buckets are recovered at startup. Calls for
+ * one partition come from that partition's thread; calls for different partitions may be concurrent. A call may write
+ * to the page cache, but never waits for an fsync.
  */
 public interface BucketJournal {
-    /** The journal of a node without a disk, which writes nothing. */
+    /** A no-op journal for nodes without persistence. */
     BucketJournal NONE = new BucketJournal() {
         @Override
         public boolean isEnabled() {
@@ -56,49 +57,59 @@ public interface BucketJournal {
         }
     };
 
-    /** Whether this journal writes anything. If not, callers need not encode batches for it. */
+    /** Returns whether this journal writes anything. If not, callers need not encode batches for it. */
     boolean isEnabled();
 
     /**
-     * Whether the disk can probably take more batches. While it cannot, owners refuse batches and backups do not confirm them, so that few batches are
-     * applied without being written. During this call the journal may also write a snapshot of the bucket, because snapshots make room on the disk.
+     * Returns whether the disk is expected to accept more batches. While it is not, owners reject batches and backups
+     * do not confirm them, so that few batches are applied without being written. The call may also take a snapshot of
+     * the bucket, which allows compaction to free disk space.
      */
     boolean isWritable(int partition, Bucket bucket);
 
     /**
-     * Adds a batch that this replica has applied. The batch is written with the next {@link #flush}. A repeated call changes nothing.
+     * Appends a batch that this replica has applied, to be written by the next {@link #flush}. Idempotent.
      *
      * @param bucket the bucket after the batch
      * @param step how the owner applied the batch
-     * @param batch the batch's bytes, by {@code BatchCodec}; the caller may change the array after the call
-     * @return false if the batch cannot be written now: the replica must not confirm it, and must try again
+     * @param batch the batch serialized by {@code BatchCodec}; the caller may reuse the array after the call
+     * @return false if the batch cannot be written now: the replica must not confirm it, and must retry
      */
     boolean appendBatch(int partition, Bucket bucket, ReplicationStep step, byte[] batch, int length);
 
-    /** Like {@link #appendBatch}, but writes the batch immediately and does not copy its large payloads. The batch must have no back-references. */
+    /**
+     * Like {@link #appendBatch}, but writes the batch immediately and does not copy its large payloads. The batch must
+     * have no back-references.
+     */
     boolean appendLargeBatch(int partition, Bucket bucket, ReplicationStep step, SplicedBytes batch);
 
-    /** Writes a whole bucket that this replica got from another node. The answer means the same as that of {@link #appendBatch}. */
+    /**
+     * Writes a full snapshot of a bucket received from another node. Returns false if it cannot be written now, in
+     * which case the replica must not confirm it.
+     */
     boolean writeWhole(int partition, Bucket bucket);
 
-    /** Writes the whole bucket unless the files already end at its version. Returns false if that fails. */
+    /** Writes a full snapshot unless the bucket's current version is already stored. Returns false on failure. */
     boolean ensureWritten(int partition, Bucket bucket);
 
-    /** Forgets a partition of which this node is no longer a replica. All its replicas must have the bucket before. */
+    /**
+     * Discards the stored data of a partition that this node no longer replicates. All the partition's replicas must
+     * already have the bucket.
+     */
     void forget(int partition);
 
     /**
-     * Writes the batches that were added since the last call.
+     * Writes the batches appended since the last call.
      *
-     * @return false if that fails: the replica must not confirm the batches, and must try again
+     * @return false on failure: the replica must not confirm the batches, and must retry
      */
     boolean flush();
 
     /**
-     * Calls back when all that was flushed before may be acknowledged. With {@link Durability#FSYNC} that is after the next sync, on the thread that syncs;
-     * else it is at once, on this thread.
+     * Calls the listener once everything flushed so far may be acknowledged. With {@link Durability#FSYNC} that is
+     * after the next fsync, on the sync thread; otherwise immediately, on the calling thread.
      *
-     * @param listener gets false if the sync has failed: nothing may be acknowledged, and the replica must try again
+     * @param listener receives false if the fsync failed: nothing may be acknowledged, and the replica must retry
      */
     void whenDurable(Consumer<Boolean> listener);
 }

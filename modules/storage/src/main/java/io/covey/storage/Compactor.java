@@ -15,19 +15,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the directory small, on a thread of its own. When the log has become larger than all snapshots, it writes a new snapshot of each bucket and deletes
- * the log's segments before them. So the directory takes at most about three times the bytes of the buckets. Also watches the free space.
+ * Compacts the log and monitors free disk space on a background thread. When the log outgrows the snapshots, it writes
+ * a new snapshot of each bucket and deletes the older segments. This keeps the directory below about three times the
+ * size of the buckets.
  *
- * <p>Only the thread of a partition may read its bucket. So that thread puts the bucket into bytes when its next batch comes ({@link #offer}), and this
- * thread writes and syncs them.
+ * <p>Only a partition's thread may read its bucket, so that thread serializes the bucket on its next batch
+ * ({@link #offer}), and the compactor writes and syncs the result.
  */
 final class Compactor {
     private static final long PERIOD_MILLIS = 200;
 
-    /** How often the compactor looks while the log does not grow. Other programs can fill the disk, too. */
+    /**
+     * The polling interval while the log is not growing. Polling continues because other programs can fill the disk
+     * too.
+     */
     private static final long QUIET_PERIOD_MILLIS = 1_000;
 
-    /** How long to wait for a partition without batches before the next one is tried. */
+    /** How long to wait for an idle partition to supply its snapshot before moving on to the next. */
     private static final long PATIENCE_MILLIS = 5_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
@@ -46,11 +50,11 @@ final class Compactor {
     private volatile boolean full;
     private volatile long usableBytes = Long.MAX_VALUE;
     private volatile boolean closed;
-    // Guarded by this object:
+    // Whether the full disk and the write failure have been reported. Guarded by {@code this}.
     private boolean toldFull;
     private boolean toldFailure;
 
-    // Used by the compactor's thread only:
+    // The earliest time of the next compaction. Confined to the compactor's thread.
     private long nextCompactionNanos = System.nanoTime();
     private boolean toldNoCompaction;
     private long lookedAtEnd;
@@ -81,7 +85,10 @@ final class Compactor {
         thread.start();
     }
 
-    /** Puts a bucket into bytes if the compactor waits for this partition. The partition's thread calls this with each batch. */
+    /**
+     * Serializes the bucket if the compactor has requested its snapshot. The partition's thread calls this for each
+     * batch.
+     */
     void offer(int partition, Bucket bucket, Function<Bucket, DiskJournal.Snapshot> write) {
         DiskJournal.SnapshotRequest wanted = request;
         if (wanted != null && wanted.partition == partition && wanted.claim()) {
@@ -90,7 +97,7 @@ final class Compactor {
         }
     }
 
-    /** Lets the compactor look at once whether it has something to do. Any thread may call this. */
+    /** Wakes the compactor to check for work immediately. Thread-safe. */
     void wake() {
         synchronized (lock) {
             woken = true;
@@ -98,13 +105,13 @@ final class Compactor {
         }
     }
 
-    /** Lets the compactor delete segments that no bucket needs, even if the log is small. Any thread may call this. */
+    /** Requests a compaction even if the log is small. Thread-safe. */
     void compactSoon() {
         wanted = true;
         wake();
     }
 
-    /** Deletes a partition's older snapshots, because this one is now on the device. The {@link LogSyncer} calls this. */
+    /** Deletes a partition's older snapshots now that this one is synced. Called by the {@link LogSyncer}. */
     void snapshotSynced(SnapshotFile file, long bytes) {
         try {
             var unused = file.nowSynced(disk);
@@ -116,12 +123,14 @@ final class Compactor {
         deleteOlder(file.partition(), file.position());
     }
 
-    /** Lets the compactor delete a partition's snapshots from before this position. */
+    /** Schedules the deletion of a partition's snapshots before the given log position. */
     void forget(int partition, long position) {
         dropped.put(partition, position);
     }
 
-    /** Refuses new messages until the log can be written again. */
+    /**
+     * Marks the disk as full after a write failure, so that new messages are rejected until the log is writable again.
+     */
     void writeFailed(IOException failure) {
         synchronized (this) {
             if (!toldFailure) {
@@ -166,7 +175,7 @@ final class Compactor {
                     toldNoCompaction = true;
                     LOG.warn("the directory cannot be compacted now, it is tried again: {}", failure.toString());
                 }
-                // Trying again at once would keep the partitions' threads busy with snapshots.
+                // Back off: an immediate retry would keep the partition threads busy with snapshots.
                 nextCompactionNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
                 pause(PERIOD_MILLIS);
             }
@@ -202,7 +211,7 @@ final class Compactor {
 
     private void watchSpace() {
         try {
-            usableBytes = disk.usableBytes(); // first, since the flush may fail
+            usableBytes = disk.usableBytes(); // read this first, since the flush may throw
             if (log.isBroken()) {
                 log.flush();
             }
@@ -210,7 +219,8 @@ final class Compactor {
             LOG.debug("the disk does not answer as it should: {}", failure.toString());
         }
         synchronized (this) {
-            // Under one lock: otherwise this could report space after a write has just failed for want of it.
+            // Check and report under one lock, or this could report free space just after a write has failed on a full
+            // disk.
             boolean fullNow = log.isBroken() || reserve.isLacking() || usableBytes < settings.reserveBytes();
             full = fullNow;
             report(fullNow);
@@ -250,7 +260,10 @@ final class Compactor {
         return bytes;
     }
 
-    /** Writes a snapshot of each bucket that needs a complete segment, then deletes the segments that no bucket needs any more. */
+    /**
+     * Snapshots each bucket that still depends on a closed segment, then deletes the segments that are no longer
+     * needed.
+     */
     private void compact() throws IOException {
         List<SegmentLog.Segment> segments = log.complete();
         if (segments.isEmpty()) {
@@ -281,7 +294,7 @@ final class Compactor {
         }
     }
 
-    /** Whether this segment has records that are not in the partition's newest snapshot on the device. */
+    /** Returns whether the segment has records that are not covered by the partition's newest synced snapshot. */
     private boolean isNeeded(SegmentLog.Segment segment, int partition) {
         long last = segment.last(partition);
         return last >= 0 && last >= filesOf[partition].snapshotPosition();

@@ -2,7 +2,7 @@ package io.covey.storage;
 
 import java.io.IOException;
 
-/** Thrown when a file is not as it was written. */
+/** Thrown when a file fails its format or checksum validation. */
 final class CorruptFileException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -4,48 +4,59 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 
-/** The operations that the storage needs on the files of one directory. Tests implement them with faults. Several threads use a disk. */
+/**
+ * The file operations that storage needs on one directory. Tests implement it to inject faults. Implementations must be
+ * thread-safe.
+ */
 interface Disk extends Closeable {
-    /** A file that is being written. Only one thread at a time may write, but another one may call {@link #force} meanwhile. */
+    /**
+     * A file that is being written. Only one thread at a time may write, but another one may call {@link #force}
+     * meanwhile.
+     */
     interface Output extends Closeable {
-        /** Writes these bytes at the end of the file. If that fails, an unknown part of them is written. An interrupt has no effect. */
+        /**
+         * Appends bytes to the file. After a failure, an unknown prefix of them has been written. Not interruptible.
+         */
         void write(byte[] bytes, int offset, int length) throws IOException;
 
-        /** Cuts the file to this size. The next write continues from there. */
+        /** Truncates the file to the given size. The next write continues from there. */
         void cut(long size) throws IOException;
 
-        /** Returns when all that was written before is on the device. */
+        /** Blocks until everything written so far is synced to the device (fsync). */
         void force() throws IOException;
     }
 
     /** Creates an empty file. Replaces a file with the same name. */
     Output create(String name) throws IOException;
 
-    /** Returns when a complete file is on the device. */
+    /** Blocks until the named file is synced to the device (fsync). */
     void force(String name) throws IOException;
 
     byte[] read(String name) throws IOException;
 
     long size(String name) throws IOException;
 
-    /** The names of the files, sorted. */
+    /** Returns the names of the files, sorted. */
     List<String> list() throws IOException;
 
     /** Renames a file. Replaces a file with the new name. */
     void rename(String from, String to) throws IOException;
 
-    /** Cuts a file to this size. */
+    /** Truncates a file to the given size. */
     void truncate(String name, long size) throws IOException;
 
-    /** Removes a file if it is there. */
+    /** Deletes a file if it exists. */
     void delete(String name) throws IOException;
 
-    /** Returns when created, renamed and deleted names are on the device. */
+    /** Syncs the directory, which makes file creations, renames and deletions durable. */
     void forceDirectory() throws IOException;
 
-    /** A name for the machine's present start, or an empty string. While it stays the same, the system's cache has all that was written. */
+    /**
+     * Returns the machine's boot id, or an empty string if unknown. While the id is unchanged, the page cache still has
+     * everything that was written.
+     */
     String boot();
 
-    /** How many bytes this process can still write. */
+    /** Returns how many bytes this process can still write. */
     long usableBytes() throws IOException;
 }

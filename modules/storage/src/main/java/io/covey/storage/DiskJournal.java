@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The journal of a node with a disk. For each partition it knows at which version the files end. A batch that continues from that version goes to the log.
- * If a bucket got its version in another way, for example from another node, the journal writes the whole bucket to a snapshot instead.
+ * The {@link BucketJournal} of a node with persistence. It tracks the last stored version of each partition. A batch
+ * that follows that version is appended to the log. If a bucket reached its version another way, such as a transfer
+ * from another node, a full snapshot is written instead.
  */
 public final class DiskJournal implements BucketJournal, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskJournal.class);
@@ -31,7 +32,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
     private final Runnable release;
     private final LogWrite flushLog;
 
-    /** Asks the thread of a partition to put its bucket into bytes. The {@link Compactor} makes a snapshot of them. */
+    /** A request from the {@link Compactor} to a partition's thread to serialize its bucket for a snapshot. */
     static final class SnapshotRequest {
         final int partition;
         private final AtomicBoolean claimed = new AtomicBoolean();
@@ -50,13 +51,13 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
             snapshot = written;
         }
 
-        /** Reserves the request for the caller, who fulfils or cancels it. Returns true to the first caller only. */
+        /** Claims the request, to fulfil or cancel it. Returns true for the first caller only. */
         boolean claim() {
             return claimed.compareAndSet(false, true);
         }
     }
 
-    /** The bytes of a bucket. Recovery applies to them the partition's records from this log position on. */
+    /** A serialized bucket, with the log position from which recovery replays the partition's records onto it. */
     record Snapshot(long position, BucketVersion version, SplicedBytes bytes) {}
 
     DiskJournal(
@@ -93,8 +94,8 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
     }
 
     /**
-     * Notes that the node uses the bucket that recovery has made from this partition's files, so that the next batches can continue these files. To be
-     * called before the first batch, or on the partition's thread.
+     * Records that the node uses the bucket recovered from this partition's files, so that later batches can be
+     * appended to them. Call it before the first batch, or on the partition's thread.
      */
     public void adopt(int partition, Bucket recovered) {
         if (!filesOf[partition].mustBeWrittenWhole()) {
@@ -118,7 +119,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
         if (!log.isBroken() || flush()) {
             return true;
         }
-        // The full disk keeps the partition from applying batches, but only a snapshot of its bucket can make room.
+        // A full disk blocks the partition's batches, but compaction needs a snapshot of its bucket to free space.
         compactor.offer(partition, bucket, this::snapshot);
         return false;
     }
@@ -171,7 +172,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
     @Override
     public boolean writeWhole(int partition, Bucket bucket) {
         PartitionFiles files = filesOf[partition];
-        files.trust(); // before the bucket is written: another sync may fail meanwhile
+        files.trust(); // clear the flag before writing, since another fsync may fail meanwhile
         Snapshot snapshot = snapshot(bucket);
         SnapshotFile file = new SnapshotFile(partition, snapshot.position(), false);
         try {
@@ -189,7 +190,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
     }
 
     private Snapshot snapshot(Bucket bucket) {
-        // Read before the bucket: other partitions may add records meanwhile, which do no harm after this position.
+        // Read the position before the bucket. Records that other partitions append after it are harmless.
         long position = log.end();
         return new Snapshot(position, bucket.version(), bucket.snapshot());
     }
@@ -210,7 +211,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
         return filesOf[partition].endAt(bucket.version(), bucket.owner()) || writeWhole(partition, bucket);
     }
 
-    /** Whether there may be files of this partition. Any thread may ask. */
+    /** Returns whether files of this partition may exist. Thread-safe. */
     public boolean mayHold(int partition) {
         return filesOf[partition].mayExist();
     }
@@ -249,21 +250,21 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
         if (settings.durability() == Durability.FSYNC) {
             synchronizer.whenSynced(told);
         } else {
-            told.accept(true); // the caller acknowledges nothing if flush has failed
+            told.accept(true); // safe: the caller acknowledges nothing after a failed flush
         }
     }
 
-    /** Whether new messages must be refused because the disk is nearly full. Any thread may ask. */
+    /** Returns whether new messages must be rejected because the disk is nearly full. Thread-safe. */
     public boolean isFull() {
         return compactor.isFull();
     }
 
-    /** The figures of this directory, for metrics. Any thread may ask. */
+    /** Returns the directory's statistics for metrics. Thread-safe. */
     public StorageStatistics figures() {
         return compactor.figures();
     }
 
-    /** Syncs all files and ends the threads. No bucket may apply a batch any more. */
+    /** Syncs all files and stops the background threads. No batch may be applied afterwards. */
     @Override
     public void close() {
         compactor.close();
@@ -273,7 +274,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
                 log.abandon();
             } else {
                 log.close();
-                BootMark.write(disk); // the start may have found another mark
+                BootMark.write(disk); // replaces any marker found at startup
             }
         } catch (IOException failure) {
             BootMark.distrust(disk);

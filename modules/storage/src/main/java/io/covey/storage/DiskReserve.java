@@ -7,11 +7,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file that keeps space on the device for the log and for snapshots. When the device is full, this file shrinks piece by piece. So the node can still write
- * acknowledgements, deliveries and ends of sessions, while it refuses new messages.
+ * A ballast file that reserves disk space for the log and snapshots. When the device is full, the file shrinks in
+ * steps, so the node can still persist acknowledgements, deliveries and session deletions while it rejects new
+ * messages.
  *
- * <p>The last half of the space is for compaction: new snapshots make it possible to delete old segments of the log, and so make room. The
- * {@link Compactor} fills the file again when the device has space.
+ * <p>The last half is reserved for compaction, whose snapshots allow old log segments to be deleted. The
+ * {@link Compactor} refills the file when space is available again.
  */
 final class DiskReserve {
     static final String FILE = "covey.reserve";
@@ -30,7 +31,7 @@ final class DiskReserve {
     /** The size of the file. Changed only under the lock. */
     private volatile long held;
 
-    /** Whether the file is smaller than it should be, because the device was full. */
+    /** Whether the file is below its target size because the device was full. */
     private boolean lacking;
 
     DiskReserve(Disk disk, long bytesMax) {
@@ -39,28 +40,34 @@ final class DiskReserve {
         this.pieceBytes = (int) Math.max(PIECE_BYTES_MIN, Math.min(PIECE_BYTES_MAX, bytesMax / PIECES));
     }
 
-    /** A write that can be repeated after it has failed. */
+    /** A write that can be retried after a failure. */
     interface Write {
         void run() throws IOException;
     }
 
-    /** Writes records of the log. If the device is full, the reserve shrinks to make room, but not below the half for compaction. */
+    /**
+     * Runs a log write. If the device is full, shrinks the reserve and retries, but leaves the half reserved for
+     * compaction.
+     */
     void lend(long bytes, Write write) throws IOException {
         lend(bytes, forCompaction(), write);
     }
 
-    /** Writes what a compaction needs to begin. If the device is full, that may take a quarter of the half for compaction. */
+    /**
+     * Runs a write needed to start a compaction. If the device is full, it may use a quarter of the half reserved for
+     * compaction.
+     */
     void lendToBegin(long bytes, Write write) throws IOException {
         lend(bytes, forCompaction() - forCompaction() / 4, write);
     }
 
-    /** Writes a file that will make room, such as a snapshot. If the device is full, that may take all of the reserve. */
+    /** Runs a write that will free space, such as a snapshot. If the device is full, it may use the whole reserve. */
     void lendAll(long bytes, Write write) throws IOException {
         lend(bytes, 0, write);
     }
 
     private void lend(long bytes, long leave, Write write) throws IOException {
-        // Otherwise the log would take the space that the reserve has just given up for a snapshot.
+        // Keep the log from taking the space that the reserve has just released for a snapshot.
         if (held < leave && disk.usableBytes() - bytes < leave - held) {
             throw new IOException("what is left of the reserve is kept for compaction");
         }
@@ -76,7 +83,9 @@ final class DiskReserve {
         }
     }
 
-    /** Whether a write has failed for want of file descriptors, so that more space would not help. */
+    /**
+     * Returns whether a write failed because the process ran out of file descriptors, which freeing space cannot fix.
+     */
     private static boolean isForWantOfDescriptors(IOException failure) {
         return String.valueOf(failure.getMessage()).contains("Too many open files");
     }
@@ -97,27 +106,30 @@ final class DiskReserve {
         return true;
     }
 
-    /** Whether the reserve is smaller than it should be. */
+    /** Returns whether the reserve is smaller than it should be. */
     synchronized boolean isLacking() {
         return lacking;
     }
 
-    /** The size of the reserve in bytes. */
+    /** Returns the size of the reserve in bytes. */
     synchronized long held() {
         return held;
     }
 
-    /** How many bytes the reserve lacks. */
+    /** Returns how many bytes the reserve is below its target size. */
     synchronized long missing() {
         return bytesMax - held;
     }
 
-    /** Whether the log has used up half of its part of the reserve, so that compaction must make room. */
+    /** Returns whether the log has used up half of its part of the reserve, so that compaction must make room. */
     synchronized boolean isTight(long usableBytes) {
         return lacking && usableBytes < bytesMax - bytesMax / 4 - held;
     }
 
-    /** Fills the half for compaction from the space that a compaction has just made, before the log can take that space. */
+    /**
+     * Refills the half reserved for compaction from the space that a compaction has just freed, before the log can use
+     * it.
+     */
     synchronized void refillForCompaction() {
         try {
             while (lacking && held < forCompaction()) {
@@ -128,7 +140,7 @@ final class DiskReserve {
         }
     }
 
-    /** Adds the next piece to the file. */
+    /** Grows the file by one chunk. */
     synchronized void fill() throws IOException {
         if (held >= bytesMax) {
             return;
@@ -137,7 +149,7 @@ final class DiskReserve {
             output = disk.create(FILE);
         }
         byte[] piece = new byte[(int) Math.min(pieceBytes, bytesMax - held)];
-        // Random bytes, since a file system could compress others.
+        // Use random bytes, which a compressing file system cannot shrink.
         new SplittableRandom(held).nextBytes(piece);
         try {
             output.write(piece, 0, piece.length);

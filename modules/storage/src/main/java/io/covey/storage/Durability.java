@@ -1,11 +1,18 @@
 package io.covey.storage;
 
-/** What an acknowledged message survives. docs/guarantees.md has the details. */
+/**
+ * The durability level, which determines the failures that an acknowledged message survives. See docs/guarantees.md.
+ */
 public enum Durability {
-    /** Nothing is written to disk. A message survives while the process of one of its replicas runs. */
+    /** Nothing is written to disk. A message survives as long as one of its replicas is running. */
     MEMORY,
-    /** Every replica writes the message before the acknowledgement, and syncs it within 100 ms. The message survives when all processes are killed. */
+    /**
+     * Every replica writes the message before the acknowledgement, and syncs it within 100 ms. The message survives
+     * when all processes are killed.
+     */
     OS,
-    /** Every replica syncs the message before the acknowledgement. The message survives when all machines lose power. */
+    /**
+     * Every replica syncs the message before the acknowledgement. The message survives when all machines lose power.
+     */
     FSYNC
 }

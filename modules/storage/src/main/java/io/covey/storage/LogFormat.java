@@ -7,8 +7,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The form of a log segment: a header, then records without gaps. A position counts the bytes of the log since the directory was created, deleted segments
- * included. Each record's checksum covers its position, so that old bytes of a reused disk block cannot pass for a record.
+ * The file format of a log segment: a header followed by contiguous records. A position is a byte offset into the whole
+ * log since the directory was created, including deleted segments. Each record's checksum covers its position, so stale
+ * bytes in a reused disk block cannot pass as a record.
  */
 final class LogFormat {
     /** The version of the directory's format that this release writes, and the newest that it reads. */
@@ -17,13 +18,15 @@ final class LogFormat {
     static final int HEADER_BYTES = 32;
     static final int RECORD_HEADER_BYTES = 10;
 
-    /** A record with a batch. Its body has the partition, the step and the batch. */
+    /** The record type of a batch. The body has the partition, the replication step and the batch. */
     static final int BATCH = 1;
 
-    /** A mark. All records before the position in its body were on the device when the mark was written. */
+    /**
+     * The record type of a sync marker. All records before the position in its body were synced when it was written.
+     */
     static final int SYNCED = 2;
 
-    /** A record which says that this node is no longer a replica of the partition. */
+    /** The record type that marks a partition as no longer replicated by this node. */
     static final int DROPPED = 3;
 
     private static final long MAGIC = 0x434F_5645_594C_4F47L; // "COVEYLOG"
@@ -37,7 +40,7 @@ final class LogFormat {
         return PREFIX + String.format("%016x", base) + SUFFIX;
     }
 
-    /** The position at which the segment with this file name begins, or -1 if it is not the name of a segment. */
+    /** Parses a segment's file name into its start position, or returns -1 if it is not a segment name. */
     static long base(String name) {
         return hexBetween(name, PREFIX, SUFFIX);
     }
@@ -56,10 +59,10 @@ final class LogFormat {
     }
 
     /**
-     * The header of a segment.
+     * Returns the header of a segment.
      *
-     * @param base the position at which the segment begins
-     * @param before the position at which the records of the earlier segment end
+     * @param base the position at which the segment starts
+     * @param before the position at which the previous segment's records end
      */
     static byte[] header(long base, long before) {
         ByteWriter out =
@@ -67,7 +70,7 @@ final class LogFormat {
         return out.i32(crc(out.array(), 0, HEADER_BYTES - 4)).toByteArray();
     }
 
-    /** What is wrong with a segment's header, or null. */
+    /** Validates a segment's header, and returns a description of the problem, or null if it is valid. */
     static @Nullable String headerFault(byte[] segment, long base) {
         if (segment.length < HEADER_BYTES) {
             return "shorter than its header";
@@ -89,7 +92,7 @@ final class LogFormat {
         return written == base ? null : "its header names position " + written;
     }
 
-    /** Reads from an intact header where the records of the earlier segment end. */
+    /** Returns the end position of the previous segment's records, as stored in a valid header. */
     static long before(byte[] segment) {
         return new ByteReader(segment, 20, 8).i64();
     }
@@ -113,7 +116,7 @@ final class LogFormat {
         return source[at] << 24 | (source[at + 1] & 0xFF) << 16 | (source[at + 2] & 0xFF) << 8 | source[at + 3] & 0xFF;
     }
 
-    /** The checksum of a record at a position. */
+    /** Returns the checksum of a record at a position. */
     static int recordCrc(int kind, long position, byte[] body, int offset, int length) {
         CRC32C crc = new CRC32C();
         crc.update(body, offset, length);
@@ -141,7 +144,9 @@ final class LogFormat {
         return (int) crc.getValue();
     }
 
-    /** Whether the segment ends with an incomplete header or record that begins at this offset, as an interrupted write leaves it. */
+    /**
+     * Returns whether the segment ends with a partial header or record at this offset, as left by an interrupted write.
+     */
     static boolean isUnfinished(byte[] segment, int offset) {
         int left = segment.length - offset;
         if (offset == 0) {
@@ -153,7 +158,7 @@ final class LogFormat {
         return left < RECORD_HEADER_BYTES || getInt(segment, offset + 2) > left - RECORD_HEADER_BYTES;
     }
 
-    /** The length of the body if there is a complete record with a correct checksum at this offset, else -1. */
+    /** Returns the body length of the record at this offset, or -1 if it is incomplete or fails its checksum. */
     static int bodyLength(byte[] segment, int offset, long base) {
         if (segment.length - offset < RECORD_HEADER_BYTES || (segment[offset] & 0xFF) != RECORD_MAGIC) {
             return -1;

@@ -6,31 +6,32 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads a log twice. First {@link #check} finds places without a sound record, that is one with a correct checksum. Then {@link #replay} passes the sound
- * records on, in order. An unsound place is one of two things:
+ * Reads the log in two passes. {@link #check} finds the gaps, which are ranges without a valid record, and
+ * {@link #replay} then delivers the valid records in order. A gap is one of:
  *
  * <ul>
- *   <li>A torn tail, if a crash can have caused it. The log is cut there, with all that follows. A loss of power can damage all that was not synced, and so
- *       can a failed sync. A crash of the process alone can only leave one incomplete record at the end, since the system keeps the rest in its cache.
- *   <li>A corrupt middle otherwise. The sound records after it still count.
+ *   <li>A torn tail, if a crash can explain it. The log is truncated there. A power loss or a failed fsync can damage
+ *       anything that was not synced. A process crash can only leave one partial record at the end, since the page
+ *       cache keeps the rest.
+ *   <li>Corruption otherwise. The valid records after it are still replayed.
  * </ul>
  */
 final class LogReader {
     /** Receives the records of a log. */
     interface Visitor {
-        /** Receives a sound record. */
+        /** Receives a valid record. */
         void record(int kind, long position, SegmentLog.Segment segment, ByteReader body);
 
-        /** Learns that records between the last one and this position may be missing. */
+        /** Reports that records may be missing between the previous record and this position. */
         void gap(long position);
     }
 
     /**
-     * An unsound place.
+     * A range of the log without a valid record.
      *
-     * @param resumedAt the position of the next sound record
-     * @param unfinished whether an interrupted write would look like this
-     * @param recordsBefore how many sound records the log has before this place
+     * @param resumedAt the position of the next valid record
+     * @param unfinished whether it looks like an interrupted write
+     * @param recordsBefore the number of valid records before it
      */
     private record Gap(long position, long resumedAt, String file, boolean unfinished, int recordsBefore) {}
 
@@ -48,7 +49,11 @@ final class LogReader {
     private long cutAt = Long.MAX_VALUE;
     private int records;
 
-    /** @param cache whether the system's cache has survived since the last process wrote the log */
+    /**
+     * Creates a reader for all segments in the directory.
+     *
+     * @param cache whether the page cache has survived since the log was last written
+     */
     LogReader(Disk disk, int partitions, BootMark cache, ReadProgress progress) throws IOException {
         this.disk = disk;
         this.partitions = partitions;
@@ -63,27 +68,27 @@ final class LogReader {
         }
     }
 
-    /** All unsound places, for the operator. */
+    /** Returns the damage found in the log, for reporting. */
     List<StorageDamage> faults() {
         return faults;
     }
 
-    /** The position after the last record that counts. */
+    /** Returns the position after the last record to replay. */
     long end() {
         return end;
     }
 
-    /** The highest position that a mark in the log names as synced. */
+    /** Returns the highest position recorded by a sync marker. */
     long synced() {
         return synced;
     }
 
-    /** The segments that {@link #replay} has read. */
+    /** Returns the segments that {@link #replay} has read. */
     List<SegmentLog.Segment> segments() {
         return segments;
     }
 
-    /** The number of sound records. */
+    /** Returns the number of valid records. */
     int records() {
         return records;
     }
@@ -92,7 +97,7 @@ final class LogReader {
         return bases.isEmpty() ? 0 : end - bases.get(0);
     }
 
-    /** Finds unsound places, and decides where the log ends. */
+    /** Finds the gaps, classifies them, and determines where the log ends. */
     void check() throws IOException {
         end = bases.isEmpty() ? 0 : bases.get(0);
         for (long base : bases) {
@@ -110,7 +115,7 @@ final class LogReader {
                 cutAt = Math.min(cutAt, gap.position);
             } else {
                 corrupt.add(gap);
-                // A corrupt place stays in the file, so that the next start reports it too.
+                // Corruption stays in the file, so that the next startup reports it too.
                 end = Math.max(end, gap.resumedAt);
             }
         }
@@ -138,13 +143,13 @@ final class LogReader {
     private void check(String name, long base, byte[] segment) {
         String fault = LogFormat.headerFault(segment, base);
         if (fault != null && base < end && segment.length <= LogFormat.HEADER_BYTES) {
-            return; // a full disk prevented this segment, and the one before it went on
+            return; // a full disk prevented this segment's creation, and the previous one kept growing
         }
         if (fault == null && base != end && LogFormat.before(segment) != end) {
             gaps.add(new Gap(Math.min(base, end), base, name, false, records));
         }
         int at = LogFormat.HEADER_BYTES;
-        // If the header is wrong, the unsound place begins at the end of the segment before.
+        // If the header is invalid, the gap starts at the end of the previous segment.
         long soundEnd = fault == null ? base + at : Math.min(base, end);
         while (at < segment.length) {
             int length = LogFormat.bodyLength(segment, at, base);
@@ -169,7 +174,7 @@ final class LogReader {
         end = soundEnd;
     }
 
-    /** Passes the sound records to the visitor. To be called after {@link #check}. */
+    /** Passes the valid records to the visitor. Call it after {@link #check}. */
     void replay(Visitor visitor) throws IOException {
         int nextGap = 0;
         for (long base : bases) {
@@ -202,8 +207,8 @@ final class LogReader {
     }
 
     /**
-     * Syncs all segments that may be only in the system's cache. The new process will write marks which say that everything before them is on the device,
-     * and that must be true. To be called after {@link #replay}.
+     * Syncs all segments that may exist only in the page cache, because this process's sync markers will claim that
+     * everything before them is durable. Call it after {@link #replay}.
      */
     void forceUnsynced() throws IOException {
         for (SegmentLog.Segment segment : segments) {
@@ -213,7 +218,10 @@ final class LogReader {
         }
     }
 
-    /** Cuts off a torn tail. Returns a position after all that the log ever had, at which new records can begin. */
+    /**
+     * Truncates a torn tail, and returns the position for new records, which is beyond any position that the log has
+     * used.
+     */
     long cut() throws IOException {
         long next = end;
         for (long base : bases) {

@@ -7,11 +7,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Syncs the log on a thread of its own: every 100 ms while the log grows, and at once when a replica waits for it. Replicas that ask during one sync share
- * the next. While nothing is written, the thread rests. If a sync fails, it is not repeated, but {@link SyncFailureRecovery} begins.
+ * Runs fsync on the log from a background thread: every 100 ms while the log grows, and immediately if a replica is
+ * waiting. Requests that arrive during one fsync share the next (group commit). A failed fsync is never retried; it
+ * starts a {@link SyncFailureRecovery}.
  */
 final class LogSyncer {
-    /** How long written records stay unsynced at most, plus the time that a sync takes. */
+    /** The maximum time that written records stay unsynced, excluding the duration of the fsync itself. */
     static final long PERIOD_MILLIS = 100;
 
     private final SegmentLog log;
@@ -26,18 +27,22 @@ final class LogSyncer {
     private boolean closed;
 
     /**
-     * Whether this class's thread waits for the next record. It sets this field and then reads the log's position; a writer moves the position and then reads this
-     * field. So at least one of them sees the other.
+     * Whether the sync thread is idle. It sets this flag and then reads the log position, while a writer advances the
+     * position and then reads this flag, so no wake-up is lost.
      */
     private volatile boolean resting;
 
-    /** The log position up to which no sync is needed. Only this class's thread uses it. */
+    /** The log position up to which no fsync is needed. Confined to the sync thread. */
     private long syncedPosition;
 
-    /** A file that another thread has written, and what to do when it is on the device. */
+    /** A file written by another thread, with the callback to run once it is synced. */
     private record Unsynced(String name, Runnable synced) {}
 
-    /** @param renewed runs when a {@link SyncFailureRecovery} has ended */
+    /**
+     * Creates the syncer without starting its thread.
+     *
+     * @param renewed runs when a {@link SyncFailureRecovery} has finished
+     */
     LogSyncer(SegmentLog log, Disk disk, StorageEvents events, SyncFailureRecovery renewal, Runnable renewed) {
         this.log = log;
         this.disk = disk;
@@ -51,7 +56,9 @@ final class LogSyncer {
         thread.start();
     }
 
-    /** Calls back on this class's thread when all records that are written now are synced, or with false if the sync has failed. */
+    /**
+     * Calls the listener on the sync thread once everything written so far is synced, or with false if the fsync fails.
+     */
     void whenSynced(Consumer<Boolean> told) {
         synchronized (lock) {
             waiting.add(told);
@@ -59,7 +66,7 @@ final class LogSyncer {
         }
     }
 
-    /** Adds a file to the next sync. Any thread may call this. */
+    /** Adds a file to the next sync. Thread-safe. */
     void addFile(String name, Runnable synced) {
         synchronized (lock) {
             files.add(new Unsynced(name, synced));
@@ -67,7 +74,7 @@ final class LogSyncer {
         }
     }
 
-    /** The log has grown. Any thread may call this. */
+    /** Signals that the log has grown. Thread-safe. */
     void written() {
         if (resting) {
             synchronized (lock) {
@@ -87,8 +94,9 @@ final class LogSyncer {
             synchronized (lock) {
                 awaitWork();
                 last = closed && waiting.isEmpty();
-                // These two are read before the list of files, so that the list has all files that they depend on: the
-                // last snapshot of a renewal, and snapshots which records before this position continue.
+                // Read these two values before taking the file list, so that the list has every file that they depend
+                // on: the last snapshot of a sync failure recovery, and the snapshots on which records before this
+                // position build.
                 allWritten = renewal.isWritten();
                 target = log.written();
                 told = waiting;
@@ -101,7 +109,7 @@ final class LogSyncer {
         }
     }
 
-    /** Waits until a replica asks for a sync, or for a period after the log has grown. */
+    /** Waits until a replica requests a sync, or until one period after the log has grown. */
     private void awaitWork() {
         if (waiting.isEmpty()) {
             rest();
@@ -118,7 +126,7 @@ final class LogSyncer {
         }
     }
 
-    /** Waits until there is something that is not synced. */
+    /** Waits until there is unsynced data. */
     private void rest() {
         resting = true;
         try {
@@ -141,7 +149,8 @@ final class LogSyncer {
         if (renewing && !renewal.tryBegin()) {
             return false;
         }
-        // Records that cannot be written are no reason for a sync: it would only add a mark to them.
+        // Skip the fsync if nothing new reached the files: it would only add a marker to records that cannot be
+        // written.
         if (!wanted && !renewing && newFiles.isEmpty() && target <= syncedPosition) {
             return true;
         }
@@ -168,7 +177,8 @@ final class LogSyncer {
             disk.forceDirectory();
         }
         log.sync();
-        // No mark during a renewal: records before it may be lost, and recovery would take them for corrupt.
+        // Write no sync marker during a sync failure recovery: earlier records may be lost, and would then be reported
+        // as corruption at startup.
         if (target > syncedPosition && !renewal.isOn()) {
             syncedPosition = log.appendSynced(target);
         }
@@ -176,7 +186,7 @@ final class LogSyncer {
         newFiles.forEach(file -> file.synced().run());
     }
 
-    /** Ends the thread after a last sync for those who wait. */
+    /** Runs a final sync for the waiting listeners and stops the thread. */
     void close() {
         synchronized (lock) {
             closed = true;

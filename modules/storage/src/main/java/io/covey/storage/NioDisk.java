@@ -20,16 +20,16 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** A directory of the operating system, locked for this process. */
+/** A {@link Disk} backed by a file system directory that this process has locked. */
 final class NioDisk implements Disk {
     static final String LOCK = "covey.lock";
 
     private static final int PROBE_BYTES = 64 << 10;
 
-    /** The JDK copies each read and write through native memory of the same size. */
+    /** The maximum size of one read or write, because the JDK copies it through a native buffer of the same size. */
     private static final int PIECE_BYTES = 1 << 20;
 
-    /** Linux draws a new random name at each start of the machine. */
+    /** The file with the random id that Linux generates on each boot. */
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
     private final Path directory;
@@ -75,7 +75,7 @@ final class NioDisk implements Disk {
         throw new StorageException("storage.directory: " + directory + " is in use by a running node");
     }
 
-    /** The reason for a failure in the words of the file system, without names of Java classes. */
+    /** Returns the file system's description of a failure, without Java class names. */
     static String reason(IOException failure) {
         if (failure instanceof AccessDeniedException) {
             return "permission denied";
@@ -136,13 +136,16 @@ final class NioDisk implements Disk {
 
     private void sync(RandomAccessFile file) throws IOException {
         try {
-            file.getFD().sync(); // not through a FileChannel, as above
+            file.getFD().sync(); // avoids FileChannel, which an interrupt would close
         } catch (SyncFailedException failure) {
             throw new IOException(whyNoSync(), failure);
         }
     }
 
-    /** Finds out why a sync has failed, which Java does not tell: tries to sync another file, which probably fails for the same reason. */
+    /**
+     * Determines the cause of a failed fsync, which Java does not expose, by syncing a probe file that is likely to
+     * fail the same way.
+     */
     private String whyNoSync() {
         Path probe = directory.resolve("sync" + SnapshotFile.UNFINISHED);
         try (FileChannel channel = FileChannel.open(

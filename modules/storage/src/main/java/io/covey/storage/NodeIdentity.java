@@ -7,16 +7,17 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The node to which a directory belongs, and what it must remember of its cluster. Stored as a small text file with a checksum, which is always replaced
- * as a whole.
+ * The identity of the node that owns a data directory, and its persistent cluster metadata. Stored as a small
+ * checksummed text file that is replaced atomically.
  *
  * @param node the node's name
- * @param cluster the cluster's name, or the empty string for a node without a cluster
+ * @param cluster the cluster's name, or the empty string for a standalone node
  * @param partitions the number of partitions
- * @param formation the random name that the cluster got when it formed, or a node without a cluster when its first bridge began; the empty string before
- * @param agreed the cluster's size on which its nodes have agreed, as the cluster encodes it; 0 if this node does not know it
- * @param left whether the node was drained and has not come back since
- * @param clockAhead by how many milliseconds the machine's clock was ahead of the cluster's time
+ * @param formation the random id generated when the cluster first formed, or when a standalone node first started a
+ *     bridge; empty before that
+ * @param agreed the agreed cluster size in the cluster layer's encoding, or 0 if unknown
+ * @param left whether the node was drained and has not rejoined since
+ * @param clockAhead the offset of the system clock from the cluster time, in milliseconds
  */
 record NodeIdentity(
         String node, String cluster, int partitions, String formation, long agreed, boolean left, long clockAhead) {
@@ -24,7 +25,7 @@ record NodeIdentity(
 
     private static final String HEAD = "covey-storage ";
 
-    /** The identity of a node that has not been in a cluster yet. */
+    /** Creates the identity of a node that has not joined a cluster yet. */
     NodeIdentity(String node, String cluster, int partitions) {
         this(node, cluster, partitions, "", 0, false, 0);
     }

@@ -8,8 +8,8 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /**
- * Creates files and directories that only Covey's own user may read, whatever the umask is, since they contain people's messages. Existing ones keep their
- * permissions. On file systems without POSIX permissions this has no effect.
+ * Creates files and directories that only their owner can read, regardless of the umask, because they contain message
+ * payloads. Existing ones keep their permissions. Has no effect on file systems without POSIX permissions.
  */
 final class OwnerOnly {
     private static final boolean IS_KNOWN =
@@ -17,12 +17,12 @@ final class OwnerOnly {
 
     private OwnerOnly() {}
 
-    /** The attributes for a new directory. */
+    /** Returns the attributes for a new directory. */
     static FileAttribute<?>[] directory() {
         return attributes("rwx------");
     }
 
-    /** The attributes for a new file. */
+    /** Returns the attributes for a new file. */
     static FileAttribute<?>[] file() {
         return attributes("rw-------");
     }

@@ -5,8 +5,8 @@ import io.covey.protocol.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the {@link DiskJournal} knows about the files of one partition: most of all, at which version of the bucket they end. The partition's thread
- * changes it; other threads use only what is volatile.
+ * The {@link DiskJournal}'s state for one partition, chiefly the last bucket version stored in its files. Modified by
+ * the partition's thread; other threads use only the volatile fields.
  */
 final class PartitionFiles {
     private static final int HEAD_BYTES = 64;
@@ -17,18 +17,18 @@ final class PartitionFiles {
     private @Nullable BucketVersion version;
     private long owner;
 
-    /** Whether a start could recover the node's present bucket from these files. */
+    /** Whether the node's current bucket could be recovered from these files. */
     private volatile boolean inUse;
 
-    /** Set when a sync has failed, until the bucket is written whole again: the device may lack some of the files' bytes. */
+    /** Set after a failed fsync, which may have lost data, until a full snapshot is rewritten. */
     private volatile boolean distrusted;
 
     private boolean wholeBucketRequired;
 
-    /** Whether the start found files that no bucket of this node continues yet. */
+    /** Whether startup found files of this partition that no bucket on this node has adopted yet. */
     private volatile boolean leftOver;
 
-    /** The log position of the newest snapshot on the device, or -1. */
+    /** The log position of the newest synced snapshot, or -1. */
     private volatile long snapshotPosition = -1;
 
     private volatile long snapshotBytes;
@@ -37,7 +37,7 @@ final class PartitionFiles {
         return head;
     }
 
-    /** Whether there may be files of this partition. */
+    /** Returns whether there may be files of this partition. */
     boolean mayExist() {
         return inUse || leftOver;
     }
@@ -54,12 +54,12 @@ final class PartitionFiles {
         return snapshotBytes;
     }
 
-    /** Notes that the start found files of this partition. */
+    /** Records that startup found files of this partition. */
     void markLeftOver() {
         leftOver = true;
     }
 
-    /** Notes a snapshot that is on the device, unless a newer one is. */
+    /** Records a synced snapshot, unless a newer one is already recorded. */
     synchronized void recordSnapshot(long position, long bytes) {
         if (position >= snapshotPosition) {
             snapshotPosition = position;
@@ -67,7 +67,10 @@ final class PartitionFiles {
         }
     }
 
-    /** Forbids to continue the files that the start found: they have records which do not follow from the recovered bucket. */
+    /**
+     * Requires a full snapshot before the next append, because the existing files have records that do not follow from
+     * the recovered bucket.
+     */
     void requireWholeBucket() {
         wholeBucketRequired = true;
     }
@@ -76,22 +79,22 @@ final class PartitionFiles {
         return wholeBucketRequired;
     }
 
-    /** Notes that a sync has failed. */
+    /** Marks the files as unreliable after a failed fsync. */
     void distrust() {
         distrusted = true;
     }
 
-    /** Notes that the bucket is being written whole, to a new file. */
+    /** Clears the failed-fsync flag when a full snapshot is about to be written. */
     void trust() {
         distrusted = false;
     }
 
-    /** Whether the files end at this version of the bucket, so that the next batch can be appended. */
+    /** Returns whether this is the last stored version of the bucket, so that the next batch can be appended. */
     boolean endAt(BucketVersion bucketVersion, long bucketOwner) {
         return inUse && !distrusted && bucketVersion.equals(version) && owner == bucketOwner;
     }
 
-    /** Notes that the files now end at this version. */
+    /** Records the last stored version of the bucket. */
     void advanceTo(BucketVersion bucketVersion, long bucketOwner) {
         version = bucketVersion;
         owner = bucketOwner;
@@ -99,12 +102,12 @@ final class PartitionFiles {
         leftOver = false;
     }
 
-    /** Notes that the files lack the present bucket, because it could not be written. */
+    /** Records that the files are out of date because the bucket could not be written. */
     void abandon() {
         inUse = false;
     }
 
-    /** Notes that nobody needs the files any more. */
+    /** Records that the files are no longer needed. */
     void drop() {
         inUse = false;
         leftOver = false;

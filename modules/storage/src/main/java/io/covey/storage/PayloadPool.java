@@ -11,14 +11,18 @@ import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Interns large payloads, so that the process holds one array for a payload however many partitions, nodes or files it is decoded from. References are weak:
- * the pool keeps no payload alive. There is one pool per process, like the heap that it saves. Thread-safe.
+ * Interns large payloads, so that the process holds one array for a payload however many partitions, nodes or files it
+ * is decoded from. References are weak: the pool keeps no payload alive. There is one pool per process, like the heap
+ * that it saves. Thread-safe.
  */
 public final class PayloadPool {
     private static final Map<Long, Entry> BY_CONTENT = new HashMap<>();
     private static final ReferenceQueue<byte[]> COLLECTED = new ReferenceQueue<>();
 
-    /** The arrays that {@link #register} has seen, so that it computes each checksum once. Arrays are compared by identity. */
+    /**
+     * The arrays that {@link #register} has seen, so that it computes each checksum once. Arrays are compared by
+     * identity.
+     */
     private static final Map<byte[], Boolean> REGISTERED = new WeakHashMap<>();
 
     private PayloadPool() {}
@@ -57,7 +61,10 @@ public final class PayloadPool {
         }
     }
 
-    /** Returns the pooled payload with this {@link #key(byte[])}, or null. Different payloads can have the same key, so the caller must verify it. */
+    /**
+     * Returns the pooled payload with this {@link #key(byte[])}, or null. Different payloads can have the same key, so
+     * the caller must verify it.
+     */
     public static byte @Nullable [] candidate(long key) {
         synchronized (BY_CONTENT) {
             return find(key);
@@ -82,7 +89,7 @@ public final class PayloadPool {
                 return copy;
             }
         }
-        // A checksum collision only costs the sharing.
+        // On a checksum collision, the payload is simply not shared.
         return Arrays.equals(known, 0, known.length, source, from, to) ? known : Arrays.copyOfRange(source, from, to);
     }
 

@@ -4,7 +4,10 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts how much of a directory a start has read. Reports that after each file, and logs it every few seconds. Any thread may use this. */
+/**
+ * Tracks how much of a data directory recovery has read. Reports progress after each file, and logs it every few
+ * seconds. Thread-safe.
+ */
 final class ReadProgress {
     private static final long LOGGED_EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
 

@@ -19,15 +19,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rebuilds the buckets from their newest intact snapshots and the log. Changes nothing in the directory. The thread that starts the node reads the files;
- * {@link RecoveryThreads} apply the records to the buckets.
+ * Rebuilds the buckets from their newest intact snapshots and the log, without modifying the directory. The startup
+ * thread reads the files, and {@link RecoveryThreads} apply the records to the buckets.
  *
- * <p>If records of a partition are missing, the bucket ends before the gap and counts as damaged, since an acknowledged message may be lost.
+ * <p>If records of a partition are missing, its bucket stops before the gap and is marked as damaged, since an
+ * acknowledged message may be lost.
  */
 final class Recovery implements LogReader.Visitor {
     /**
-     * A larger snapshot is only verified at first, and loaded when the replay reaches its position. Snapshots date from different moments, so together they can
-     * hold far more payloads than the node ever did.
+     * A larger snapshot is only verified at first, and loaded when the replay reaches its position. Snapshots date from
+     * different moments, so together they can hold far more payloads than the node ever did.
      */
     private static final int LOADED_EARLY_BYTES_MAX = 1 << 20;
 
@@ -48,17 +49,20 @@ final class Recovery implements LogReader.Visitor {
     /** Null except during {@link #run}. */
     private @Nullable RecoveryThreads threads;
 
-    /** What was read of one partition so far. */
+    /** The recovery state of one partition. */
     private static final class Partition {
         private @Nullable Bucket bucket;
         private @Nullable SnapshotFile snapshot;
         private long snapshotBytes;
         private @Nullable String damage;
 
-        /** The position of an unsynced snapshot that is damaged. Records from there on cannot be applied, since they continue that snapshot. */
+        /**
+         * The position of a damaged unsynced snapshot. Later records cannot be applied, since they build on that
+         * snapshot.
+         */
         private long lostAt = Long.MAX_VALUE;
 
-        /** Why records may be missing. Null again when a later record proves that none are. */
+        /** Why records may be missing. Reset to null if a later record proves that none are. */
         private @Nullable String doubt;
     }
 
@@ -136,7 +140,7 @@ final class Recovery implements LogReader.Visitor {
         return bytes;
     }
 
-    /** Makes the bucket from the newest intact snapshot. That may be newer than the end of the log if the log had to be cut. */
+    /** Restores the bucket from its newest intact snapshot, which can be newer than the end of a truncated log. */
     private void restore(List<SnapshotFile> ofPartition) throws IOException {
         ofPartition.sort(Comparator.comparingLong(SnapshotFile::position).reversed());
         for (SnapshotFile file : ofPartition) {
@@ -154,8 +158,8 @@ final class Recovery implements LogReader.Visitor {
                 if (file.synced()) {
                     partition.doubt = "its snapshot is corrupt";
                 } else {
-                    // The older snapshot is still there. Messages are missing only if records after this one were
-                    // synced.
+                    // The previous snapshot still exists. Messages are missing only if records after the damaged one
+                    // were synced.
                     partition.lostAt = file.position();
                 }
             }
@@ -261,7 +265,7 @@ final class Recovery implements LogReader.Visitor {
         return log;
     }
 
-    /** The bytes of all snapshots in use. */
+    /** Returns the bytes of all snapshots in use. */
     long snapshotBytes() {
         long bytes = 0;
         for (Partition partition : partitions) {
@@ -270,23 +274,26 @@ final class Recovery implements LogReader.Visitor {
         return bytes;
     }
 
-    /** The bytes of the snapshot from which this partition's bucket was made, or 0. */
+    /** Returns the size of the snapshot from which this partition's bucket was restored, or 0. */
     long snapshotBytes(int partition) {
         return partitions[partition].snapshotBytes;
     }
 
-    /** The log position of the snapshot from which this partition's bucket was made, or -1. */
+    /** Returns the log position of the snapshot from which this partition's bucket was restored, or -1. */
     long snapshotPosition(int partition) {
         SnapshotFile snapshot = partitions[partition].snapshot;
         return snapshot == null ? -1 : snapshot.position();
     }
 
-    /** Whether the log has records of this partition that continue a lost snapshot. New records must not follow them, so the bucket must be written whole. */
+    /**
+     * Returns whether the log has records of this partition that build on a lost snapshot. New records must not follow
+     * them, so a full snapshot is required.
+     */
     boolean mustBeWrittenWhole(int partition) {
         return partitions[partition].lostAt != Long.MAX_VALUE;
     }
 
-    /** Whether a sync had failed before, so that another sync of these files proves nothing. */
+    /** Returns whether an earlier fsync failed, in which case a successful fsync of the same files proves nothing. */
     boolean isDistrusted() {
         return cache == BootMark.DISTRUSTED;
     }
@@ -302,7 +309,7 @@ final class Recovery implements LogReader.Visitor {
         }
     }
 
-    /** The names of all files that the start has found. */
+    /** Returns the names of all files found at startup. */
     List<String> files() {
         return files;
     }

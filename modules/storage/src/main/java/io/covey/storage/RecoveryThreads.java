@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Threads that rebuild buckets while the caller reads files. All tasks of one partition run on the same thread, in the order of their submission. The
- * caller is a single thread, which waits when a thread has {@link #WAITING_MAX} tasks.
+ * Worker threads that rebuild buckets while the caller reads files. All tasks of one partition run in order on the same
+ * thread. The single submitting thread blocks while a worker has {@link #WAITING_MAX} queued tasks.
  */
 final class RecoveryThreads implements AutoCloseable {
     private static final int THREADS_MAX = 8;
@@ -59,7 +59,8 @@ final class RecoveryThreads implements AutoCloseable {
     }
 
     /**
-     * Adds a task for a partition. First waits for all earlier tasks if they and this one need too much memory together.
+     * Adds a task for a partition. First waits for all earlier tasks if they and this one need too much memory
+     * together.
      *
      * @param bytes how many bytes of files the task holds in memory
      */
@@ -79,7 +80,7 @@ final class RecoveryThreads implements AutoCloseable {
         });
     }
 
-    /** Returns when all tasks are done. Throws the exception of the first task that has failed. */
+    /** Waits for all tasks to finish, and rethrows the first failure. */
     void await() throws IOException {
         CountDownLatch done = new CountDownLatch(threads.size());
         threads.forEach(thread -> thread.execute(done::countDown));

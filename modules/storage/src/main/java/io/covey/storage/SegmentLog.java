@@ -11,19 +11,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Appends records to the log. The threads of all partitions share it. Its lock is held while bytes are copied or written into the system's cache, but never
- * during a sync.
+ * The append-only write-ahead log, shared by all partition threads. Its lock is held while bytes are copied or written
+ * to the page cache, but never during an fsync.
  *
- * <p>{@link #append} collects records in a buffer, and {@link #flush} writes them together. If a write fails, the buffer keeps its records. The next flush
- * then cuts off the part that got into the file, and writes all of them again. So each record keeps its position, and the log has no holes.
+ * <p>{@link #append} buffers records, and {@link #flush} writes them together. If a write fails, the records stay
+ * buffered, and the next flush truncates the partial write and rewrites them all. So each record keeps its position,
+ * and the log has no holes.
  */
 final class SegmentLog {
-    /** A segment ends with the record that takes it beyond this size. */
+    /** The segment size. The log rolls to a new segment after the record that exceeds it. */
     static final int SEGMENT_BYTES = 16 << 20;
 
     private static final int BUFFER_BYTES = 256 << 10;
 
-    /** On a full disk, a segment is completed early when it has a quarter of its size. */
+    /** On a full disk, the log rolls early once the segment has reached 1/4 of its size. */
     private static final int PART_FOR_ROOM = 4;
 
     private static final byte[] NOTHING = {};
@@ -44,7 +45,7 @@ final class SegmentLog {
             Arrays.fill(lastOfPartition, -1);
         }
 
-        /** Notes the position of a partition's newest record. */
+        /** Records the position of a partition's newest record. */
         void note(int partition, long position) {
             lastOfPartition[partition] = position;
         }
@@ -57,7 +58,7 @@ final class SegmentLog {
             return end;
         }
 
-        /** The position of the partition's newest record in this segment, or -1. */
+        /** Returns the position of the partition's newest record in this segment, or -1. */
         long last(int partition) {
             return lastOfPartition[partition];
         }
@@ -75,19 +76,19 @@ final class SegmentLog {
     /** The log position up to which all records are in the files. */
     private long written;
 
-    /** Whether the last write failed, so that the file may end with a part of a record. */
+    /** Whether the last write failed, so that the file may end with a partial record. */
     private boolean broken;
 
     private boolean rolled;
     private boolean namesChanged = true;
 
     /**
-     * Begins a new segment after those that recovery has read.
+     * Starts a new segment after the recovered ones.
      *
-     * @param kept the earlier segments, oldest first
-     * @param base the position at which the new segment begins
-     * @param before the position at which the records of the earlier segments end
-     * @param reserve gives space for records when the device is full
+     * @param kept the recovered segments, oldest first
+     * @param base the position at which the new segment starts
+     * @param before the position at which the recovered records end
+     * @param reserve provides space for records when the device is full
      */
     SegmentLog(
             Disk disk,
@@ -142,8 +143,9 @@ final class SegmentLog {
     }
 
     /**
-     * Adds a record with large payloads and writes the buffer, as one step: recovery reads a segment into memory, so a segment must not collect several such
-     * records beyond its size. If the write fails, the record stays in the buffer.
+     * Adds a record with large payloads and writes the buffer, as one step: recovery reads a segment into memory, so a
+     * segment must not collect several such records beyond its size. If the write fails, the record stays in the
+     * buffer.
      *
      * @return the number of bytes written
      */
@@ -178,7 +180,7 @@ final class SegmentLog {
         return flush(reserve::lend);
     }
 
-    /** A method of {@link DiskReserve} that gives space for a write when the device is full. */
+    /** A method of {@link DiskReserve} that runs a write, releasing reserved space if the device is full. */
     private interface Lender {
         void lend(long bytes, DiskReserve.Write write) throws IOException;
     }
@@ -210,16 +212,16 @@ final class SegmentLog {
                 broken = false;
             });
         } catch (IOException failure) {
-            broken = true; // also if the reserve did not even try to write
+            broken = true; // also if the reserve rejected the write without attempting it
             throw failure;
         }
     }
 
     /**
-     * Completes the newest segment early, because compaction can delete only complete segments and the disk is full. Does so only if the segment has a good
-     * part of its size, or if no more records can be written.
+     * Rolls the active segment early on a full disk, because compaction can delete only closed segments. Does so only
+     * if the segment is at least a quarter full or no more records can be written.
      *
-     * @throws IOException if that fails and there is no other complete segment
+     * @throws IOException if that fails and there is no other closed segment
      */
     synchronized void completeForRoom() throws IOException {
         boolean stuck = broken;
@@ -240,9 +242,10 @@ final class SegmentLog {
     }
 
     /**
-     * Adds a mark which says that all records before this position are on the device.
+     * Appends a sync marker, which states that all records before the given position are durable.
      *
-     * @return the position up to which no further sync is needed; it includes the mark if no other record came before it
+     * @return the position up to which no further fsync is needed; it includes the marker if no other record was
+     *     appended in between
      */
     synchronized long appendSynced(long position) {
         boolean quiet = newest().end() == position;
@@ -251,8 +254,8 @@ final class SegmentLog {
     }
 
     /**
-     * Syncs a mark at the beginning of the newest segment, after records before it may have been lost. The mark lets recovery skip the lost records, instead
-     * of cutting the log there.
+     * Writes and syncs a sync marker at the start of the active segment, after earlier records may have been lost. The
+     * marker makes recovery skip the lost records instead of truncating the log there.
      */
     void markBegin() throws IOException {
         var unused = appendSynced(written());
@@ -260,7 +263,7 @@ final class SegmentLog {
         sync();
     }
 
-    /** Begins the next segment. If that fails, the present one grows beyond its size. */
+    /** Rolls to a new segment. If that fails, the active segment keeps growing. */
     private void roll(Segment full, Lender lender) {
         Disk.Output complete = output;
         try {
@@ -273,8 +276,8 @@ final class SegmentLog {
     }
 
     /**
-     * Begins a new file after a sync has failed, and never syncs the earlier ones again. Drops the records in the buffer, since all buckets will be written
-     * whole. Only the thread that syncs may call this.
+     * Starts a new segment after a failed fsync; the earlier ones are never synced again. Discards the buffered
+     * records, since all buckets will be rewritten as snapshots. Call it only on the sync thread.
      */
     void startOver() throws IOException {
         List<Disk.Output> left;
@@ -302,24 +305,24 @@ final class SegmentLog {
         output.close();
     }
 
-    /** Whether a segment was completed since the last call. */
+    /** Returns whether the log has rolled to a new segment since the last call. */
     synchronized boolean takeRolled() {
         boolean before = rolled;
         rolled = false;
         return before;
     }
 
-    /** Whether the last write failed. */
+    /** Returns whether the last write failed. */
     synchronized boolean isBroken() {
         return broken;
     }
 
-    /** The position after the last record, which may still be in the buffer. */
+    /** Returns the position after the last record, which may still be in the buffer. */
     synchronized long end() {
         return newest().end();
     }
 
-    /** The position up to which all records are in the files. */
+    /** Returns the position up to which all records are in the files. */
     synchronized long written() {
         return written;
     }
@@ -359,19 +362,19 @@ final class SegmentLog {
         current.force();
     }
 
-    /** The bytes of all segments. */
+    /** Returns the bytes of all segments. */
     synchronized long bytes() {
         return newest().end() - segments.get(0).base;
     }
 
-    /** The complete segments, oldest first. */
+    /** Returns the closed segments, oldest first. */
     synchronized List<Segment> complete() {
         return List.copyOf(segments.subList(0, segments.size() - 1));
     }
 
     /**
-     * Deletes the oldest segment. Before that, syncs the directory, so that earlier deletions are final: if a loss of power undid one of them but not
-     * this one, recovery would find a hole in the log.
+     * Deletes the oldest segment. Syncs the directory first to make earlier deletions durable: if a power loss undid
+     * one of them but not this one, recovery would find a hole in the log.
      */
     void deleteOldest() throws IOException {
         Segment oldest;
@@ -385,7 +388,7 @@ final class SegmentLog {
         }
     }
 
-    /** Writes and syncs all records and a mark that says so, then closes the file. */
+    /** Writes and syncs all records and a final sync marker, then closes the file. */
     void close() throws IOException {
         flush();
         sync();

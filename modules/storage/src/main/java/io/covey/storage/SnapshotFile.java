@@ -8,12 +8,12 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file with one whole bucket. Its name contains the partition and a position in the log. Recovery applies the partition's records from that position on
- * to the bucket.
+ * A snapshot file of one bucket. Its name contains the partition and the log position from which recovery replays the
+ * partition's records.
  *
  * @param partition the bucket's partition
- * @param position the log position at which the bucket was written
- * @param synced whether the file was synced, which its name shows; otherwise a loss of power may have damaged it
+ * @param position the log position at which the snapshot was taken
+ * @param synced whether the file was synced, as shown by its suffix; otherwise a power loss may have damaged it
  */
 record SnapshotFile(int partition, long position, boolean synced) {
     private static final long MAGIC = 0x434F_5645_5953_4E50L; // "COVEYSNP"
@@ -23,7 +23,7 @@ record SnapshotFile(int partition, long position, boolean synced) {
     private static final String SUFFIX = ".snap";
     private static final String UNSYNCED_SUFFIX = ".new";
 
-    /** The end of a file's name while the file is being written. A start deletes such files, since a crash has left them. */
+    /** The suffix of a file that is still being written. Startup deletes such files as leftovers of a crash. */
     static final String UNFINISHED = ".tmp";
 
     String name() {
@@ -31,14 +31,14 @@ record SnapshotFile(int partition, long position, boolean synced) {
                 + (synced ? SUFFIX : UNSYNCED_SUFFIX);
     }
 
-    /** Renames the file because it is now on the device. */
+    /** Renames the file to mark it as synced. */
     SnapshotFile nowSynced(Disk disk) throws IOException {
         SnapshotFile named = new SnapshotFile(partition, position, true);
         disk.rename(name(), named.name());
         return named;
     }
 
-    /** The snapshot with this file name, or null if it is not the name of a snapshot. */
+    /** Parses a file name, or returns null if it is not the name of a snapshot. */
     static @Nullable SnapshotFile of(String name) {
         if (name.length() < 7 || name.charAt(0) != 'p' || name.charAt(6) != '-') {
             return null;
@@ -53,12 +53,12 @@ record SnapshotFile(int partition, long position, boolean synced) {
         }
     }
 
-    /** Writes the file completely or not at all. Also syncs it if {@link #synced} is true. */
+    /** Writes the file atomically, and syncs it if {@link #synced} is true. */
     void write(Disk disk, BucketVersion version, byte[] bucket, int length) throws IOException {
         write(disk, version, length, LogFormat.crc(bucket, 0, length), out -> out.write(bucket, 0, length));
     }
 
-    /** Writes the file completely or not at all, without copying large payloads. Also syncs it if {@link #synced} is true. */
+    /** Writes the file atomically without copying large payloads, and syncs it if {@link #synced} is true. */
     void write(Disk disk, BucketVersion version, SplicedBytes bucket) throws IOException {
         write(disk, version, bucket.length(), LogFormat.crc(bucket), out -> bucket.writeTo(out::write));
     }
@@ -94,7 +94,7 @@ record SnapshotFile(int partition, long position, boolean synced) {
         }
     }
 
-    /** The length of a file for a bucket with this many bytes. */
+    /** Returns the length of a file for a bucket with this many bytes. */
     long bytes(int length) {
         return HEADER_BYTES + (long) length;
     }
@@ -129,7 +129,7 @@ record SnapshotFile(int partition, long position, boolean synced) {
         }
         int namedPartition = in.i32();
         boolean named = namedPartition == partition && in.i64() == position;
-        // The bucket's version in the header is for people only, since the bucket contains it too.
+        // Skip the bucket version in the header. It is only for debugging, since the bucket contains it too.
         in = new ByteReader(file, LENGTH_AT, HEADER_BYTES - LENGTH_AT);
         int length = in.i32();
         int crc = in.i32();

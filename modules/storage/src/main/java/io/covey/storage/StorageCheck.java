@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The result of an examination of a stopped node's directory, which changes nothing there.
+ * The result of a read-only check of a stopped node's data directory, as run by {@code covey doctor}.
  *
- * @param lines a report for the operator
- * @param faults the damage that was found
- * @param copies the bucket of each partition
+ * @param lines the report for the operator
+ * @param faults the damage found
+ * @param copies the recovered replica of each partition
  * @param node the name of the node that owns the directory
  * @param formation the id of the cluster formation that the directory belongs to, or the empty string
  */
@@ -78,7 +78,7 @@ public record StorageCheck(
                 + "  " + held.bytes() + "  " + state;
     }
 
-    /** Whether a node can start from this directory without a loss. */
+    /** Returns whether a node can start from this directory without data loss. */
     public boolean isSound() {
         return copies.stream().allMatch(copy -> copy.damage() == null);
     }

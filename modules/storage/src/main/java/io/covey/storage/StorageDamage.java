@@ -1,11 +1,11 @@
 package io.covey.storage;
 
 /**
- * A damaged place in a directory.
+ * Damage found in a data directory.
  *
  * @param file the damaged file
- * @param text what is damaged, for the operator
- * @param harmless whether the place had only data that no promise covers, so that nothing is missing
+ * @param text a description for the operator
+ * @param harmless whether only data outside the durability guarantee is affected
  */
 public record StorageDamage(String file, String text, boolean harmless) {
     @Override

@@ -11,11 +11,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The directory in which a node keeps its buckets. The thread that starts the node calls {@link #open}, {@link #recover} and {@link #begin}, each once and
- * in this order. If the directory prevents the start, they throw a {@link StorageException} with one line for the operator.
+ * The data directory in which a node stores its buckets. The startup thread calls {@link #open}, {@link #recover} and
+ * {@link #begin}, once each and in this order. If the directory is unusable, they throw a {@link StorageException} with
+ * a one-line message for the operator.
  */
 public final class StorageDirectory {
-    /** More bytes than the file with the {@link NodeIdentity} needs. */
+    /** An upper bound on the size of the {@link NodeIdentity} file. */
     private static final int IDENTITY_BYTES = 1 << 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(StorageDirectory.class);
@@ -38,7 +39,8 @@ public final class StorageDirectory {
      * Locks the directory and checks that it belongs to this node. A new directory is marked as this node's.
      *
      * @param cluster the cluster's name, or the empty string for a node without a cluster
-     * @throws StorageException if the directory cannot be written, is in use, or belongs to another node or a newer release
+     * @throws StorageException if the directory cannot be written, is in use, or belongs to another node or a newer
+     *     release
      */
     public static StorageDirectory open(Path directory, String node, String cluster, int partitions) {
         return open(NioDisk.open(directory), node, cluster, partitions);
@@ -102,16 +104,16 @@ public final class StorageDirectory {
         return identity.cluster().isEmpty() ? "a node alone" : "a node of the cluster '" + identity.cluster() + "'";
     }
 
-    /** Whether no node had used the directory before. It may have had other files, as new volumes do. */
+    /** Returns whether no node has used the directory before. It may contain unrelated files, as new volumes do. */
     public boolean isNew() {
         return isNew;
     }
 
     /**
-     * Reads the buckets and changes nothing.
+     * Recovers the buckets without modifying the directory.
      *
-     * @param events learn of the progress
-     * @return what the directory has of each partition
+     * @param events receives progress reports
+     * @return the recovered replica of each partition
      */
     public List<RecoveredReplica> recover(BucketLimits limits, StorageEvents events) {
         try {
@@ -149,7 +151,7 @@ public final class StorageDirectory {
         return recover(limits, StorageEvents.NONE);
     }
 
-    /** The damage that {@link #recover} has found. */
+    /** Returns the damage that {@link #recover} has found. */
     public List<StorageDamage> faults() {
         return recovered().faults();
     }
@@ -162,15 +164,18 @@ public final class StorageDirectory {
         return running;
     }
 
-    /** Cuts off a torn end of the log, and begins to write. The journal then owns the directory, and closes it in the end. */
+    /**
+     * Truncates a torn tail of the log and opens the journal for writing. The journal then owns the directory and
+     * closes it.
+     */
     public DiskJournal begin(StorageSettings settings, StorageEvents events) {
         Recovery running = recovered();
         try {
-            // Before the cut, which deletes files.
+            // Sync before truncating, which deletes files.
             boolean onDevice = !running.isDistrusted() && sync(running.log()::forceUnsynced);
             long cut = running.log().cut();
             onDevice = onDevice && sync(running::syncSnapshots);
-            // The old reserve makes room for the files that this method begins.
+            // Delete the old reserve to free space for the files created below.
             disk.delete(DiskReserve.FILE);
             DiskReserve space = new DiskReserve(disk, settings.reserveBytes() / 2);
             reserve = space;
@@ -206,7 +211,10 @@ public final class StorageDirectory {
         void run() throws IOException;
     }
 
-    /** Syncs files that the last process may have left in the system's cache. If that fails, notes that these files cannot be trusted. */
+    /**
+     * Syncs files that the previous process may have left in the page cache. On failure, marks them as unreliable and
+     * returns false.
+     */
     private boolean sync(Sync files) {
         try {
             files.run();
@@ -218,7 +226,7 @@ public final class StorageDirectory {
         }
     }
 
-    /** The log position of the newest snapshot, or 0 if there is none. */
+    /** Returns the log position of the newest snapshot, or 0 if there is none. */
     private static long lastSnapshotPosition(Recovery running) {
         long position = 0;
         for (String name : running.files()) {
@@ -239,7 +247,7 @@ public final class StorageDirectory {
         }
     }
 
-    /** Tells the journal which files of each partition the start has found. */
+    /** Initializes the journal with the files found for each partition. */
     private void fillJournal(Recovery running, DiskJournal journal, boolean allWhole) {
         for (int partition = 0; partition < identity.partitions(); partition++) {
             PartitionFiles files = journal.files(partition);
@@ -258,46 +266,54 @@ public final class StorageDirectory {
         return identity.node();
     }
 
-    /** The random name that the cluster got when it formed, or the empty string if this node has not been in a formed cluster. */
+    /**
+     * Returns the random id generated when the cluster first formed, or the empty string if this node has never joined
+     * one.
+     */
     public String formation() {
         return identity.formation();
     }
 
-    /** The cluster's size on which its nodes have agreed, as far as this node knows and as the cluster encodes it; 0 if unknown. */
+    /** Returns the last known agreed cluster size in the cluster layer's encoding, or 0 if unknown. */
     public long agreed() {
         return identity.agreed();
     }
 
-    /** Writes down the cluster's size on which its nodes have agreed. Returns when that is on the device. */
+    /** Persists the agreed cluster size, and blocks until it is synced. */
     public void recordAgreed(long size) {
         if (size != identity.agreed()) {
             changeIdentity(before -> before.agreedOn(size));
         }
     }
 
-    /** Writes down the random name of the cluster that has formed, or of the data of a node without a cluster. Returns when that is on the device. */
+    /**
+     * Persists the random id of the cluster formation, or of a standalone node's data, and blocks until it is synced.
+     */
     public void recordFormation(String formation) {
         changeIdentity(before -> before.formedAs(formation));
     }
 
-    /** Whether the node was drained and has not joined its cluster since. Then other nodes have all that is in this directory, or newer buckets. */
+    /**
+     * Returns whether the node was drained and has not rejoined since. If so, the other nodes have all its buckets at
+     * the same or a newer version.
+     */
     public boolean hasLeft() {
         return identity.left();
     }
 
-    /** Writes down whether the node was drained. Returns when that is on the device. */
+    /** Persists whether the node was drained, and blocks until that is synced. */
     public void recordLeft(boolean forGood) {
         if (forGood != identity.left()) {
             changeIdentity(before -> before.gone(forGood));
         }
     }
 
-    /** By how many milliseconds the machine's clock was ahead of the cluster's time when this was recorded last. */
+    /** Returns the last recorded offset of the system clock from the cluster time, in milliseconds. */
     public long clockAhead() {
         return identity.clockAhead();
     }
 
-    /** Writes down how far the machine's clock is ahead of the cluster's time. Returns when that is on the device. */
+    /** Persists the offset of the system clock from the cluster time, and blocks until it is synced. */
     public void recordClockAhead(long millis) {
         changeIdentity(before -> before.withClockAhead(millis));
     }

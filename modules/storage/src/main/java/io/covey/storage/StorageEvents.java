@@ -1,31 +1,31 @@
 package io.covey.storage;
 
-/** Hears what happens in the storage, for metrics. Threads of the storage and of partitions call these methods, which must not block. */
+/** Receives storage events for metrics. Called on storage and partition threads; must not block. */
 public interface StorageEvents {
     /** Ignores all events. */
     StorageEvents NONE = new StorageEvents() {};
 
-    /** The start has read this many bytes of the directory. The log counts twice, since it is read twice. */
+    /** Reports the progress of recovery. Log bytes count twice, since the log is read in two passes. */
     default void recovering(long readBytes, long allBytes) {}
 
-    /** The log was written. */
+    /** Reports a write to the log. */
     default void written(int bytes, long nanos) {}
 
-    /** The log was synced. */
+    /** Reports an fsync of the log. */
     default void synced(long nanos) {}
 
-    /** A snapshot of a bucket was written. */
+    /** Reports that a snapshot was written. */
     default void snapshotWritten(long bytes, long nanos) {}
 
-    /** The disk has become full, so that new messages are refused, or has space again. */
+    /** Reports that the disk has become full, so that new messages are rejected, or has free space again. */
     default void full(boolean now) {}
 
-    /** A write, a sync or a snapshot failed. */
+    /** Reports a failed write, fsync or snapshot. */
     default void failed(String what) {}
 
-    /** A {@link SyncFailureRecovery} has begun or ended. The node acknowledges nothing meanwhile. */
+    /** Reports the start or end of a {@link SyncFailureRecovery}, during which the node acknowledges nothing. */
     default void renewing(boolean now) {}
 
-    /** The disk has failed for good. The listener must end the process, with this line for the operator. */
+    /** Reports a permanent disk failure. The listener must exit the process with the given message. */
     default void unusable(String why) {}
 }

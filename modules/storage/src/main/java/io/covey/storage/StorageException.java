@@ -4,12 +4,12 @@ package io.covey.storage;
 public final class StorageException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** @param message what is wrong with which file, and what to do */
+    /** Creates an exception with a cause. The message names the file, the problem and the remedy. */
     public StorageException(String message) {
         super(message);
     }
 
-    /** @param message what is wrong with which file, and what to do */
+    /** Creates an exception with a cause. The message names the file, the problem and the remedy. */
     public StorageException(String message, Throwable cause) {
         super(message, cause);
     }

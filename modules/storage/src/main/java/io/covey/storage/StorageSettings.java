@@ -1,15 +1,16 @@
 package io.covey.storage;
 
 /**
- * How a node writes its directory.
+ * The persistence settings of a node.
  *
  * @param durability OS or FSYNC
- * @param reserveBytes the free space below which new messages are refused, so that acknowledgements can still be written
- * @param logBytesMin the size of the log below which it is not compacted
- * @param segmentBytes the size of one file of the log
+ * @param reserveBytes the free space below which new messages are rejected, so that acknowledgements can still be
+ *     written
+ * @param logBytesMin the log size below which no compaction runs
+ * @param segmentBytes the size of one log segment
  */
 public record StorageSettings(Durability durability, long reserveBytes, long logBytesMin, int segmentBytes) {
-    /** Settings with 64 MiB of reserve and a log of at least 64 MiB. */
+    /** Returns the default settings: a 64 MiB reserve, and no compaction below 64 MiB of log. */
     public static StorageSettings of(Durability durability) {
         return new StorageSettings(durability, 64L << 20, 64L << 20, SegmentLog.SEGMENT_BYTES);
     }

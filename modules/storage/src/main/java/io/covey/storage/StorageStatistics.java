@@ -1,14 +1,14 @@
 package io.covey.storage;
 
 /**
- * The sizes of a node's files, for metrics.
+ * The disk usage of a node, for metrics.
  *
- * @param logBytes the bytes of the log
- * @param snapshotBytes the bytes of the newest snapshot of each bucket
- * @param oldestSnapshotMillis how long ago the oldest of these snapshots was written, or 0 if there is none
+ * @param logBytes the size of the log
+ * @param snapshotBytes the total size of each bucket's newest snapshot
+ * @param oldestSnapshotMillis the age of the oldest of those snapshots, or 0 if there is none
  * @param usableBytes the free space on the device
- * @param reserveBytes the bytes of the {@link DiskReserve}
- * @param full whether new messages are refused for want of space
+ * @param reserveBytes the size of the {@link DiskReserve}
+ * @param full whether new messages are rejected because the disk is full
  */
 public record StorageStatistics(
         long logBytes,

@@ -8,14 +8,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes all buckets anew after a sync has failed. Linux reports such a failure only once: it may drop the written data, and still answer the next sync of
- * the same file with success. So the files cannot be trusted any more. But each bucket is whole in memory. Until all of them are written to new files and
- * these are synced, the node acknowledges nothing. If a sync of the new files fails too, the node gives the disk up (ADR 0016).
+ * Rewrites all buckets from memory after a failed fsync. Linux reports such a failure only once: it may discard the
+ * dirty pages and report success for the next fsync, so the existing files cannot be trusted. The node acknowledges
+ * nothing until every bucket is written to a new file and synced. If that fsync fails too, the disk is declared
+ * unusable (ADR 0016).
  *
- * <p>The {@link LogSyncer}'s thread changes this object. Any thread may call {@link #markWritten} and the methods that only ask.
+ * <p>Modified by the {@link LogSyncer}'s thread. {@link #markWritten} and the query methods are thread-safe.
  */
 final class SyncFailureRecovery {
-    /** How long to wait for buckets without batches. A bucket in use gets a batch each second, so these are copies that the node does not use. */
+    /**
+     * How long to wait for buckets that receive no batches. A bucket in use gets a batch every second, so the remaining
+     * ones are unused replicas.
+     */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(SyncFailureRecovery.class);
@@ -25,7 +29,7 @@ final class SyncFailureRecovery {
     private final StorageSettings settings;
     private final StorageEvents events;
     private final PartitionFiles[] filesOf;
-    /** Partitions whose buckets are not in a new file yet. */
+    /** The partitions whose buckets have not been rewritten yet. */
     private final Set<Integer> unwritten = ConcurrentHashMap.newKeySet();
 
     private volatile boolean on;
@@ -42,22 +46,22 @@ final class SyncFailureRecovery {
         this.filesOf = filesOf;
     }
 
-    /** Whether a renewal runs, so that the node must not acknowledge anything. */
+    /** Returns whether a recovery is in progress, during which the node must not acknowledge anything. */
     boolean isOn() {
         return on;
     }
 
-    /** Whether this partition's bucket must still be written. */
+    /** Returns whether this partition's bucket must still be written. */
     boolean awaits(int partition) {
         return unwritten.contains(partition);
     }
 
-    /** Notes that a partition's bucket is written to a new file, or that this node has none any more. */
+    /** Records that a partition's bucket has been rewritten, or is no longer on this node. */
     void markWritten(int partition) {
         unwritten.remove(partition);
     }
 
-    /** Begins a renewal because a sync has failed; gives the disk up if that was a sync of a renewal. */
+    /** Starts a recovery after a failed fsync, or declares the disk unusable if the fsync was part of a recovery. */
     void begin(IOException failure) {
         events.failed("sync");
         if (on && !isForWantOfSpace(failure)) {
@@ -77,7 +81,7 @@ final class SyncFailureRecovery {
         BootMark.distrust(disk);
     }
 
-    /** Lets the log begin a new file, unless it already has. Returns whether the new files can be synced. */
+    /** Starts a new log segment unless that is already done. Returns whether the new files can be synced. */
     boolean tryBegin() {
         if (givenUp) {
             return false;
@@ -103,17 +107,17 @@ final class SyncFailureRecovery {
         return true;
     }
 
-    /** Whether all buckets are written to new files, so that the next sync ends the renewal. */
+    /** Returns whether all buckets have been rewritten, so that the next fsync completes the recovery. */
     boolean isWritten() {
         return on && begun && (unwritten.isEmpty() || System.nanoTime() - begunNanos > PATIENCE_NANOS);
     }
 
-    /** Ends the renewal, because all new files are synced. */
+    /** Completes the recovery once all new files are synced. */
     void end() throws IOException {
         BootMark.write(disk);
         unwritten.clear();
         events.renewing(false);
-        on = false; // whoever may write again has heard of it
+        on = false; // cleared last, so that writers resume only after the event is reported
         LOG.info("all buckets are written anew and synced, the node goes on; directory={}", disk);
     }
 
@@ -127,7 +131,10 @@ final class SyncFailureRecovery {
         }
     }
 
-    /** Whether the sync has failed only because the disk is full. Some file systems notice that no earlier. */
+    /**
+     * Returns whether the fsync failed only because the disk is full. Some file systems do not detect that until the
+     * fsync.
+     */
     private boolean isForWantOfSpace(IOException failure) {
         String reason = String.valueOf(failure.getMessage());
         if (reason.contains("No space left") || reason.contains("quota exceeded")) {
