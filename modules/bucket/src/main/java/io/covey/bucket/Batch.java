@@ -46,7 +46,11 @@ public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Co
     public List<byte[]> largePayloads() {
         List<byte[]> found = List.of();
         for (int i = 0; i < commands.size(); i++) {
-            found = withLargePayloads(found, commands.get(i));
+            Command command = commands.get(i);
+            // Fast path: the most frequent command skips the virtual call and the switch.
+            found = command instanceof Command.Append append
+                    ? append.message().addIfLarge(found)
+                    : withLargePayloads(found, command);
         }
         return found;
     }
@@ -57,23 +61,59 @@ public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Co
     }
 
     private static List<byte[]> withLargePayloads(List<byte[]> before, Command command) {
-        List<byte[]> found = before;
-        if (command instanceof Command.Append append) {
-            found = append.message().addIfLarge(found);
-        } else if (command instanceof Command.Retain retain) {
-            found = retain.message().addIfLarge(found);
-        } else if (command instanceof Command.Enqueue enqueue) {
-            for (Command.Enqueue.Item item : enqueue.items()) {
-                found = item.message().addIfLarge(found);
+        return switch (command.type()) {
+            case APPEND -> ((Command.Append) command).message().addIfLarge(before);
+            case STORE_RETAINED -> ((Command.Retain) command).message().addIfLarge(before);
+            case TRANSFER_TO_SESSION ->
+                ((SharedCommand.HandOver) command).message().addIfLarge(before);
+            case ENQUEUE_RETAINED -> {
+                List<byte[]> found = before;
+                for (Command.Enqueue.Item item : ((Command.Enqueue) command).items()) {
+                    found = item.message().addIfLarge(found);
+                }
+                yield found;
             }
-        } else if (command instanceof SharedCommand.HandOver over) {
-            found = over.message().addIfLarge(found);
-        } else if (command instanceof SharedCommand.GiveBack back) {
-            for (Message message : back.messages()) {
-                found = message.addIfLarge(found);
+            case RETURN_TO_GROUP -> {
+                List<byte[]> found = before;
+                for (Message message : ((SharedCommand.GiveBack) command).messages()) {
+                    found = message.addIfLarge(found);
+                }
+                yield found;
             }
-        }
-        return found;
+            case ACKNOWLEDGE,
+                    OPEN_SESSION,
+                    CLOSE_SESSION,
+                    SUBSCRIBE,
+                    UNSUBSCRIBE,
+                    FETCH,
+                    RECEIVE_QOS2,
+                    RELEASE_QOS2,
+                    ADVANCE_WATERMARK,
+                    READ_RETAINED,
+                    READ_ROUTES,
+                    RECONCILE,
+                    TICK,
+                    NODE_DEPARTED,
+                    FINISH_OUTBOX,
+                    DESCRIBE_SESSION,
+                    COMPLETE_TAKEOVER,
+                    READ_NODES,
+                    JOIN,
+                    LEAVE,
+                    MEMBER_OFFLINE,
+                    REPORT_PROGRESS,
+                    SETTLE_OFFERS,
+                    DECLINE_TRANSFER,
+                    EVICT_MESSAGES,
+                    ENFORCE_LIMITS,
+                    LIST_SESSIONS,
+                    DELETE_SESSIONS,
+                    FIND_SUBSCRIPTIONS,
+                    FIND_SESSIONS,
+                    READ_QUEUE,
+                    PURGE_QUEUE,
+                    FIND_RETAINED -> before;
+        };
     }
 
     /** Returns whether the command is a read-only query, which older releases may not know. */

@@ -29,12 +29,29 @@ public record BatchResult(List<Result> results, RouteDelta routes, List<OutboxEn
     }
 
     private static Result remembered(Result result) {
-        if (result instanceof Result.Sessions
-                || result instanceof Result.Receivers
-                || result instanceof Result.Queue
-                || result instanceof Result.RetainedPages) {
-            return NO_SESSION;
-        }
-        return result instanceof Result.OfUpkeep ? EmptyResults.DONE : result;
+        return switch (result.type()) {
+            case SESSION_LIST, SUBSCRIPTION_LIST, QUEUE_CONTENTS, RETAINED_PAGES -> NO_SESSION;
+            case MESSAGES_DROPPED, SESSIONS_DELETED -> EmptyResults.DONE;
+            case DONE,
+                    FENCED,
+                    QUOTA_EXCEEDED,
+                    SESSION_OPENED,
+                    SESSION_CLOSED,
+                    SUBSCRIPTIONS_CHANGED,
+                    APPENDED,
+                    DISPATCHED,
+                    QOS2_RECEIVED,
+                    QOS2_RELEASED,
+                    RETAINED_STORED,
+                    RETAINED_PAGE,
+                    ROUTE_LIST,
+                    RECONCILED,
+                    TICK_RESULT,
+                    SESSION_DESCRIBED,
+                    CONNECTED_ELSEWHERE,
+                    NODE_LIST,
+                    BOUND_TO_OTHER_USER,
+                    TRANSFER_RESULT -> result;
+        };
     }
 }

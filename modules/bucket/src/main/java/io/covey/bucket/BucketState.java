@@ -28,6 +28,8 @@ final class BucketState {
     private final SharedHandOvers handOvers;
     private final OfflineQueueEviction absent;
     private final SessionMaintenance upkeep;
+    private final OperatorQueries queries;
+    private final ReceiverSearch receivers;
     private boolean routesRequested;
     private long snapshotPasses;
 
@@ -47,7 +49,9 @@ final class BucketState {
         retained = new RetainedStore(memoryAccount, retainOrigins);
         absent = new OfflineQueueEviction(memoryAccount, sessions, groups);
         memoryAccount.makeRoomFrom(absent);
-        upkeep = new SessionMaintenance(memoryAccount, sessions, absent, new ReceiverSearch(index, groups));
+        upkeep = new SessionMaintenance(memoryAccount, sessions, absent);
+        queries = new OperatorQueries(sessions);
+        receivers = new ReceiverSearch(index, groups);
     }
 
     /** Sets the owner's limits for the next batch, so that all replicas make the same decisions. */
@@ -57,97 +61,80 @@ final class BucketState {
 
     /** Applies one command and returns its result. */
     Result apply(Command command, long nowMillis) {
-        if (command instanceof Command.Append append) {
-            return queues.append(append, nowMillis);
-        }
-        if (command instanceof Command.Acknowledge acknowledge) {
-            return queues.acknowledge(acknowledge, nowMillis);
-        }
-        if (command instanceof Command.Receive receive) {
-            return connections.receive(receive);
-        }
-        if (command instanceof Command.Release release) {
-            return connections.release(release);
-        }
-        if (command instanceof Command.RaiseFloor raise) {
-            appendOrigins.raiseFloor(raise, nowMillis);
-            retainOrigins.raiseFloor(raise, nowMillis);
-            return EmptyResults.DONE;
-        }
-        if (command instanceof Command.Retain retain) {
-            return retained.retain(retain, nowMillis);
-        }
-        if (command instanceof SharedCommand.HandOver over) {
-            return handOvers.handOver(over, nowMillis);
-        }
-        if (command instanceof SharedCommand shared) {
-            return groups.apply(shared, nowMillis);
-        }
-        return applyForConnection(command, nowMillis);
+        // Fast path: the most frequent command skips the virtual call and the switch.
+        return command instanceof Command.Append append
+                ? queues.append(append, nowMillis)
+                : applyByType(command, nowMillis);
     }
 
-    private Result applyForConnection(Command command, long nowMillis) {
-        if (command instanceof Command.OpenSession open) {
-            return sessions.open(open, nowMillis);
-        }
-        if (command instanceof Command.CloseSession close) {
-            return sessions.close(close, nowMillis);
-        }
-        if (command instanceof Command.Settle settle) {
-            return sessions.settle(settle);
-        }
-        if (command instanceof Command.Subscribe subscribe) {
-            return connections.subscribe(subscribe);
-        }
-        if (command instanceof Command.Unsubscribe unsubscribe) {
-            return connections.unsubscribe(unsubscribe);
-        }
-        if (command instanceof Command.Enqueue enqueue) {
-            return queues.enqueue(enqueue, nowMillis);
-        }
-        if (command instanceof Command.Fetch fetch) {
-            return queues.fetch(fetch, nowMillis);
-        }
-        if (command instanceof Command.ReadRetained read) {
-            return retained.read(read, nowMillis);
-        }
-        return applyForNode(command, nowMillis);
+    private Result applyByType(Command command, long nowMillis) {
+        return switch (command.type()) {
+            case APPEND -> queues.append((Command.Append) command, nowMillis);
+            case ACKNOWLEDGE -> queues.acknowledge((Command.Acknowledge) command, nowMillis);
+            case OPEN_SESSION -> sessions.open((Command.OpenSession) command, nowMillis);
+            case CLOSE_SESSION -> sessions.close((Command.CloseSession) command, nowMillis);
+            case SUBSCRIBE -> connections.subscribe((Command.Subscribe) command);
+            case UNSUBSCRIBE -> connections.unsubscribe((Command.Unsubscribe) command);
+            case ENQUEUE_RETAINED -> queues.enqueue((Command.Enqueue) command, nowMillis);
+            case FETCH -> queues.fetch((Command.Fetch) command, nowMillis);
+            case RECEIVE_QOS2 -> connections.receive((Command.Receive) command);
+            case RELEASE_QOS2 -> connections.release((Command.Release) command);
+            case ADVANCE_WATERMARK -> advanceWatermark((Command.RaiseFloor) command, nowMillis);
+            case STORE_RETAINED -> retained.retain((Command.Retain) command, nowMillis);
+            case READ_RETAINED -> retained.read((Command.ReadRetained) command, nowMillis);
+            case READ_ROUTES -> requestRoutes();
+            case RECONCILE -> connections.reconcile((Command.Reconcile) command);
+            case TICK -> tick(nowMillis);
+            case NODE_DEPARTED -> removeNode((Command.NodeGone) command, nowMillis);
+            case FINISH_OUTBOX -> finishOutbox((Command.FinishOutbox) command, nowMillis);
+            case DESCRIBE_SESSION -> connections.describe((Command.Describe) command);
+            case COMPLETE_TAKEOVER -> sessions.settle((Command.Settle) command);
+            case READ_NODES -> new Result.Nodes(nodes().boxed().toList());
+            case JOIN -> groups.join((SharedCommand.Join) command, nowMillis);
+            case LEAVE -> groups.leave((SharedCommand.Leave) command);
+            case MEMBER_OFFLINE -> groups.markOffline((SharedCommand.Away) command);
+            case REPORT_PROGRESS -> groups.progress((SharedCommand.Progress) command, nowMillis);
+            case SETTLE_OFFERS -> groups.settle((SharedCommand.Settle) command, nowMillis);
+            case TRANSFER_TO_SESSION -> handOvers.handOver((SharedCommand.HandOver) command, nowMillis);
+            case DECLINE_TRANSFER -> groups.decline((SharedCommand.Decline) command, nowMillis);
+            case RETURN_TO_GROUP -> groups.giveBack((SharedCommand.GiveBack) command, nowMillis);
+            case EVICT_MESSAGES -> upkeep.evict((MaintenanceCommand.MakeRoom) command);
+            case ENFORCE_LIMITS -> upkeep.keepToLimits((MaintenanceCommand.KeepToLimits) command);
+            case LIST_SESSIONS -> upkeep.list((MaintenanceCommand.ListSessions) command, nowMillis);
+            case DELETE_SESSIONS -> upkeep.delete((MaintenanceCommand.EndSessions) command, nowMillis);
+            case FIND_SUBSCRIPTIONS -> receivers.find((MaintenanceCommand.FindReceivers) command);
+            case FIND_SESSIONS -> queries.find((MaintenanceCommand.FindSessions) command, nowMillis);
+            case READ_QUEUE -> queries.read((MaintenanceCommand.ReadQueue) command);
+            case PURGE_QUEUE -> queries.remove((MaintenanceCommand.RemoveWaiting) command);
+            case FIND_RETAINED -> retained.read((MaintenanceCommand.FindRetained) command, nowMillis);
+        };
     }
 
-    private Result applyForNode(Command command, long nowMillis) {
-        if (command instanceof Command.Reconcile reconcile) {
-            return connections.reconcile(reconcile);
+    private Result advanceWatermark(Command.RaiseFloor advance, long nowMillis) {
+        appendOrigins.raiseFloor(advance, nowMillis);
+        retainOrigins.raiseFloor(advance, nowMillis);
+        return EmptyResults.DONE;
+    }
+
+    private Result requestRoutes() {
+        routesRequested = true;
+        return ROUTES_PLACEHOLDER;
+    }
+
+    private Result finishOutbox(Command.FinishOutbox finish, long nowMillis) {
+        outbox.finish(finish.numbers());
+        groups.resume(nowMillis);
+        return EmptyResults.DONE;
+    }
+
+    private Result removeNode(Command.NodeGone departed, long nowMillis) {
+        long node = departed.node();
+        if (!senders.isGone(node)) {
+            sessions.endConnectionsOf(node, nowMillis);
+            groups.removeNode(node, nowMillis);
+            senders.markGone(node);
         }
-        if (command instanceof Command.Tick) {
-            return tick(nowMillis);
-        }
-        if (command instanceof Command.ReadNodes) {
-            return new Result.Nodes(nodes().boxed().toList());
-        }
-        if (command instanceof Command.ReadRoutes) {
-            routesRequested = true;
-            return ROUTES_PLACEHOLDER;
-        }
-        if (command instanceof Command.FinishOutbox finish) {
-            outbox.finish(finish.numbers());
-            groups.resume(nowMillis);
-            return EmptyResults.DONE;
-        }
-        if (command instanceof Command.NodeGone gone) {
-            if (!senders.isGone(gone.node())) {
-                sessions.endConnectionsOf(gone.node(), nowMillis);
-                groups.removeNode(gone.node(), nowMillis);
-                senders.markGone(gone.node());
-            }
-            return EmptyResults.DONE;
-        }
-        if (command instanceof MaintenanceCommand.FindRetained find) {
-            return retained.read(find, nowMillis);
-        }
-        if (command instanceof MaintenanceCommand forSessions) {
-            return upkeep.apply(forSessions, nowMillis);
-        }
-        return connections.describe((Command.Describe) command);
+        return EmptyResults.DONE;
     }
 
     /**

@@ -19,6 +19,9 @@ public sealed interface Command {
     /** The estimated size of a command in bytes, excluding messages and filters. */
     long BYTES = 128;
 
+    /** Returns the type of this command, for exhaustive switches. */
+    CommandType type();
+
     /** Returns the estimated heap size of this command, which shards use to bound their queues and batches. */
     default long sizeBytes() {
         return BYTES;
@@ -112,6 +115,11 @@ public sealed interface Command {
             return new OpenSession(
                     clientId, owner, cleanStart, expirySeconds, receiveMaximum, will, ticket, queue, user);
         }
+
+        @Override
+        public CommandType type() {
+            return CommandType.OPEN_SESSION;
+        }
     }
 
     /**
@@ -129,12 +137,22 @@ public sealed interface Command {
             check(expirySeconds >= -1 && expirySeconds <= 0xFFFF_FFFFL, "expirySeconds");
             check(lastSentSequence >= -1, "lastSentSequence");
         }
+
+        @Override
+        public CommandType type() {
+            return CommandType.CLOSE_SESSION;
+        }
     }
 
     /**
      * Confirms that all {@link Result.Opened#predecessors} of this connection are closed, which completes the takeover.
      */
-    record Settle(String clientId, long epoch) implements Command {}
+    record Settle(String clientId, long epoch) implements Command {
+        @Override
+        public CommandType type() {
+            return CommandType.COMPLETE_TAKEOVER;
+        }
+    }
 
     /** The extension point for {@link SharedCommand}, which is declared in its own file. */
     non-sealed interface OfShared extends Command {}
@@ -168,6 +186,11 @@ public sealed interface Command {
             }
             return bytes;
         }
+
+        @Override
+        public CommandType type() {
+            return CommandType.SUBSCRIBE;
+        }
     }
 
     /** Removes subscriptions of a persistent session. */
@@ -179,6 +202,11 @@ public sealed interface Command {
                 bytes += 2L * filter.length();
             }
             return bytes;
+        }
+
+        @Override
+        public CommandType type() {
+            return CommandType.UNSUBSCRIBE;
         }
     }
 
@@ -207,6 +235,11 @@ public sealed interface Command {
         @Override
         public long sizeBytes() {
             return BYTES + message.sizeBytes();
+        }
+
+        @Override
+        public CommandType type() {
+            return CommandType.APPEND;
         }
     }
 
@@ -240,6 +273,11 @@ public sealed interface Command {
             }
             return bytes;
         }
+
+        @Override
+        public CommandType type() {
+            return CommandType.ENQUEUE_RETAINED;
+        }
     }
 
     /**
@@ -249,13 +287,23 @@ public sealed interface Command {
      * @param released sequences completed by PUBACK, PUBCOMP or a PUBREC with an error, in any order
      * @param received sequences for which PUBREC arrived. The connection sends PUBREL once this batch is confirmed
      */
-    record Acknowledge(String clientId, long epoch, long[] released, long[] received) implements Command {}
+    record Acknowledge(String clientId, long epoch, long[] released, long[] received) implements Command {
+        @Override
+        public CommandType type() {
+            return CommandType.ACKNOWLEDGE;
+        }
+    }
 
     /**
      * Fetches the connection's messages from the given sequence onward, after hints were lost. Also dispatches waiting
      * messages that fit into the window.
      */
-    record Fetch(String clientId, long epoch, long fromSequence) implements Command {}
+    record Fetch(String clientId, long epoch, long fromSequence) implements Command {
+        @Override
+        public CommandType type() {
+            return CommandType.FETCH;
+        }
+    }
 
     /**
      * Records the Packet Identifier of an incoming QoS 2 PUBLISH and assigns it a deduplication number. A resent
@@ -265,22 +313,42 @@ public sealed interface Command {
         public Receive {
             check(packetId >= 1 && packetId <= 65_535, "packetId");
         }
+
+        @Override
+        public CommandType type() {
+            return CommandType.RECEIVE_QOS2;
+        }
     }
 
     /** Releases the Packet Identifier of an incoming QoS 2 PUBLISH after its PUBREL. */
-    record Release(String clientId, long epoch, int packetId) implements Command {}
+    record Release(String clientId, long epoch, int packetId) implements Command {
+        @Override
+        public CommandType type() {
+            return CommandType.RELEASE_QOS2;
+        }
+    }
 
     /**
      * Advances a publisher's low watermark. All its publishes numbered below {@code floor} are complete, so the bucket
      * can discard their deduplication records.
      */
-    record RaiseFloor(String source, long incarnation, long floor) implements Command {}
+    record RaiseFloor(String source, long incarnation, long floor) implements Command {
+        @Override
+        public CommandType type() {
+            return CommandType.ADVANCE_WATERMARK;
+        }
+    }
 
     /** Stores a retained message, or deletes it if the payload is empty [MQTT-3.3.1-6]. */
     record Retain(Message message, @Nullable Origin origin) implements Command {
         @Override
         public long sizeBytes() {
             return BYTES + message.sizeBytes();
+        }
+
+        @Override
+        public CommandType type() {
+            return CommandType.STORE_RETAINED;
         }
     }
 
@@ -289,40 +357,80 @@ public sealed interface Command {
      *
      * @param after {@link Result.RetainedPage#after} of the previous page, or the empty string for the first page
      */
-    record ReadRetained(String filter, String after) implements Command {}
+    record ReadRetained(String filter, String after) implements Command {
+        @Override
+        public CommandType type() {
+            return CommandType.READ_RETAINED;
+        }
+    }
 
     /**
      * Reads the bucket's routes: all Topic Filters that persistent sessions subscribe to at QoS 1 or 2 (see
      * {@link RouteDelta}).
      */
-    record ReadRoutes() implements Command {}
+    record ReadRoutes() implements Command {
+        @Override
+        public CommandType type() {
+            return CommandType.READ_ROUTES;
+        }
+    }
 
     /** Checks which of the sender's connections are missing messages that the bucket has dispatched to them. */
     record Reconcile(List<Progress> sessions) implements Command {
         /** The next sequence that this connection expects. */
         public record Progress(String clientId, long epoch, long nextSequence) {}
+
+        @Override
+        public CommandType type() {
+            return CommandType.RECONCILE;
+        }
     }
 
     /**
      * Runs the bucket's timers: deletes expired sessions, drops expired messages and publishes due wills. The work per
      * Tick is bounded; the next Tick continues with the rest.
      */
-    record Tick() implements Command {}
+    record Tick() implements Command {
+        @Override
+        public CommandType type() {
+            return CommandType.TICK;
+        }
+    }
 
     /** Reports that a node has left the cluster. The bucket treats its connections as closed without DISCONNECT. */
-    record NodeGone(long node) implements Command {}
+    record NodeGone(long node) implements Command {
+        @Override
+        public CommandType type() {
+            return CommandType.NODE_DEPARTED;
+        }
+    }
 
     /**
      * Lists the nodes that have connections or cached batch results in the bucket, so that the owner can send
      * {@link NodeGone} for those that have left.
      */
-    record ReadNodes() implements Command {}
+    record ReadNodes() implements Command {
+        @Override
+        public CommandType type() {
+            return CommandType.READ_NODES;
+        }
+    }
 
     /** Removes outbox entries that all their targets have confirmed. */
-    record FinishOutbox(long[] numbers) implements Command {}
+    record FinishOutbox(long[] numbers) implements Command {
+        @Override
+        public CommandType type() {
+            return CommandType.FINISH_OUTBOX;
+        }
+    }
 
     /** Reads the details of one session for the management API. */
-    record Describe(String clientId) implements Command {}
+    record Describe(String clientId) implements Command {
+        @Override
+        public CommandType type() {
+            return CommandType.DESCRIBE_SESSION;
+        }
+    }
 
     private static void check(boolean valid, String field) {
         if (!valid) {

@@ -10,93 +10,245 @@ import io.covey.routing.Subscription;
 
 /** Serializes commands as a tag followed by the fields in order. A tag is never reused for another command. */
 final class CommandCodec {
-    private static final int APPEND = 1;
-    private static final int ACKNOWLEDGE = 2;
-    private static final int OPEN_SESSION = 3;
-    private static final int CLOSE_SESSION = 4;
-    private static final int SUBSCRIBE = 5;
-    private static final int UNSUBSCRIBE = 6;
-    private static final int ENQUEUE = 7;
-    private static final int FETCH = 8;
-    private static final int RECEIVE = 9;
-    private static final int RELEASE = 10;
-    private static final int RAISE_FLOOR = 11;
-    private static final int RETAIN = 12;
-    private static final int READ_RETAINED = 13;
-    private static final int READ_ROUTES = 14;
-    private static final int RECONCILE = 15;
-    private static final int TICK = 16;
-    private static final int NODE_GONE = 17;
-    private static final int FINISH_OUTBOX = 18;
-    private static final int DESCRIBE = 19;
-    private static final int SETTLE = 20;
-    private static final int READ_NODES = 21;
-    private static final int OPEN_WITH_QUEUE_LIMITS = 22;
-    private static final int OPEN_WITH_USER = 23;
-
     private CommandCodec() {}
 
-    static void write(ByteWriter out, Command command) {
-        if (command instanceof Command.Append append) {
-            out.u8(APPEND);
-            append.message().write(out);
-            out.string(append.publisher());
-            Origin.write(append.origin(), out);
-            Lists.write(append.shared(), ByteWriter::string, out);
-        } else if (command instanceof Command.Acknowledge acknowledge) {
-            writeHead(ACKNOWLEDGE, acknowledge.clientId(), acknowledge.epoch(), out);
-            Lists.writeLongs(acknowledge.released(), out);
-            Lists.writeLongs(acknowledge.received(), out);
-        } else if (command instanceof Command.Receive receive) {
-            writeHead(RECEIVE, receive.clientId(), receive.epoch(), out).varInt(receive.packetId());
-        } else if (command instanceof Command.Release release) {
-            writeHead(RELEASE, release.clientId(), release.epoch(), out).varInt(release.packetId());
-        } else if (command instanceof Command.Retain retain) {
-            out.u8(RETAIN);
-            retain.message().write(out);
-            Origin.write(retain.origin(), out);
-        } else if (command instanceof Command.RaiseFloor raise) {
-            writeHead(RAISE_FLOOR, raise.source(), raise.incarnation(), out).varLong(raise.floor());
-        } else if (command instanceof SharedCommand shared) {
-            SharedCommandCodec.write(out, shared);
-        } else if (command instanceof MaintenanceCommand upkeep) {
-            MaintenanceCommandCodec.write(out, upkeep);
-        } else {
-            writeForConnection(out, command);
-        }
+    /** Writes the tag and fields of a command, and returns {@code out}. */
+    static ByteWriter write(ByteWriter out, Command command) {
+        // Fast path: the most frequent command skips the virtual call and the switch.
+        return command instanceof Command.Append append
+                ? writeAppend(out.u8(CommandType.APPEND.tag()), append)
+                : writeByType(out, command);
     }
 
-    private static void writeForConnection(ByteWriter out, Command command) {
-        if (command instanceof Command.OpenSession open) {
-            writeOpen(out, open);
-        } else if (command instanceof Command.CloseSession close) {
-            writeHead(CLOSE_SESSION, close.clientId(), close.epoch(), out)
-                    .i64(close.expirySeconds())
-                    .bool(close.publishWill())
-                    .i64(close.lastSentSequence());
-        } else if (command instanceof Command.Subscribe subscribe) {
-            writeHead(SUBSCRIBE, subscribe.clientId(), subscribe.epoch(), out);
-            Lists.write(subscribe.subscriptions(), (writer, subscription) -> subscription.write(writer), out);
-        } else if (command instanceof Command.Unsubscribe unsubscribe) {
-            writeHead(UNSUBSCRIBE, unsubscribe.clientId(), unsubscribe.epoch(), out);
-            Lists.write(unsubscribe.filters(), ByteWriter::string, out);
-        } else if (command instanceof Command.Enqueue enqueue) {
-            writeHead(ENQUEUE, enqueue.clientId(), enqueue.epoch(), out);
-            Lists.write(enqueue.items(), CommandCodec::writeItem, out);
-        } else if (command instanceof Command.Fetch fetch) {
-            writeHead(FETCH, fetch.clientId(), fetch.epoch(), out).varLong(fetch.fromSequence());
-        } else if (command instanceof Command.ReadRetained read) {
-            out.u8(READ_RETAINED).string(read.filter()).string(read.after());
-        } else {
-            writeForNode(out, command);
-        }
+    private static ByteWriter writeByType(ByteWriter out, Command command) {
+        CommandType type = command.type();
+        out.u8(type == CommandType.OPEN_SESSION ? openTag((Command.OpenSession) command) : type.tag());
+        return switch (type) {
+            case APPEND -> writeAppend(out, (Command.Append) command);
+            case ACKNOWLEDGE -> writeAcknowledge(out, (Command.Acknowledge) command);
+            case OPEN_SESSION -> writeOpen(out, (Command.OpenSession) command);
+            case CLOSE_SESSION -> writeCloseSession(out, (Command.CloseSession) command);
+            case SUBSCRIBE -> writeSubscribe(out, (Command.Subscribe) command);
+            case UNSUBSCRIBE -> writeUnsubscribe(out, (Command.Unsubscribe) command);
+            case ENQUEUE_RETAINED -> writeEnqueueRetained(out, (Command.Enqueue) command);
+            case FETCH -> writeFetch(out, (Command.Fetch) command);
+            case RECEIVE_QOS2 -> writeReceiveQos2(out, (Command.Receive) command);
+            case RELEASE_QOS2 -> writeReleaseQos2(out, (Command.Release) command);
+            case ADVANCE_WATERMARK -> writeAdvanceWatermark(out, (Command.RaiseFloor) command);
+            case STORE_RETAINED -> writeStoreRetained(out, (Command.Retain) command);
+            case READ_RETAINED -> writeReadRetained(out, (Command.ReadRetained) command);
+            case READ_ROUTES -> out;
+            case RECONCILE -> writeReconcile(out, (Command.Reconcile) command);
+            case TICK -> out;
+            case NODE_DEPARTED -> writeNodeDeparted(out, (Command.NodeGone) command);
+            case FINISH_OUTBOX -> writeFinishOutbox(out, (Command.FinishOutbox) command);
+            case DESCRIBE_SESSION -> writeDescribeSession(out, (Command.Describe) command);
+            case COMPLETE_TAKEOVER -> writeCompleteTakeover(out, (Command.Settle) command);
+            case READ_NODES -> out;
+            case JOIN -> SharedCommandCodec.writeJoin(out, (SharedCommand.Join) command);
+            case LEAVE -> SharedCommandCodec.writeLeave(out, (SharedCommand.Leave) command);
+            case MEMBER_OFFLINE -> SharedCommandCodec.writeMemberOffline(out, (SharedCommand.Away) command);
+            case REPORT_PROGRESS -> SharedCommandCodec.writeReportProgress(out, (SharedCommand.Progress) command);
+            case SETTLE_OFFERS -> SharedCommandCodec.writeSettleOffers(out, (SharedCommand.Settle) command);
+            case TRANSFER_TO_SESSION ->
+                SharedCommandCodec.writeTransferToSession(out, (SharedCommand.HandOver) command);
+            case DECLINE_TRANSFER -> SharedCommandCodec.writeDeclineTransfer(out, (SharedCommand.Decline) command);
+            case RETURN_TO_GROUP -> SharedCommandCodec.writeReturnToGroup(out, (SharedCommand.GiveBack) command);
+            case EVICT_MESSAGES ->
+                MaintenanceCommandCodec.writeEvictMessages(out, (MaintenanceCommand.MakeRoom) command);
+            case ENFORCE_LIMITS ->
+                MaintenanceCommandCodec.writeEnforceLimits(out, (MaintenanceCommand.KeepToLimits) command);
+            case LIST_SESSIONS ->
+                MaintenanceCommandCodec.writeListSessions(out, (MaintenanceCommand.ListSessions) command);
+            case DELETE_SESSIONS ->
+                MaintenanceCommandCodec.writeDeleteSessions(out, (MaintenanceCommand.EndSessions) command);
+            case FIND_SUBSCRIPTIONS ->
+                MaintenanceCommandCodec.writeFindSubscriptions(out, (MaintenanceCommand.FindReceivers) command);
+            case FIND_SESSIONS ->
+                MaintenanceCommandCodec.writeFindSessions(out, (MaintenanceCommand.FindSessions) command);
+            case READ_QUEUE -> MaintenanceCommandCodec.writeReadQueue(out, (MaintenanceCommand.ReadQueue) command);
+            case PURGE_QUEUE ->
+                MaintenanceCommandCodec.writePurgeQueue(out, (MaintenanceCommand.RemoveWaiting) command);
+            case FIND_RETAINED ->
+                MaintenanceCommandCodec.writeFindRetained(out, (MaintenanceCommand.FindRetained) command);
+        };
     }
 
-    private static void writeOpen(ByteWriter out, Command.OpenSession open) {
+    /** Reads one command of a batch that has the given {@link BatchCodec} format version. */
+    static Command read(ByteReader in, int format) {
+        int tag = in.u8();
+        return tag == CommandType.APPEND.tag() ? readAppend(in) : readByType(in, tag, format);
+    }
+
+    private static Command readByType(ByteReader in, int tag, int format) {
+        return switch (CommandType.ofTag(tag)) {
+            case APPEND -> readAppend(in);
+            case ACKNOWLEDGE -> readAcknowledge(in);
+            case OPEN_SESSION -> readOpenSession(in, tag, format);
+            case CLOSE_SESSION -> new Command.CloseSession(in.string(), in.varLong(), in.i64(), in.bool(), in.i64());
+            case SUBSCRIBE -> new Command.Subscribe(in.string(), in.varLong(), Lists.read(in, Subscription::read));
+            case UNSUBSCRIBE -> new Command.Unsubscribe(in.string(), in.varLong(), Lists.read(in, ByteReader::string));
+            case ENQUEUE_RETAINED -> readEnqueueRetained(in);
+            case FETCH -> new Command.Fetch(in.string(), in.varLong(), in.varLong());
+            case RECEIVE_QOS2 -> new Command.Receive(in.string(), in.varLong(), in.varInt());
+            case RELEASE_QOS2 -> new Command.Release(in.string(), in.varLong(), in.varInt());
+            case ADVANCE_WATERMARK -> new Command.RaiseFloor(in.string(), in.varLong(), in.varLong());
+            case STORE_RETAINED -> new Command.Retain(Message.read(in), Origin.read(in));
+            case READ_RETAINED -> new Command.ReadRetained(in.string(), in.string());
+            case READ_ROUTES -> new Command.ReadRoutes();
+            case RECONCILE -> new Command.Reconcile(Lists.read(in, CommandCodec::readProgress));
+            case TICK -> new Command.Tick();
+            case NODE_DEPARTED -> new Command.NodeGone(in.i64());
+            case FINISH_OUTBOX -> new Command.FinishOutbox(Lists.readLongs(in));
+            case DESCRIBE_SESSION -> new Command.Describe(in.string());
+            case COMPLETE_TAKEOVER -> new Command.Settle(in.string(), in.varLong());
+            case READ_NODES -> new Command.ReadNodes();
+            case JOIN -> SharedCommandCodec.readJoin(in);
+            case LEAVE -> SharedCommandCodec.readLeave(in);
+            case MEMBER_OFFLINE -> SharedCommandCodec.readMemberOffline(in);
+            case REPORT_PROGRESS -> SharedCommandCodec.readReportProgress(in);
+            case SETTLE_OFFERS -> SharedCommandCodec.readSettleOffers(in);
+            case TRANSFER_TO_SESSION -> SharedCommandCodec.readTransferToSession(in);
+            case DECLINE_TRANSFER -> SharedCommandCodec.readDeclineTransfer(in);
+            case RETURN_TO_GROUP -> SharedCommandCodec.readReturnToGroup(in);
+            case EVICT_MESSAGES -> MaintenanceCommandCodec.readEvictMessages(in);
+            case ENFORCE_LIMITS -> MaintenanceCommandCodec.readEnforceLimits(in);
+            case LIST_SESSIONS -> MaintenanceCommandCodec.readListSessions(in);
+            case DELETE_SESSIONS -> MaintenanceCommandCodec.readDeleteSessions(in);
+            case FIND_SUBSCRIPTIONS -> MaintenanceCommandCodec.readFindSubscriptions(in);
+            case FIND_SESSIONS -> MaintenanceCommandCodec.readFindSessions(in);
+            case READ_QUEUE -> MaintenanceCommandCodec.readReadQueue(in);
+            case PURGE_QUEUE -> MaintenanceCommandCodec.readPurgeQueue(in);
+            case FIND_RETAINED -> MaintenanceCommandCodec.readFindRetained(in);
+        };
+    }
+
+    private static ByteWriter writeAppend(ByteWriter out, Command.Append append) {
+        append.message().write(out);
+        out.string(append.publisher());
+        Origin.write(append.origin(), out);
+        Lists.write(append.shared(), ByteWriter::string, out);
+        return out;
+    }
+
+    private static Command readAppend(ByteReader in) {
+        return new Command.Append(Message.read(in), in.string(), Origin.read(in), Lists.read(in, ByteReader::string));
+    }
+
+    private static ByteWriter writeAcknowledge(ByteWriter out, Command.Acknowledge acknowledge) {
+        writeHead(acknowledge.clientId(), acknowledge.epoch(), out);
+        Lists.writeLongs(acknowledge.released(), out);
+        Lists.writeLongs(acknowledge.received(), out);
+        return out;
+    }
+
+    private static Command readAcknowledge(ByteReader in) {
+        return new Command.Acknowledge(in.string(), in.varLong(), Lists.readLongs(in), Lists.readLongs(in));
+    }
+
+    private static Command readOpenSession(ByteReader in, int tag, int format) {
+        return new Command.OpenSession(
+                in.string(),
+                ShardAddress.read(in),
+                in.bool(),
+                in.varLong(),
+                in.varInt(),
+                in.bool() ? Will.read(in) : null,
+                format < 3 ? Command.OpenSession.AT_ONCE : in.i64(),
+                tag == CommandType.OPEN_SESSION.tag() ? QueueLimits.OF_BUCKET : QueueLimits.read(in),
+                tag == CommandType.OPEN_WITH_USER_TAG ? in.string() : null);
+    }
+
+    private static ByteWriter writeCloseSession(ByteWriter out, Command.CloseSession close) {
+        return writeHead(close.clientId(), close.epoch(), out)
+                .i64(close.expirySeconds())
+                .bool(close.publishWill())
+                .i64(close.lastSentSequence());
+    }
+
+    private static ByteWriter writeSubscribe(ByteWriter out, Command.Subscribe subscribe) {
+        writeHead(subscribe.clientId(), subscribe.epoch(), out);
+        Lists.write(subscribe.subscriptions(), (writer, subscription) -> subscription.write(writer), out);
+        return out;
+    }
+
+    private static ByteWriter writeUnsubscribe(ByteWriter out, Command.Unsubscribe unsubscribe) {
+        writeHead(unsubscribe.clientId(), unsubscribe.epoch(), out);
+        Lists.write(unsubscribe.filters(), ByteWriter::string, out);
+        return out;
+    }
+
+    private static ByteWriter writeEnqueueRetained(ByteWriter out, Command.Enqueue enqueue) {
+        writeHead(enqueue.clientId(), enqueue.epoch(), out);
+        Lists.write(enqueue.items(), CommandCodec::writeItem, out);
+        return out;
+    }
+
+    private static Command readEnqueueRetained(ByteReader in) {
+        return new Command.Enqueue(in.string(), in.varLong(), Lists.read(in, CommandCodec::readItem));
+    }
+
+    private static ByteWriter writeFetch(ByteWriter out, Command.Fetch fetch) {
+        return writeHead(fetch.clientId(), fetch.epoch(), out).varLong(fetch.fromSequence());
+    }
+
+    private static ByteWriter writeReceiveQos2(ByteWriter out, Command.Receive receive) {
+        return writeHead(receive.clientId(), receive.epoch(), out).varInt(receive.packetId());
+    }
+
+    private static ByteWriter writeReleaseQos2(ByteWriter out, Command.Release release) {
+        return writeHead(release.clientId(), release.epoch(), out).varInt(release.packetId());
+    }
+
+    private static ByteWriter writeAdvanceWatermark(ByteWriter out, Command.RaiseFloor raise) {
+        return writeHead(raise.source(), raise.incarnation(), out).varLong(raise.floor());
+    }
+
+    private static ByteWriter writeStoreRetained(ByteWriter out, Command.Retain retain) {
+        retain.message().write(out);
+        Origin.write(retain.origin(), out);
+        return out;
+    }
+
+    private static ByteWriter writeReadRetained(ByteWriter out, Command.ReadRetained read) {
+        return out.string(read.filter()).string(read.after());
+    }
+
+    private static ByteWriter writeReconcile(ByteWriter out, Command.Reconcile reconcile) {
+        Lists.write(reconcile.sessions(), CommandCodec::writeProgress, out);
+        return out;
+    }
+
+    private static ByteWriter writeNodeDeparted(ByteWriter out, Command.NodeGone gone) {
+        return out.i64(gone.node());
+    }
+
+    private static ByteWriter writeFinishOutbox(ByteWriter out, Command.FinishOutbox finish) {
+        Lists.writeLongs(finish.numbers(), out);
+        return out;
+    }
+
+    private static ByteWriter writeDescribeSession(ByteWriter out, Command.Describe describe) {
+        return out.string(describe.clientId());
+    }
+
+    private static ByteWriter writeCompleteTakeover(ByteWriter out, Command.Settle settle) {
+        return writeHead(settle.clientId(), settle.epoch(), out);
+    }
+
+    /** Returns the oldest tag that can represent the command, so that older releases can read it where possible. */
+    private static int openTag(Command.OpenSession open) {
+        if (open.user() != null) {
+            return CommandType.OPEN_WITH_USER_TAG;
+        }
+        return open.queue().equals(QueueLimits.OF_BUCKET)
+                ? CommandType.OPEN_SESSION.tag()
+                : CommandType.OPEN_WITH_QUEUE_LIMITS_TAG;
+    }
+
+    private static ByteWriter writeOpen(ByteWriter out, Command.OpenSession open) {
         String user = open.user();
-        boolean limited = user != null || !open.queue().equals(QueueLimits.OF_BUCKET);
-        out.u8(user != null ? OPEN_WITH_USER : limited ? OPEN_WITH_QUEUE_LIMITS : OPEN_SESSION)
-                .string(open.clientId());
+        out.string(open.clientId());
         open.owner().write(out);
         out.bool(open.cleanStart()).varLong(open.expirySeconds()).varInt(open.receiveMaximum());
         Will will = open.will();
@@ -105,82 +257,17 @@ final class CommandCodec {
             will.write(out);
         }
         out.i64(open.ticket());
-        if (limited) {
+        if (openTag(open) != CommandType.OPEN_SESSION.tag()) {
             open.queue().write(out);
         }
         if (user != null) {
             out.string(user);
         }
+        return out;
     }
 
-    private static void writeForNode(ByteWriter out, Command command) {
-        if (command instanceof Command.ReadRoutes) {
-            out.u8(READ_ROUTES);
-        } else if (command instanceof Command.Reconcile reconcile) {
-            out.u8(RECONCILE);
-            Lists.write(reconcile.sessions(), CommandCodec::writeProgress, out);
-        } else if (command instanceof Command.Tick) {
-            out.u8(TICK);
-        } else if (command instanceof Command.NodeGone gone) {
-            out.u8(NODE_GONE).i64(gone.node());
-        } else if (command instanceof Command.ReadNodes) {
-            out.u8(READ_NODES);
-        } else if (command instanceof Command.Settle settle) {
-            writeHead(SETTLE, settle.clientId(), settle.epoch(), out);
-        } else if (command instanceof Command.FinishOutbox finish) {
-            out.u8(FINISH_OUTBOX);
-            Lists.writeLongs(finish.numbers(), out);
-        } else {
-            out.u8(DESCRIBE).string(((Command.Describe) command).clientId());
-        }
-    }
-
-    /** Reads one command of a batch that has the given {@link BatchCodec} format version. */
-    static Command read(ByteReader in, int format) {
-        int tag = in.u8();
-        return switch (tag) {
-            case APPEND ->
-                new Command.Append(Message.read(in), in.string(), Origin.read(in), Lists.read(in, ByteReader::string));
-            case ACKNOWLEDGE ->
-                new Command.Acknowledge(in.string(), in.varLong(), Lists.readLongs(in), Lists.readLongs(in));
-            case OPEN_SESSION, OPEN_WITH_QUEUE_LIMITS, OPEN_WITH_USER ->
-                new Command.OpenSession(
-                        in.string(),
-                        ShardAddress.read(in),
-                        in.bool(),
-                        in.varLong(),
-                        in.varInt(),
-                        in.bool() ? Will.read(in) : null,
-                        format < 3 ? Command.OpenSession.AT_ONCE : in.i64(),
-                        tag == OPEN_SESSION ? QueueLimits.OF_BUCKET : QueueLimits.read(in),
-                        tag == OPEN_WITH_USER ? in.string() : null);
-            case CLOSE_SESSION -> new Command.CloseSession(in.string(), in.varLong(), in.i64(), in.bool(), in.i64());
-            case SUBSCRIBE -> new Command.Subscribe(in.string(), in.varLong(), Lists.read(in, Subscription::read));
-            case UNSUBSCRIBE -> new Command.Unsubscribe(in.string(), in.varLong(), Lists.read(in, ByteReader::string));
-            case ENQUEUE -> new Command.Enqueue(in.string(), in.varLong(), Lists.read(in, CommandCodec::readItem));
-            case FETCH -> new Command.Fetch(in.string(), in.varLong(), in.varLong());
-            case RECEIVE -> new Command.Receive(in.string(), in.varLong(), in.varInt());
-            case RELEASE -> new Command.Release(in.string(), in.varLong(), in.varInt());
-            case RAISE_FLOOR -> new Command.RaiseFloor(in.string(), in.varLong(), in.varLong());
-            case RETAIN -> new Command.Retain(Message.read(in), Origin.read(in));
-            case READ_RETAINED -> new Command.ReadRetained(in.string(), in.string());
-            case READ_ROUTES -> new Command.ReadRoutes();
-            case RECONCILE -> new Command.Reconcile(Lists.read(in, CommandCodec::readProgress));
-            case TICK -> new Command.Tick();
-            case NODE_GONE -> new Command.NodeGone(in.i64());
-            case READ_NODES -> new Command.ReadNodes();
-            case FINISH_OUTBOX -> new Command.FinishOutbox(Lists.readLongs(in));
-            case DESCRIBE -> new Command.Describe(in.string());
-            case SETTLE -> new Command.Settle(in.string(), in.varLong());
-            default ->
-                tag < MaintenanceCommandCodec.TAGS_FROM
-                        ? SharedCommandCodec.read(tag, in)
-                        : MaintenanceCommandCodec.read(tag, in);
-        };
-    }
-
-    private static ByteWriter writeHead(int tag, String clientId, long epoch, ByteWriter out) {
-        return out.u8(tag).string(clientId).varLong(epoch);
+    private static ByteWriter writeHead(String clientId, long epoch, ByteWriter out) {
+        return out.string(clientId).varLong(epoch);
     }
 
     private static void writeItem(ByteWriter out, Command.Enqueue.Item item) {

@@ -17,8 +17,18 @@ public sealed interface MaintenanceCommand extends Command.OfUpkeep {
     record MakeRoom(long bytes) implements MaintenanceCommand {
         public MakeRoom {
             if (bytes <= 0) {
-                throw new IllegalArgumentException("bytes is out of range");
+                throw new IllegalArgumentException("bytes must be positive");
             }
+        }
+
+        @Override
+        public CommandType type() {
+            return CommandType.EVICT_MESSAGES;
+        }
+
+        @Override
+        public boolean isQuestion() {
+            return false;
         }
     }
 
@@ -27,7 +37,17 @@ public sealed interface MaintenanceCommand extends Command.OfUpkeep {
      * Expiry Interval of offline sessions. The work per command is bounded; the next one continues. Returns
      * {@link Result.RoomMade}.
      */
-    record KeepToLimits(long expirySecondsMax) implements MaintenanceCommand {}
+    record KeepToLimits(long expirySecondsMax) implements MaintenanceCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.ENFORCE_LIMITS;
+        }
+
+        @Override
+        public boolean isQuestion() {
+            return false;
+        }
+    }
 
     /** Lists the first {@code max} selected sessions in the given order. Returns {@link Result.Sessions}. */
     record ListSessions(SessionSelection selection, Order order, int max) implements MaintenanceCommand {
@@ -36,7 +56,7 @@ public sealed interface MaintenanceCommand extends Command.OfUpkeep {
 
         public ListSessions {
             if (max < 1 || max > MAX) {
-                throw new IllegalArgumentException("max is out of range");
+                throw new IllegalArgumentException("max must be between 1 and " + ListSessions.MAX);
             }
         }
 
@@ -44,12 +64,27 @@ public sealed interface MaintenanceCommand extends Command.OfUpkeep {
         public boolean isQuestion() {
             return true;
         }
+
+        @Override
+        public CommandType type() {
+            return CommandType.LIST_SESSIONS;
+        }
     }
 
     /**
      * Deletes up to 1,000 offline sessions with their subscriptions and queues. Returns {@link Result.SessionsEnded}.
      */
-    record EndSessions(SessionSelection selection) implements MaintenanceCommand {}
+    record EndSessions(SessionSelection selection) implements MaintenanceCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.DELETE_SESSIONS;
+        }
+
+        @Override
+        public boolean isQuestion() {
+            return false;
+        }
+    }
 
     /**
      * Lists up to {@code max} subscriptions that match a topic, with their sessions. Returns {@link Result.Receivers}.
@@ -58,6 +93,11 @@ public sealed interface MaintenanceCommand extends Command.OfUpkeep {
         @Override
         public boolean isQuestion() {
             return true;
+        }
+
+        @Override
+        public CommandType type() {
+            return CommandType.FIND_SUBSCRIPTIONS;
         }
     }
 
@@ -68,13 +108,18 @@ public sealed interface MaintenanceCommand extends Command.OfUpkeep {
     record FindSessions(SessionFilter filter, String after, int max) implements MaintenanceCommand {
         public FindSessions {
             if (max < 1 || max > ListSessions.MAX) {
-                throw new IllegalArgumentException("max is out of range");
+                throw new IllegalArgumentException("max must be between 1 and " + ListSessions.MAX);
             }
         }
 
         @Override
         public boolean isQuestion() {
             return true;
+        }
+
+        @Override
+        public CommandType type() {
+            return CommandType.FIND_SESSIONS;
         }
     }
 
@@ -86,7 +131,7 @@ public sealed interface MaintenanceCommand extends Command.OfUpkeep {
         public FindRetained {
             reads = List.copyOf(reads);
             if (reads.isEmpty() || reads.size() > MAX) {
-                throw new IllegalArgumentException("the number of reads is out of range");
+                throw new IllegalArgumentException("the number of reads must be between 1 and " + MAX);
             }
         }
 
@@ -99,6 +144,11 @@ public sealed interface MaintenanceCommand extends Command.OfUpkeep {
         public boolean isQuestion() {
             return true;
         }
+
+        @Override
+        public CommandType type() {
+            return CommandType.FIND_RETAINED;
+        }
     }
 
     /** Reads the first messages of a session's queue. Returns {@link Result.Queue}. */
@@ -109,6 +159,11 @@ public sealed interface MaintenanceCommand extends Command.OfUpkeep {
         @Override
         public boolean isQuestion() {
             return true;
+        }
+
+        @Override
+        public CommandType type() {
+            return CommandType.READ_QUEUE;
         }
     }
 
@@ -128,12 +183,20 @@ public sealed interface MaintenanceCommand extends Command.OfUpkeep {
         public static long fingerprint(Message message) {
             return OperatorQueries.fingerprint(message);
         }
+
+        @Override
+        public CommandType type() {
+            return CommandType.PURGE_QUEUE;
+        }
+
+        @Override
+        public boolean isQuestion() {
+            return false;
+        }
     }
 
     /** Returns whether the command is a read-only query. Queries are not written to the write-ahead log. */
-    default boolean isQuestion() {
-        return false;
-    }
+    boolean isQuestion();
 
     /** The sort order of a session list. The ordinals are serialized, so do not reorder the constants. */
     enum Order {

@@ -12,28 +12,50 @@ import org.jspecify.annotations.Nullable;
 
 /** The result of one {@link Command}. The sender must not act on it until all backups have confirmed the batch. */
 public sealed interface Result {
+    /** Returns the type of this result, for exhaustive switches. */
+    ResultType type();
 
     /** The bucket applied the command. */
-    record Done() implements Result {}
+    record Done() implements Result {
+        @Override
+        public ResultType type() {
+            return ResultType.DONE;
+        }
+    }
 
     /**
      * The command was ignored because the connection no longer owns the session, which was taken over or deleted. Also
      * returned for queue and subscription commands on a transient session. For {@link Command.OpenSession}, it means
      * that a later CONNECT won the session.
      */
-    record Fenced() implements Result {}
+    record Fenced() implements Result {
+        @Override
+        public ResultType type() {
+            return ResultType.FENCED;
+        }
+    }
 
     /**
      * The bucket rejected a {@link Command.OpenSession} and changed nothing, because the session is bound to another
      * user.
      */
-    record BoundToOtherUser() implements Result {}
+    record BoundToOtherUser() implements Result {
+        @Override
+        public ResultType type() {
+            return ResultType.BOUND_TO_OTHER_USER;
+        }
+    }
 
     /**
      * A quota rejected a new session or subscription, and nothing changed. The client gets 0x97 (Quota exceeded) in
      * CONNACK or SUBACK.
      */
-    record Refused(QuotaReason shortage) implements Result {}
+    record Refused(QuotaReason shortage) implements Result {
+        @Override
+        public ResultType type() {
+            return ResultType.QUOTA_EXCEEDED;
+        }
+    }
 
     /**
      * The successful result of {@link Command.OpenSession}.
@@ -82,6 +104,11 @@ public sealed interface Result {
                     subscriptions,
                     List.of());
         }
+
+        @Override
+        public ResultType type() {
+            return ResultType.SESSION_OPENED;
+        }
     }
 
     /**
@@ -92,7 +119,12 @@ public sealed interface Result {
      * @param epoch the connection's epoch
      * @param ticket the ticket for the retry, which increases with each CONNECT of the client id
      */
-    record Occupied(ShardAddress shard, long epoch, long ticket) implements Result {}
+    record Occupied(ShardAddress shard, long epoch, long ticket) implements Result {
+        @Override
+        public ResultType type() {
+            return ResultType.CONNECTED_ELSEWHERE;
+        }
+    }
 
     /**
      * The number of messages of a Shared Subscription that the session has completed. The sender forwards it to the
@@ -108,7 +140,12 @@ public sealed interface Result {
      * @param awayEpoch the epoch of the session's last connection if it declined because it is offline, otherwise -1
      * @param recipients the session's connection, if the message fits into its window
      */
-    record HandedOver(boolean taken, boolean gone, long awayEpoch, List<Recipient> recipients) implements Result {}
+    record HandedOver(boolean taken, boolean gone, long awayEpoch, List<Recipient> recipients) implements Result {
+        @Override
+        public ResultType type() {
+            return ResultType.TRANSFER_RESULT;
+        }
+    }
 
     /**
      * A connection whose session was taken over. It also represents any older connections of the client id on the same
@@ -129,13 +166,23 @@ public sealed interface Result {
     record Receipt(int packetId, long number) {}
 
     /** The result of {@link Command.CloseSession}: whether the session was deleted along with its connection. */
-    record Closed(boolean ended) implements Result {}
+    record Closed(boolean ended) implements Result {
+        @Override
+        public ResultType type() {
+            return ResultType.SESSION_CLOSED;
+        }
+    }
 
     /**
      * The result of {@link Command.Subscribe} and {@link Command.Unsubscribe}: for each filter, whether the
      * subscription already existed.
      */
-    record SubscriptionsChanged(List<Boolean> existed) implements Result {}
+    record SubscriptionsChanged(List<Boolean> existed) implements Result {
+        @Override
+        public ResultType type() {
+            return ResultType.SUBSCRIPTIONS_CHANGED;
+        }
+    }
 
     /**
      * The result of {@link Command.Append}.
@@ -147,7 +194,12 @@ public sealed interface Result {
      *     accepted
      */
     record Appended(List<Recipient> recipients, int matched, int dropped, @Nullable QuotaReason refused)
-            implements Result {}
+            implements Result {
+        @Override
+        public ResultType type() {
+            return ResultType.APPENDED;
+        }
+    }
 
     /**
      * A connection to which a command's message was dispatched, with the message's sequence in that session's queue.
@@ -182,25 +234,45 @@ public sealed interface Result {
         public Handed(List<QueueEntry> entries, long nextSequence, int waiting) {
             this(entries, nextSequence, waiting, List.of());
         }
+
+        @Override
+        public ResultType type() {
+            return ResultType.DISPATCHED;
+        }
     }
 
     /**
      * The result of {@link Command.Receive}: the publish's deduplication number, and the session's lowest number that
      * awaits PUBREL.
      */
-    record Numbered(long number, long floor, boolean repeated) implements Result {}
+    record Numbered(long number, long floor, boolean repeated) implements Result {
+        @Override
+        public ResultType type() {
+            return ResultType.QOS2_RECEIVED;
+        }
+    }
 
     /**
      * The result of {@link Command.Release}: whether the Packet Identifier was known, and the lowest number that still
      * awaits PUBREL.
      */
-    record Released(boolean found, long number, long floor) implements Result {}
+    record Released(boolean found, long number, long floor) implements Result {
+        @Override
+        public ResultType type() {
+            return ResultType.QOS2_RELEASED;
+        }
+    }
 
     /**
      * The result of {@link Command.Retain}: the version of the retained message, and the quota that rejected it, or
      * null.
      */
-    record RetainedStored(long version, @Nullable QuotaReason refused) implements Result {}
+    record RetainedStored(long version, @Nullable QuotaReason refused) implements Result {
+        @Override
+        public ResultType type() {
+            return ResultType.RETAINED_STORED;
+        }
+    }
 
     /**
      * The result of {@link Command.ReadRetained}: a page of at most 256 messages and 256 KiB, or one larger message,
@@ -210,7 +282,12 @@ public sealed interface Result {
      * @param more whether there may be another page
      * @param after the cursor for requesting the next page
      */
-    record RetainedPage(List<Message> messages, boolean more, String after) implements Result {}
+    record RetainedPage(List<Message> messages, boolean more, String after) implements Result {
+        @Override
+        public ResultType type() {
+            return ResultType.RETAINED_PAGE;
+        }
+    }
 
     /**
      * The result of {@link MaintenanceCommand.FindRetained}.
@@ -218,25 +295,50 @@ public sealed interface Result {
      * @param pages one page for each read that was served, in order, together about the size of one full page. The
      *     sender must resend the remaining reads
      */
-    record RetainedPages(List<RetainedPage> pages) implements OfUpkeep {}
+    record RetainedPages(List<RetainedPage> pages) implements OfUpkeep {
+        @Override
+        public ResultType type() {
+            return ResultType.RETAINED_PAGES;
+        }
+    }
 
     /** The result of {@link Command.ReadRoutes}: the bucket's Topic Filters and their version. */
-    record Routes(long version, List<String> filters) implements Result {}
+    record Routes(long version, List<String> filters) implements Result {
+        @Override
+        public ResultType type() {
+            return ResultType.ROUTE_LIST;
+        }
+    }
 
     /**
      * The result of {@link Command.Reconcile}: the client ids whose connections are missing messages, and those whose
      * sessions were taken over.
      */
-    record Reconciled(List<String> behind, List<String> fenced) implements Result {}
+    record Reconciled(List<String> behind, List<String> fenced) implements Result {
+        @Override
+        public ResultType type() {
+            return ResultType.RECONCILED;
+        }
+    }
 
     /** The result of {@link Command.ReadNodes}: node incarnations in ascending order. */
-    record Nodes(List<Long> nodes) implements Result {}
+    record Nodes(List<Long> nodes) implements Result {
+        @Override
+        public ResultType type() {
+            return ResultType.NODE_LIST;
+        }
+    }
 
     /**
      * The result of {@link Command.Tick}: up to 256 of the oldest unfinished outbox entries. Some may already be in
      * progress on a node.
      */
-    record Ticked(List<OutboxEntry> outbox) implements Result {}
+    record Ticked(List<OutboxEntry> outbox) implements Result {
+        @Override
+        public ResultType type() {
+            return ResultType.TICK_RESULT;
+        }
+    }
 
     /**
      * The result of a {@link MaintenanceCommand}. It is not cached, so a retried mutation returns a placeholder
@@ -248,14 +350,24 @@ public sealed interface Result {
      * The result of {@link MaintenanceCommand.MakeRoom} and {@link MaintenanceCommand.KeepToLimits}: the number of
      * messages dropped.
      */
-    record RoomMade(int messages) implements OfUpkeep {}
+    record RoomMade(int messages) implements OfUpkeep {
+        @Override
+        public ResultType type() {
+            return ResultType.MESSAGES_DROPPED;
+        }
+    }
 
     /**
      * The result of {@link MaintenanceCommand.ListSessions}.
      *
      * @param selected the number of matching sessions, which can exceed the size of the list
      */
-    record Sessions(int selected, List<SessionLine> first) implements OfUpkeep {}
+    record Sessions(int selected, List<SessionLine> first) implements OfUpkeep {
+        @Override
+        public ResultType type() {
+            return ResultType.SESSION_LIST;
+        }
+    }
 
     /**
      * A summary of one session in a session list.
@@ -276,14 +388,24 @@ public sealed interface Result {
      * The result of {@link MaintenanceCommand.EndSessions}: the number of sessions deleted, and whether more may
      * remain.
      */
-    record SessionsEnded(int sessions, boolean more) implements OfUpkeep {}
+    record SessionsEnded(int sessions, boolean more) implements OfUpkeep {
+        @Override
+        public ResultType type() {
+            return ResultType.SESSIONS_DELETED;
+        }
+    }
 
     /**
      * The result of {@link MaintenanceCommand.FindReceivers}.
      *
      * @param selected the number of matching subscriptions, which can exceed the size of the list
      */
-    record Receivers(int selected, List<Receiver> first) implements OfUpkeep {}
+    record Receivers(int selected, List<Receiver> first) implements OfUpkeep {
+        @Override
+        public ResultType type() {
+            return ResultType.SUBSCRIPTION_LIST;
+        }
+    }
 
     /** A subscription that matches a topic, and whether its session has a connection. */
     record Receiver(String clientId, boolean connected, String filter, int qos) {}
@@ -295,10 +417,20 @@ public sealed interface Result {
      * @param messages the total number of messages in the queue
      * @param nextSequence the lowest sequence that has not been dispatched yet
      */
-    record Queue(boolean present, int messages, long nextSequence, List<QueueEntry> first) implements OfUpkeep {}
+    record Queue(boolean present, int messages, long nextSequence, List<QueueEntry> first) implements OfUpkeep {
+        @Override
+        public ResultType type() {
+            return ResultType.QUEUE_CONTENTS;
+        }
+    }
 
     /** The result of {@link Command.Describe}. The session is null if the client id has none. */
-    record Described(@Nullable SessionDescription session) implements Result {}
+    record Described(@Nullable SessionDescription session) implements Result {
+        @Override
+        public ResultType type() {
+            return ResultType.SESSION_DESCRIBED;
+        }
+    }
 
     /**
      * Everything that the management interface shows of a session. Times are those of the cluster, or -1 if they do not

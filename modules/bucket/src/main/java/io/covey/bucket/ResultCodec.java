@@ -14,135 +14,232 @@ import org.jspecify.annotations.Nullable;
 
 /** Serializes results as a tag followed by the fields in order. A tag is never reused for another result. */
 final class ResultCodec {
-    private static final int DONE = 1;
-    private static final int FENCED = 2;
-    private static final int REFUSED = 3;
-    private static final int OPENED = 4;
-    private static final int CLOSED = 5;
-    private static final int SUBSCRIPTIONS_CHANGED = 6;
-    private static final int APPENDED = 7;
-    private static final int HANDED = 8;
-    private static final int NUMBERED = 9;
-    private static final int RELEASED = 10;
-    private static final int RETAINED_STORED = 11;
-    private static final int RETAINED_PAGE = 12;
-    private static final int ROUTES = 13;
-    private static final int RECONCILED = 14;
-    private static final int TICKED = 15;
-    private static final int DESCRIBED = 16;
-    private static final int OCCUPIED = 17;
-    private static final int NODES = 18;
-    private static final int BOUND_TO_OTHER_USER = 19;
-
-    private static final int HANDED_OVER = 64;
-
-    private static final int ROOM_MADE = 96;
-    private static final int SESSIONS = 97;
-    private static final int SESSIONS_ENDED = 98;
-    private static final int RECEIVERS = 99;
-    private static final int QUEUE = 100;
-    private static final int RETAINED_PAGES = 101;
-
     private ResultCodec() {}
 
-    static void write(ByteWriter out, Result result) {
-        if (result instanceof Result.Appended appended) {
-            out.u8(APPENDED);
-            Lists.write(appended.recipients(), ResultCodec::writeRecipient, out);
-            out.varInt(appended.matched()).varInt(appended.dropped());
-            QuotaReason.write(appended.refused(), out);
-        } else if (result instanceof Result.Handed handed) {
-            out.u8(HANDED);
-            Lists.write(handed.entries(), ResultCodec::writeEntry, out);
-            out.varLong(handed.nextSequence()).varInt(handed.waiting());
-            Lists.write(handed.shares(), ResultCodec::writeProgress, out);
-        } else if (result instanceof Result.HandedOver over) {
-            out.u8(HANDED_OVER).bool(over.taken()).bool(over.gone()).i64(over.awayEpoch());
-            Lists.write(over.recipients(), ResultCodec::writeRecipient, out);
-        } else if (result instanceof Result.Done) {
-            out.u8(DONE);
-        } else if (result instanceof Result.Fenced) {
-            out.u8(FENCED);
-        } else if (result instanceof Result.Refused refused) {
-            QuotaReason.write(refused.shortage(), out.u8(REFUSED));
-        } else if (result instanceof Result.Numbered numbered) {
-            out.u8(NUMBERED)
-                    .varLong(numbered.number())
-                    .varLong(numbered.floor())
-                    .bool(numbered.repeated());
-        } else if (result instanceof Result.Released released) {
-            out.u8(RELEASED).bool(released.found()).varLong(released.number()).varLong(released.floor());
-        } else if (result instanceof Result.RetainedStored stored) {
-            QuotaReason.write(stored.refused(), out.u8(RETAINED_STORED).varLong(stored.version()));
-        } else {
-            writeForConnection(out, result);
-        }
+    /** Writes the tag and fields of a result, and returns {@code out}. */
+    static ByteWriter write(ByteWriter out, Result result) {
+        // Fast path: the most frequent result skips the virtual call and the switch.
+        return result instanceof Result.Appended appended
+                ? writeAppended(out.u8(ResultType.APPENDED.tag()), appended)
+                : writeByType(out, result);
     }
 
-    private static void writeForConnection(ByteWriter out, Result result) {
-        if (result instanceof Result.Opened opened) {
-            writeOpened(out, opened);
-        } else if (result instanceof Result.Occupied occupied) {
-            occupied.shard().write(out.u8(OCCUPIED));
-            out.varLong(occupied.epoch()).varLong(occupied.ticket());
-        } else if (result instanceof Result.BoundToOtherUser) {
-            out.u8(BOUND_TO_OTHER_USER);
-        } else if (result instanceof Result.Closed closed) {
-            out.u8(CLOSED).bool(closed.ended());
-        } else if (result instanceof Result.SubscriptionsChanged changed) {
-            out.u8(SUBSCRIPTIONS_CHANGED);
-            Lists.write(changed.existed(), ByteWriter::bool, out);
-        } else if (result instanceof Result.RetainedPage page) {
-            writePage(out.u8(RETAINED_PAGE), page);
-        } else if (result instanceof Result.Routes routes) {
-            out.u8(ROUTES).varLong(routes.version());
-            Lists.write(routes.filters(), ByteWriter::string, out);
-        } else if (result instanceof Result.Reconciled reconciled) {
-            out.u8(RECONCILED);
-            Lists.write(reconciled.behind(), ByteWriter::string, out);
-            Lists.write(reconciled.fenced(), ByteWriter::string, out);
-        } else if (result instanceof Result.Nodes known) {
-            out.u8(NODES);
-            Lists.write(known.nodes(), ByteWriter::i64, out);
-        } else if (result instanceof Result.Ticked ticked) {
-            out.u8(TICKED);
-            Lists.write(ticked.outbox(), (writer, entry) -> entry.write(writer), out);
-        } else if (result instanceof Result.Described described) {
-            writeDescribed(out, described);
-        } else {
-            writeForUpkeep(out, result);
-        }
+    private static ByteWriter writeByType(ByteWriter out, Result result) {
+        ResultType type = result.type();
+        out.u8(type.tag());
+        return switch (type) {
+            case DONE -> out;
+            case FENCED -> out;
+            case QUOTA_EXCEEDED -> writeQuotaExceeded(out, (Result.Refused) result);
+            case SESSION_OPENED -> writeOpened(out, (Result.Opened) result);
+            case SESSION_CLOSED -> writeSessionClosed(out, (Result.Closed) result);
+            case SUBSCRIPTIONS_CHANGED -> writeSubscriptionsChanged(out, (Result.SubscriptionsChanged) result);
+            case APPENDED -> writeAppended(out, (Result.Appended) result);
+            case DISPATCHED -> writeDispatched(out, (Result.Handed) result);
+            case QOS2_RECEIVED -> writeQos2Received(out, (Result.Numbered) result);
+            case QOS2_RELEASED -> writeQos2Released(out, (Result.Released) result);
+            case RETAINED_STORED -> writeRetainedStored(out, (Result.RetainedStored) result);
+            case RETAINED_PAGE -> writePage(out, (Result.RetainedPage) result);
+            case ROUTE_LIST -> writeRouteList(out, (Result.Routes) result);
+            case RECONCILED -> writeReconciled(out, (Result.Reconciled) result);
+            case TICK_RESULT -> writeTickResult(out, (Result.Ticked) result);
+            case SESSION_DESCRIBED -> writeDescribed(out, (Result.Described) result);
+            case CONNECTED_ELSEWHERE -> writeConnectedElsewhere(out, (Result.Occupied) result);
+            case NODE_LIST -> writeNodeList(out, (Result.Nodes) result);
+            case BOUND_TO_OTHER_USER -> out;
+            case TRANSFER_RESULT -> writeTransferResult(out, (Result.HandedOver) result);
+            case MESSAGES_DROPPED -> writeMessagesDropped(out, (Result.RoomMade) result);
+            case SESSION_LIST -> writeSessionList(out, (Result.Sessions) result);
+            case SESSIONS_DELETED -> writeSessionsDeleted(out, (Result.SessionsEnded) result);
+            case SUBSCRIPTION_LIST -> writeSubscriptionList(out, (Result.Receivers) result);
+            case QUEUE_CONTENTS -> writeQueueContents(out, (Result.Queue) result);
+            case RETAINED_PAGES -> writeRetainedPages(out, (Result.RetainedPages) result);
+        };
     }
 
-    private static void writeForUpkeep(ByteWriter out, Result result) {
-        if (result instanceof Result.RoomMade made) {
-            out.u8(ROOM_MADE).varInt(made.messages());
-        } else if (result instanceof Result.Sessions sessions) {
-            out.u8(SESSIONS).varInt(sessions.selected());
-            Lists.write(sessions.first(), ResultCodec::writeLine, out);
-        } else if (result instanceof Result.Receivers receivers) {
-            out.u8(RECEIVERS).varInt(receivers.selected());
-            Lists.write(
-                    receivers.first(),
-                    (to, each) -> to.string(each.clientId())
-                            .bool(each.connected())
-                            .string(each.filter())
-                            .u8(each.qos()),
-                    out);
-        } else if (result instanceof Result.Queue queue) {
-            out.u8(QUEUE).bool(queue.present()).varInt(queue.messages()).varLong(queue.nextSequence());
-            Lists.write(queue.first(), ResultCodec::writeEntry, out);
-        } else if (result instanceof Result.RetainedPages found) {
-            Lists.write(found.pages(), ResultCodec::writePage, out.u8(RETAINED_PAGES));
-        } else {
-            Result.SessionsEnded ended = (Result.SessionsEnded) result;
-            out.u8(SESSIONS_ENDED).varInt(ended.sessions()).bool(ended.more());
-        }
+    static Result read(ByteReader in, int format) {
+        int tag = in.u8();
+        return tag == ResultType.APPENDED.tag() ? readAppended(in) : readByType(in, tag, format);
     }
 
-    private static void writePage(ByteWriter out, Result.RetainedPage page) {
+    private static Result readByType(ByteReader in, int tag, int format) {
+        return switch (ResultType.ofTag(tag)) {
+            case DONE -> EmptyResults.DONE;
+            case FENCED -> EmptyResults.FENCED;
+            case QUOTA_EXCEEDED -> new Result.Refused(Objects.requireNonNull(QuotaReason.read(in)));
+            case SESSION_OPENED -> readOpened(in, format);
+            case SESSION_CLOSED -> new Result.Closed(in.bool());
+            case SUBSCRIPTIONS_CHANGED -> new Result.SubscriptionsChanged(Lists.read(in, ByteReader::bool));
+            case APPENDED -> readAppended(in);
+            case DISPATCHED -> readDispatched(in);
+            case QOS2_RECEIVED -> new Result.Numbered(in.varLong(), in.varLong(), in.bool());
+            case QOS2_RELEASED -> new Result.Released(in.bool(), in.varLong(), in.varLong());
+            case RETAINED_STORED -> new Result.RetainedStored(in.varLong(), QuotaReason.read(in));
+            case RETAINED_PAGE -> readPage(in);
+            case ROUTE_LIST -> new Result.Routes(in.varLong(), Lists.read(in, ByteReader::string));
+            case RECONCILED -> readReconciled(in);
+            case TICK_RESULT -> new Result.Ticked(Lists.read(in, OutboxEntry::read));
+            case SESSION_DESCRIBED -> readDescribed(in);
+            case CONNECTED_ELSEWHERE -> new Result.Occupied(ShardAddress.read(in), in.varLong(), in.varLong());
+            case NODE_LIST -> new Result.Nodes(Lists.read(in, ByteReader::i64));
+            case BOUND_TO_OTHER_USER -> new Result.BoundToOtherUser();
+            case TRANSFER_RESULT -> readTransferResult(in);
+            case MESSAGES_DROPPED -> new Result.RoomMade(in.varInt());
+            case SESSION_LIST -> new Result.Sessions(in.varInt(), Lists.read(in, ResultCodec::readLine));
+            case SESSIONS_DELETED -> new Result.SessionsEnded(in.varInt(), in.bool());
+            case SUBSCRIPTION_LIST -> readSubscriptionList(in);
+            case QUEUE_CONTENTS -> readQueueContents(in);
+            case RETAINED_PAGES -> new Result.RetainedPages(Lists.read(in, ResultCodec::readPage));
+        };
+    }
+
+    private static ByteWriter writeQuotaExceeded(ByteWriter out, Result.Refused refused) {
+        QuotaReason.write(refused.shortage(), out);
+        return out;
+    }
+
+    private static ByteWriter writeSessionClosed(ByteWriter out, Result.Closed closed) {
+        return out.bool(closed.ended());
+    }
+
+    private static ByteWriter writeSubscriptionsChanged(ByteWriter out, Result.SubscriptionsChanged changed) {
+        Lists.write(changed.existed(), ByteWriter::bool, out);
+        return out;
+    }
+
+    private static ByteWriter writeAppended(ByteWriter out, Result.Appended appended) {
+        Lists.write(appended.recipients(), ResultCodec::writeRecipient, out);
+        out.varInt(appended.matched()).varInt(appended.dropped());
+        QuotaReason.write(appended.refused(), out);
+        return out;
+    }
+
+    private static Result readAppended(ByteReader in) {
+        return new Result.Appended(
+                Lists.read(in, ResultCodec::readRecipient), in.varInt(), in.varInt(), QuotaReason.read(in));
+    }
+
+    private static ByteWriter writeDispatched(ByteWriter out, Result.Handed handed) {
+        Lists.write(handed.entries(), ResultCodec::writeEntry, out);
+        out.varLong(handed.nextSequence()).varInt(handed.waiting());
+        Lists.write(handed.shares(), ResultCodec::writeProgress, out);
+        return out;
+    }
+
+    private static Result readDispatched(ByteReader in) {
+        return new Result.Handed(
+                Lists.read(in, ResultCodec::readEntry),
+                in.varLong(),
+                in.varInt(),
+                Lists.read(in, ResultCodec::readProgress));
+    }
+
+    private static ByteWriter writeQos2Received(ByteWriter out, Result.Numbered numbered) {
+        return out.varLong(numbered.number()).varLong(numbered.floor()).bool(numbered.repeated());
+    }
+
+    private static ByteWriter writeQos2Released(ByteWriter out, Result.Released released) {
+        return out.bool(released.found()).varLong(released.number()).varLong(released.floor());
+    }
+
+    private static ByteWriter writeRetainedStored(ByteWriter out, Result.RetainedStored stored) {
+        QuotaReason.write(stored.refused(), out.varLong(stored.version()));
+        return out;
+    }
+
+    private static ByteWriter writeRouteList(ByteWriter out, Result.Routes routes) {
+        out.varLong(routes.version());
+        Lists.write(routes.filters(), ByteWriter::string, out);
+        return out;
+    }
+
+    private static ByteWriter writeReconciled(ByteWriter out, Result.Reconciled reconciled) {
+        Lists.write(reconciled.behind(), ByteWriter::string, out);
+        Lists.write(reconciled.fenced(), ByteWriter::string, out);
+        return out;
+    }
+
+    private static Result readReconciled(ByteReader in) {
+        return new Result.Reconciled(Lists.read(in, ByteReader::string), Lists.read(in, ByteReader::string));
+    }
+
+    private static ByteWriter writeTickResult(ByteWriter out, Result.Ticked ticked) {
+        Lists.write(ticked.outbox(), (writer, entry) -> entry.write(writer), out);
+        return out;
+    }
+
+    private static ByteWriter writeConnectedElsewhere(ByteWriter out, Result.Occupied occupied) {
+        occupied.shard().write(out);
+        out.varLong(occupied.epoch()).varLong(occupied.ticket());
+        return out;
+    }
+
+    private static ByteWriter writeNodeList(ByteWriter out, Result.Nodes known) {
+        Lists.write(known.nodes(), ByteWriter::i64, out);
+        return out;
+    }
+
+    private static ByteWriter writeTransferResult(ByteWriter out, Result.HandedOver over) {
+        out.bool(over.taken()).bool(over.gone()).i64(over.awayEpoch());
+        Lists.write(over.recipients(), ResultCodec::writeRecipient, out);
+        return out;
+    }
+
+    private static Result readTransferResult(ByteReader in) {
+        return new Result.HandedOver(in.bool(), in.bool(), in.i64(), Lists.read(in, ResultCodec::readRecipient));
+    }
+
+    private static ByteWriter writeMessagesDropped(ByteWriter out, Result.RoomMade made) {
+        return out.varInt(made.messages());
+    }
+
+    private static ByteWriter writeSessionList(ByteWriter out, Result.Sessions sessions) {
+        out.varInt(sessions.selected());
+        Lists.write(sessions.first(), ResultCodec::writeLine, out);
+        return out;
+    }
+
+    private static ByteWriter writeSessionsDeleted(ByteWriter out, Result.SessionsEnded ended) {
+        return out.varInt(ended.sessions()).bool(ended.more());
+    }
+
+    private static ByteWriter writeSubscriptionList(ByteWriter out, Result.Receivers receivers) {
+        out.varInt(receivers.selected());
+        Lists.write(
+                receivers.first(),
+                (to, each) -> to.string(each.clientId())
+                        .bool(each.connected())
+                        .string(each.filter())
+                        .u8(each.qos()),
+                out);
+        return out;
+    }
+
+    private static Result readSubscriptionList(ByteReader in) {
+        return new Result.Receivers(
+                in.varInt(),
+                Lists.read(in, from -> new Result.Receiver(from.string(), from.bool(), from.string(), from.u8())));
+    }
+
+    private static ByteWriter writeQueueContents(ByteWriter out, Result.Queue queue) {
+        out.bool(queue.present()).varInt(queue.messages()).varLong(queue.nextSequence());
+        Lists.write(queue.first(), ResultCodec::writeEntry, out);
+        return out;
+    }
+
+    private static Result readQueueContents(ByteReader in) {
+        return new Result.Queue(in.bool(), in.varInt(), in.varLong(), Lists.read(in, ResultCodec::readEntry));
+    }
+
+    private static ByteWriter writeRetainedPages(ByteWriter out, Result.RetainedPages found) {
+        Lists.write(found.pages(), ResultCodec::writePage, out);
+        return out;
+    }
+
+    private static ByteWriter writePage(ByteWriter out, Result.RetainedPage page) {
         Lists.write(page.messages(), (writer, message) -> message.write(writer), out);
         out.bool(page.more()).string(page.after());
+        return out;
     }
 
     private static Result.RetainedPage readPage(ByteReader in) {
@@ -165,61 +262,15 @@ final class ResultCodec {
                 in.string(), in.bool(), in.i64(), in.varLong(), in.varInt(), in.varInt(), in.varLong(), in.varLong());
     }
 
-    static Result read(ByteReader in, int format) {
-        int tag = in.u8();
-        return switch (tag) {
-            case DONE -> EmptyResults.DONE;
-            case FENCED -> EmptyResults.FENCED;
-            case REFUSED -> new Result.Refused(Objects.requireNonNull(QuotaReason.read(in)));
-            case OPENED -> readOpened(in, format);
-            case OCCUPIED -> new Result.Occupied(ShardAddress.read(in), in.varLong(), in.varLong());
-            case BOUND_TO_OTHER_USER -> new Result.BoundToOtherUser();
-            case CLOSED -> new Result.Closed(in.bool());
-            case SUBSCRIPTIONS_CHANGED -> new Result.SubscriptionsChanged(Lists.read(in, ByteReader::bool));
-            case APPENDED ->
-                new Result.Appended(
-                        Lists.read(in, ResultCodec::readRecipient), in.varInt(), in.varInt(), QuotaReason.read(in));
-            case HANDED ->
-                new Result.Handed(
-                        Lists.read(in, ResultCodec::readEntry),
-                        in.varLong(),
-                        in.varInt(),
-                        Lists.read(in, ResultCodec::readProgress));
-            case HANDED_OVER ->
-                new Result.HandedOver(in.bool(), in.bool(), in.i64(), Lists.read(in, ResultCodec::readRecipient));
-            case NUMBERED -> new Result.Numbered(in.varLong(), in.varLong(), in.bool());
-            case RELEASED -> new Result.Released(in.bool(), in.varLong(), in.varLong());
-            case RETAINED_STORED -> new Result.RetainedStored(in.varLong(), QuotaReason.read(in));
-            case RETAINED_PAGE -> readPage(in);
-            case RETAINED_PAGES -> new Result.RetainedPages(Lists.read(in, ResultCodec::readPage));
-            case ROUTES -> new Result.Routes(in.varLong(), Lists.read(in, ByteReader::string));
-            case RECONCILED ->
-                new Result.Reconciled(Lists.read(in, ByteReader::string), Lists.read(in, ByteReader::string));
-            case NODES -> new Result.Nodes(Lists.read(in, ByteReader::i64));
-            case TICKED -> new Result.Ticked(Lists.read(in, OutboxEntry::read));
-            case DESCRIBED -> readDescribed(in);
-            case ROOM_MADE -> new Result.RoomMade(in.varInt());
-            case SESSIONS -> new Result.Sessions(in.varInt(), Lists.read(in, ResultCodec::readLine));
-            case SESSIONS_ENDED -> new Result.SessionsEnded(in.varInt(), in.bool());
-            case RECEIVERS ->
-                new Result.Receivers(
-                        in.varInt(),
-                        Lists.read(
-                                in, from -> new Result.Receiver(from.string(), from.bool(), from.string(), from.u8())));
-            case QUEUE ->
-                new Result.Queue(in.bool(), in.varInt(), in.varLong(), Lists.read(in, ResultCodec::readEntry));
-            default -> throw new UnknownFormatException("a result", tag, RETAINED_PAGES);
-        };
-    }
-
-    private static void writeOpened(ByteWriter out, Result.Opened opened) {
-        out.u8(OPENED).varLong(opened.epoch()).varLong(opened.incarnation()).bool(opened.sessionPresent());
+    private static ByteWriter writeOpened(ByteWriter out, Result.Opened opened) {
+        out.varLong(opened.epoch()).varLong(opened.incarnation()).bool(opened.sessionPresent());
         Lists.write(opened.predecessors(), (writer, predecessor) -> predecessor.write(writer), out);
         Lists.write(opened.entries(), ResultCodec::writeEntry, out);
         out.varLong(opened.nextSequence());
         Lists.write(opened.received(), ResultCodec::writeReceipt, out);
         Lists.write(opened.subscriptions(), (writer, subscription) -> subscription.write(writer), out);
         Lists.write(opened.shares(), ResultCodec::writeProgress, out);
+        return out;
     }
 
     private static Result readOpened(ByteReader in, int format) {
@@ -304,11 +355,11 @@ final class ResultCodec {
         return in.bool() ? ShardAddress.read(in) : null;
     }
 
-    private static void writeDescribed(ByteWriter out, Result.Described described) {
+    private static ByteWriter writeDescribed(ByteWriter out, Result.Described described) {
         Result.SessionDescription session = described.session();
-        out.u8(DESCRIBED).bool(session != null);
+        out.bool(session != null);
         if (session == null) {
-            return;
+            return out;
         }
         out.string(session.clientId()).varLong(session.epoch());
         writeShard(out, session.owner());
@@ -322,6 +373,7 @@ final class ResultCodec {
                 .varLong(queue.droppedByLimit())
                 .varLong(queue.droppedByExpiry())
                 .varInt(session.receivedUnreleased());
+        return out;
     }
 
     private static Result readDescribed(ByteReader in) {

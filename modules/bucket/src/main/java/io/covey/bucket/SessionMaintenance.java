@@ -4,7 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Applies {@link MaintenanceCommand}s. A command may scan every session of the bucket, but modifies a bounded number.
+ * Evicts messages, enforces limits, and lists or deletes sessions. A command may scan every session of the bucket, but
+ * modifies a bounded number.
  */
 final class SessionMaintenance {
     /** The maximum number of queue entries dropped per command. */
@@ -16,35 +17,15 @@ final class SessionMaintenance {
     private final MemoryAccount memoryAccount;
     private final SessionTable sessions;
     private final OfflineQueueEviction absent;
-    private final OperatorQueries questions;
-    private final ReceiverSearch receivers;
 
-    SessionMaintenance(
-            MemoryAccount memoryAccount, SessionTable sessions, OfflineQueueEviction absent, ReceiverSearch receivers) {
-        this.receivers = receivers;
+    SessionMaintenance(MemoryAccount memoryAccount, SessionTable sessions, OfflineQueueEviction absent) {
         this.memoryAccount = memoryAccount;
         this.sessions = sessions;
-        this.questions = new OperatorQueries(sessions);
         this.absent = absent;
     }
 
-    Result apply(MaintenanceCommand command, long nowMillis) {
-        if (command instanceof MaintenanceCommand.MakeRoom make) {
-            return new Result.RoomMade(absent.free(make.bytes()));
-        } else if (command instanceof MaintenanceCommand.KeepToLimits keep) {
-            return keepToLimits(keep.expirySecondsMax());
-        } else if (command instanceof MaintenanceCommand.ListSessions list) {
-            return list(list, nowMillis);
-        } else if (command instanceof MaintenanceCommand.FindReceivers find) {
-            return receivers.find(find);
-        } else if (command instanceof MaintenanceCommand.FindSessions find) {
-            return questions.find(find, nowMillis);
-        } else if (command instanceof MaintenanceCommand.ReadQueue read) {
-            return questions.read(read);
-        } else if (command instanceof MaintenanceCommand.RemoveWaiting remove) {
-            return questions.remove(remove);
-        }
-        return end(((MaintenanceCommand.EndSessions) command).selection(), nowMillis);
+    Result evict(MaintenanceCommand.MakeRoom evict) {
+        return new Result.RoomMade(absent.free(evict.bytes()));
     }
 
     private List<SessionState> selected(SessionSelection selection, long nowMillis) {
@@ -57,7 +38,8 @@ final class SessionMaintenance {
         return selected;
     }
 
-    private Result keepToLimits(long expirySecondsMax) {
+    Result keepToLimits(MaintenanceCommand.KeepToLimits enforce) {
+        long expirySecondsMax = enforce.expirySecondsMax();
         int all = 0;
         for (SessionState session : List.copyOf(sessions.sessions())) {
             DurableState durable = session.durable();
@@ -88,7 +70,7 @@ final class SessionMaintenance {
         return false;
     }
 
-    private Result list(MaintenanceCommand.ListSessions list, long nowMillis) {
+    Result list(MaintenanceCommand.ListSessions list, long nowMillis) {
         List<Result.SessionLine> selected = selected(list.selection(), nowMillis).stream()
                 .map(SessionMaintenance::describe)
                 .toList();
@@ -108,9 +90,9 @@ final class SessionMaintenance {
                 durable == null ? 0 : durable.queue().droppedByLimit());
     }
 
-    private Result end(SessionSelection selection, long nowMillis) {
+    Result delete(MaintenanceCommand.EndSessions delete, long nowMillis) {
         int ended = 0;
-        for (SessionState session : selected(selection, nowMillis)) {
+        for (SessionState session : selected(delete.selection(), nowMillis)) {
             if (session.owner() == null && ended < ENDS_MAX) {
                 sessions.endAbsent(session, nowMillis);
                 ended++;

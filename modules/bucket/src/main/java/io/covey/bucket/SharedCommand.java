@@ -48,19 +48,39 @@ public sealed interface SharedCommand extends Command.OfShared {
         boolean isQueued() {
             return durable && qos != QoS.AT_MOST_ONCE;
         }
+
+        @Override
+        public CommandType type() {
+            return CommandType.JOIN;
+        }
     }
 
     /**
      * Removes a member that has unsubscribed, or whose transient session has ended. Ignored if the member has since
      * rejoined with a higher epoch.
      */
-    record Leave(String filter, String clientId, long incarnation, long epoch) implements SharedCommand {}
+    record Leave(String filter, String clientId, long incarnation, long epoch) implements SharedCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.LEAVE;
+        }
+    }
 
     /** Reports that a member has disconnected while its session remains. */
-    record Away(String filter, String clientId, long epoch) implements SharedCommand {}
+    record Away(String filter, String clientId, long epoch) implements SharedCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.MEMBER_OFFLINE;
+        }
+    }
 
     /** Reports how many of the group's messages a member's session has completed since it subscribed. */
-    record Progress(String filter, String clientId, long incarnation, long completed) implements SharedCommand {}
+    record Progress(String filter, String clientId, long incarnation, long completed) implements SharedCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.REPORT_PROGRESS;
+        }
+    }
 
     /**
      * Reports the outcome of messages offered directly to a connection ({@link OutboxEffect.Offer}), identified by
@@ -70,7 +90,12 @@ public sealed interface SharedCommand extends Command.OfShared {
      * @param returned messages to redeliver to another member
      */
     record Settle(String filter, String clientId, long epoch, long[] completed, long[] returned)
-            implements SharedCommand {}
+            implements SharedCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.SETTLE_OFFERS;
+        }
+    }
 
     /**
      * Queues a group's message in one member's session. Sent to the bucket of that session, which returns
@@ -86,6 +111,11 @@ public sealed interface SharedCommand extends Command.OfShared {
         public long sizeBytes() {
             return BYTES + message.sizeBytes();
         }
+
+        @Override
+        public CommandType type() {
+            return CommandType.TRANSFER_TO_SESSION;
+        }
     }
 
     /**
@@ -95,7 +125,12 @@ public sealed interface SharedCommand extends Command.OfShared {
      * @param gone whether the session declined because it is no longer a member
      * @param awayEpoch the epoch of the session's last connection if it declined because it is offline, otherwise -1
      */
-    record Decline(long number, boolean gone, long awayEpoch) implements SharedCommand {}
+    record Decline(long number, boolean gone, long awayEpoch) implements SharedCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.DECLINE_TRANSFER;
+        }
+    }
 
     /**
      * Returns a member's unacknowledged messages to their group.
@@ -119,6 +154,11 @@ public sealed interface SharedCommand extends Command.OfShared {
                 bytes += message.sizeBytes();
             }
             return bytes;
+        }
+
+        @Override
+        public CommandType type() {
+            return CommandType.RETURN_TO_GROUP;
         }
     }
 

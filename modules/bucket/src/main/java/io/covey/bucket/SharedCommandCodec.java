@@ -8,93 +8,98 @@ import io.covey.protocol.QoS;
 import io.covey.routing.ShardAddress;
 import java.util.Objects;
 
-/** Serializes {@link SharedCommand}s. Their tags do not overlap with those in {@link CommandCodec}. */
+/** Serializes the fields of {@link SharedCommand}s for {@link CommandCodec}, which handles the tags. */
 final class SharedCommandCodec {
-    private static final int JOIN = 64;
-    private static final int LEAVE = 65;
-    private static final int AWAY = 66;
-    private static final int PROGRESS = 67;
-    private static final int SETTLE = 68;
-    private static final int HAND_OVER = 69;
-    private static final int DECLINE = 70;
-    private static final int GIVE_BACK = 71;
-
     private SharedCommandCodec() {}
 
-    static void write(ByteWriter out, SharedCommand command) {
-        if (command instanceof SharedCommand.HandOver over) {
-            writeHead(HAND_OVER, over.filter(), over.clientId(), out).varLong(over.incarnation());
-            over.message().write(out);
-            Origin.write(over.origin(), out);
-        } else if (command instanceof SharedCommand.Progress progress) {
-            writeHead(PROGRESS, progress.filter(), progress.clientId(), out)
-                    .varLong(progress.incarnation())
-                    .varLong(progress.completed());
-        } else if (command instanceof SharedCommand.Settle settle) {
-            writeHead(SETTLE, settle.filter(), settle.clientId(), out).varLong(settle.epoch());
-            Lists.writeLongs(settle.completed(), out);
-            Lists.writeLongs(settle.returned(), out);
-        } else if (command instanceof SharedCommand.Decline decline) {
-            out.u8(DECLINE).varLong(decline.number()).bool(decline.gone()).i64(decline.awayEpoch());
-        } else if (command instanceof SharedCommand.GiveBack back) {
-            writeHead(GIVE_BACK, back.filter(), back.clientId(), out).varLong(back.incarnation());
-            Lists.write(back.messages(), (writer, message) -> message.write(writer), out);
-            out.bool(back.left());
-            Origin.write(back.origin(), out);
-        } else {
-            writeMembership(out, command);
-        }
+    private static ByteWriter writeHead(String filter, String clientId, ByteWriter out) {
+        return out.string(filter).string(clientId);
     }
 
-    private static void writeMembership(ByteWriter out, SharedCommand command) {
-        if (command instanceof SharedCommand.Join join) {
-            writeHead(JOIN, join.filter(), join.clientId(), out)
-                    .varLong(join.incarnation())
-                    .varLong(join.epoch());
-            join.shard().write(out);
-            out.u8(join.qos().value() | (join.durable() ? 4 : 0))
-                    .varInt(join.room())
-                    .i64(join.completed());
-        } else if (command instanceof SharedCommand.Leave leave) {
-            writeHead(LEAVE, leave.filter(), leave.clientId(), out)
-                    .varLong(leave.incarnation())
-                    .varLong(leave.epoch());
-        } else {
-            SharedCommand.Away away = (SharedCommand.Away) command;
-            writeHead(AWAY, away.filter(), away.clientId(), out).varLong(away.epoch());
-        }
+    static ByteWriter writeJoin(ByteWriter out, SharedCommand.Join join) {
+        writeHead(join.filter(), join.clientId(), out)
+                .varLong(join.incarnation())
+                .varLong(join.epoch());
+        join.shard().write(out);
+        out.u8(join.qos().value() | (join.durable() ? 4 : 0))
+                .varInt(join.room())
+                .i64(join.completed());
+        return out;
     }
 
-    private static ByteWriter writeHead(int tag, String filter, String clientId, ByteWriter out) {
-        return out.u8(tag).string(filter).string(clientId);
+    static ByteWriter writeLeave(ByteWriter out, SharedCommand.Leave leave) {
+        return writeHead(leave.filter(), leave.clientId(), out)
+                .varLong(leave.incarnation())
+                .varLong(leave.epoch());
     }
 
-    static Command read(int tag, ByteReader in) {
-        return switch (tag) {
-            case JOIN -> readJoin(in);
-            case LEAVE -> new SharedCommand.Leave(in.string(), in.string(), in.varLong(), in.varLong());
-            case AWAY -> new SharedCommand.Away(in.string(), in.string(), in.varLong());
-            case PROGRESS -> new SharedCommand.Progress(in.string(), in.string(), in.varLong(), in.varLong());
-            case SETTLE ->
-                new SharedCommand.Settle(
-                        in.string(), in.string(), in.varLong(), Lists.readLongs(in), Lists.readLongs(in));
-            case HAND_OVER ->
-                new SharedCommand.HandOver(
-                        in.string(), in.string(), in.varLong(), Message.read(in), requiredOrigin(in));
-            case DECLINE -> new SharedCommand.Decline(in.varLong(), in.bool(), in.i64());
-            case GIVE_BACK ->
-                new SharedCommand.GiveBack(
-                        in.string(),
-                        in.string(),
-                        in.varLong(),
-                        Lists.read(in, Message::read),
-                        in.bool(),
-                        Origin.read(in));
-            default -> throw new UnknownFormatException("a command", tag, GIVE_BACK);
-        };
+    static Command readLeave(ByteReader in) {
+        return new SharedCommand.Leave(in.string(), in.string(), in.varLong(), in.varLong());
     }
 
-    private static Command readJoin(ByteReader in) {
+    static ByteWriter writeMemberOffline(ByteWriter out, SharedCommand.Away away) {
+        return writeHead(away.filter(), away.clientId(), out).varLong(away.epoch());
+    }
+
+    static Command readMemberOffline(ByteReader in) {
+        return new SharedCommand.Away(in.string(), in.string(), in.varLong());
+    }
+
+    static ByteWriter writeReportProgress(ByteWriter out, SharedCommand.Progress progress) {
+        return writeHead(progress.filter(), progress.clientId(), out)
+                .varLong(progress.incarnation())
+                .varLong(progress.completed());
+    }
+
+    static Command readReportProgress(ByteReader in) {
+        return new SharedCommand.Progress(in.string(), in.string(), in.varLong(), in.varLong());
+    }
+
+    static ByteWriter writeSettleOffers(ByteWriter out, SharedCommand.Settle settle) {
+        writeHead(settle.filter(), settle.clientId(), out).varLong(settle.epoch());
+        Lists.writeLongs(settle.completed(), out);
+        Lists.writeLongs(settle.returned(), out);
+        return out;
+    }
+
+    static Command readSettleOffers(ByteReader in) {
+        return new SharedCommand.Settle(
+                in.string(), in.string(), in.varLong(), Lists.readLongs(in), Lists.readLongs(in));
+    }
+
+    static ByteWriter writeTransferToSession(ByteWriter out, SharedCommand.HandOver over) {
+        writeHead(over.filter(), over.clientId(), out).varLong(over.incarnation());
+        over.message().write(out);
+        Origin.write(over.origin(), out);
+        return out;
+    }
+
+    static Command readTransferToSession(ByteReader in) {
+        return new SharedCommand.HandOver(in.string(), in.string(), in.varLong(), Message.read(in), requiredOrigin(in));
+    }
+
+    static ByteWriter writeDeclineTransfer(ByteWriter out, SharedCommand.Decline decline) {
+        return out.varLong(decline.number()).bool(decline.gone()).i64(decline.awayEpoch());
+    }
+
+    static Command readDeclineTransfer(ByteReader in) {
+        return new SharedCommand.Decline(in.varLong(), in.bool(), in.i64());
+    }
+
+    static ByteWriter writeReturnToGroup(ByteWriter out, SharedCommand.GiveBack back) {
+        writeHead(back.filter(), back.clientId(), out).varLong(back.incarnation());
+        Lists.write(back.messages(), (writer, message) -> message.write(writer), out);
+        out.bool(back.left());
+        Origin.write(back.origin(), out);
+        return out;
+    }
+
+    static Command readReturnToGroup(ByteReader in) {
+        return new SharedCommand.GiveBack(
+                in.string(), in.string(), in.varLong(), Lists.read(in, Message::read), in.bool(), Origin.read(in));
+    }
+
+    static Command readJoin(ByteReader in) {
         String filter = in.string();
         String clientId = in.string();
         long incarnation = in.varLong();

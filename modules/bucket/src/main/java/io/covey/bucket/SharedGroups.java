@@ -33,40 +33,27 @@ final class SharedGroups {
         this.origins = origins;
     }
 
-    /** Applies a command to a group. */
-    Result apply(SharedCommand command, long nowMillis) {
-        if (command instanceof SharedCommand.Progress progress) {
-            return progress(progress, nowMillis);
-        } else if (command instanceof SharedCommand.Settle settle) {
-            SharedGroup group = groups.get(settle.filter());
-            if (group != null) {
-                group.settle(settle);
-                assign(group, nowMillis);
-            } else {
-                reportEnded(settle.filter(), settle.returned().length);
-            }
-            return EmptyResults.DONE;
-        } else if (command instanceof SharedCommand.Join join) {
-            return join(join, nowMillis);
-        } else if (command instanceof SharedCommand.Leave leave) {
-            leave(leave);
-            return EmptyResults.DONE;
-        } else if (command instanceof SharedCommand.Away away) {
-            SharedGroup group = groups.get(away.filter());
-            SharedMember member = group == null ? null : group.member(away.clientId());
-            if (group != null && member != null && member.epoch == away.epoch()) {
-                group.markAway(member);
-            }
-            return EmptyResults.DONE;
-        } else if (command instanceof SharedCommand.Decline decline) {
-            decline(decline, nowMillis);
-            return EmptyResults.DONE;
+    Result settle(SharedCommand.Settle settle, long nowMillis) {
+        SharedGroup group = groups.get(settle.filter());
+        if (group != null) {
+            group.settle(settle);
+            assign(group, nowMillis);
+        } else {
+            reportEnded(settle.filter(), settle.returned().length);
         }
-        giveBack((SharedCommand.GiveBack) command, nowMillis);
         return EmptyResults.DONE;
     }
 
-    private Result join(SharedCommand.Join join, long nowMillis) {
+    Result markOffline(SharedCommand.Away offline) {
+        SharedGroup group = groups.get(offline.filter());
+        SharedMember member = group == null ? null : group.member(offline.clientId());
+        if (group != null && member != null && member.epoch == offline.epoch()) {
+            group.markAway(member);
+        }
+        return EmptyResults.DONE;
+    }
+
+    Result join(SharedCommand.Join join, long nowMillis) {
         SharedGroup group = groups.get(join.filter());
         boolean isNew = group == null || group.member(join.clientId()) == null;
         long bytes = SharedGroup.baseBytes(join.filter()) + 2L * join.clientId().length();
@@ -84,7 +71,7 @@ final class SharedGroups {
         return EmptyResults.DONE;
     }
 
-    private void leave(SharedCommand.Leave leave) {
+    Result leave(SharedCommand.Leave leave) {
         SharedGroup group = groups.get(leave.filter());
         SharedMember member = group == null ? null : group.member(leave.clientId());
         if (group != null
@@ -93,6 +80,7 @@ final class SharedGroups {
                 && member.epoch <= leave.epoch()) {
             remove(group, member);
         }
+        return EmptyResults.DONE;
     }
 
     private void remove(SharedGroup group, SharedMember member) {
@@ -114,7 +102,7 @@ final class SharedGroups {
         }
     }
 
-    private Result progress(SharedCommand.Progress progress, long nowMillis) {
+    Result progress(SharedCommand.Progress progress, long nowMillis) {
         SharedGroup group = groups.get(progress.filter());
         SharedMember member = group == null ? null : group.member(progress.clientId());
         if (group != null && member != null && member.incarnation == progress.incarnation()) {
@@ -126,9 +114,9 @@ final class SharedGroups {
         return EmptyResults.DONE;
     }
 
-    private void decline(SharedCommand.Decline decline, long nowMillis) {
+    Result decline(SharedCommand.Decline decline, long nowMillis) {
         if (!(outbox.find(decline.number()) instanceof OutboxEffect.HandOver over)) {
-            return; // duplicate command
+            return EmptyResults.DONE; // duplicate command
         }
         outbox.finish(new long[] {decline.number()});
         SharedGroup group = groups.get(over.filter());
@@ -145,6 +133,7 @@ final class SharedGroups {
         if (group != null) {
             assign(group, nowMillis);
         }
+        return EmptyResults.DONE;
     }
 
     private void applyDecline(SharedGroup group, SharedMember member, SharedCommand.Decline decline) {
@@ -162,18 +151,18 @@ final class SharedGroups {
         }
     }
 
-    private void giveBack(SharedCommand.GiveBack back, long nowMillis) {
+    Result giveBack(SharedCommand.GiveBack back, long nowMillis) {
         Origin origin = back.origin();
         if (origin != null) {
             if (origins.isRepeat(origin)) {
-                return;
+                return EmptyResults.DONE;
             }
             origins.record(origin, nowMillis);
         }
         SharedGroup group = groups.get(back.filter());
         if (group == null) {
             reportEnded(back.filter(), back.messages().size());
-            return;
+            return EmptyResults.DONE;
         }
         SharedMember member = group.member(back.clientId());
         if (back.left() && member != null && member.incarnation == back.incarnation()) {
@@ -188,6 +177,7 @@ final class SharedGroups {
         } else {
             reportEnded(back.filter(), back.messages().size());
         }
+        return EmptyResults.DONE;
     }
 
     /** Reports messages that return to a group which has no member left to receive them. */

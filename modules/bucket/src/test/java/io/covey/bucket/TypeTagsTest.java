@@ -1,0 +1,38 @@
+package io.covey.bucket;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.Arrays;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+
+/** Covers what the compiler cannot: that no record reuses the type of another, and that unknown tags are rejected. */
+@NullMarked
+class TypeTagsTest {
+    @Test
+    void thereIsOneTypePerRecord() {
+        assertThat(records(Command.class)).hasSameSizeAs(CommandType.values());
+        assertThat(records(Result.class)).hasSameSizeAs(ResultType.values());
+    }
+
+    @Test
+    void anUnknownTagIsAnUnknownFormat() {
+        assertThatThrownBy(() -> CommandType.ofTag(255)).isInstanceOf(UnknownFormatException.class);
+        assertThatThrownBy(() -> ResultType.ofTag(0)).isInstanceOf(UnknownFormatException.class);
+    }
+
+    private static Stream<Class<?>> records(Class<?> type) {
+        if (type.isRecord()) {
+            return Stream.of(type);
+        }
+        if (type == Command.OfShared.class) {
+            return records(SharedCommand.class);
+        }
+        if (type == Command.OfUpkeep.class) {
+            return records(MaintenanceCommand.class);
+        }
+        return Arrays.stream(type.getPermittedSubclasses()).flatMap(TypeTagsTest::records);
+    }
+}
