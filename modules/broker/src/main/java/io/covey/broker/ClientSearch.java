@@ -28,7 +28,7 @@ final class ClientSearch {
      */
     private static final int SLICE_MIN = 4;
 
-    private static final String NOT_SERVING = "this node does not serve at the moment";
+    private static final String NOT_SERVING = "this node is not serving clients";
 
     private final Shard shard;
 

@@ -52,7 +52,8 @@ final class ConnectionAuthentication {
 
     /** Handles an AUTH packet that is valid at this point of the exchange. */
     void proceed(Auth packet) {
-        EnhancedAuthentication dialogue = Objects.requireNonNull(enhanced, "AUTH follows an accepted method");
+        EnhancedAuthentication dialogue =
+                Objects.requireNonNull(enhanced, "AUTH received without an accepted Authentication Method");
         byte[] data = packet.properties().binary(Property.AUTHENTICATION_DATA);
         if (packet.reason() == ReasonCode.REAUTHENTICATE) {
             dialogue.begin(data, answer);

@@ -52,7 +52,7 @@ final class DispatchedWills {
         byClient.computeIfAbsent(will.publisher, id -> new ArrayList<>(1))
                 .add(new Dispatched(
                         will.message.topic(),
-                        Objects.requireNonNull(will.origin, "a will has the number of its outbox entry"),
+                        Objects.requireNonNull(will.origin, "the will has no outbox entry number"),
                         lanes.loop.monotonicMillis(),
                         new HashSet<>(shards)));
     }

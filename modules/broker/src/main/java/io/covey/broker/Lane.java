@@ -241,7 +241,7 @@ final class Lane implements BucketGateway.Answer, BackPressureSource {
         if (closed || batch == null || !lanes.mayAct()) {
             return; // [lease required to serve]: the confirmation came too late
         }
-        assert result.results().size() == batch.commands().size() : "a result for each command";
+        assert result.results().size() == batch.commands().size() : "expected one result per command";
         inFlight = null;
         lanes.events.batchConfirmed(batch.commands().size(), lanes.loop.monotonicMicros() - sentAtMicros);
         answering = true;
@@ -289,7 +289,7 @@ final class Lane implements BucketGateway.Answer, BackPressureSource {
     public void refused(BatchRejection refusal) {
         if (refusal == BatchRejection.SEQUENCE_GAP) {
             if (!closed) {
-                lanes.incarnationOver.accept("bucket " + partition + " has forgotten this incarnation");
+                lanes.incarnationOver.accept("partition " + partition + " has declared this node departed");
             }
         } else {
             repeat(refusal.name());

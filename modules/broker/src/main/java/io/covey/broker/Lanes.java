@@ -126,7 +126,7 @@ final class Lanes implements BackPressureSource {
         if (!leaseSeen) {
             return true; // the node is starting and has no clients yet
         }
-        incarnationOver.accept("the lease is lost");
+        incarnationOver.accept("lost quorum: the lease expired");
         return false;
     }
 

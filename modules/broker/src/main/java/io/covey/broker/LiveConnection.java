@@ -97,7 +97,8 @@ public record LiveConnection(
 
     private static <E> E of(E[] values, int number) {
         if (number >= values.length) {
-            throw new IllegalArgumentException("a connection is told in words of another release: " + number);
+            throw new IllegalArgumentException(
+                    "unknown enum value in a connection report from another release: " + number);
         }
         return values[number];
     }

@@ -50,7 +50,7 @@ public final class NodeMessageCodec {
 
         private static Kind of(int number) {
             if (number >= VALUES.length) {
-                throw new IllegalArgumentException("node message of unknown kind " + number);
+                throw new IllegalArgumentException("unknown node message type " + number);
             }
             return VALUES[number];
         }
@@ -166,7 +166,7 @@ public final class NodeMessageCodec {
             Lists.write(digest.shards(), NodeMessageCodec::writeShardDigest, out);
             Lists.write(digest.departed(), ByteWriter::i64, out);
         } else {
-            throw new IllegalArgumentException("no form for " + message);
+            throw new IllegalArgumentException("no encoding for node message " + message);
         }
     }
 
@@ -179,7 +179,7 @@ public final class NodeMessageCodec {
         int format = in.u8();
         if (format != FORMAT) {
             throw new IllegalArgumentException(
-                    "node messages have format " + format + ", this release knows " + FORMAT);
+                    "unsupported node message format " + format + ", this release supports " + FORMAT);
         }
         long node = in.i64();
         while (in.remaining() > 0) {

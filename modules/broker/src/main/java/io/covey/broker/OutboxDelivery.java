@@ -103,7 +103,7 @@ final class OutboxDelivery implements Publication.Owner {
         Key key = new Key(partition, number);
         lane(shard.lanes.partitionOfClient(over.clientId())).submit(command, true, result -> {
             if (!(result instanceof Result.HandedOver handed)) {
-                throw new IllegalStateException("no answer to a HandOver: " + result);
+                throw new IllegalStateException("unexpected result for a Shared Subscription transfer: " + result);
             }
             if (handed.taken()) {
                 shard.appended(over.message(), handed.recipients());
@@ -177,12 +177,12 @@ final class OutboxDelivery implements Publication.Owner {
 
     @Override
     public void numbered(Publication publication, Result.Numbered number) {
-        throw new IllegalStateException("an outbox entry has its number");
+        throw new IllegalStateException("an outbox delivery must not request a QoS 2 number");
     }
 
     @Override
     public void fenced(Publication publication) {
-        throw new IllegalStateException("an outbox entry has no epoch");
+        throw new IllegalStateException("an outbox delivery has no epoch and cannot be fenced");
     }
 
     /** Returns whether no entry is in progress. */

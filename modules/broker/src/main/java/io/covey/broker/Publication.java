@@ -116,7 +116,7 @@ final class Publication implements Consumer<Result>, QueuedPacket {
         } else if (result instanceof Result.Fenced) {
             owner.fenced(this);
         } else {
-            throw new IllegalStateException("no answer to a publish: " + result);
+            throw new IllegalStateException("unexpected result for a publish: " + result);
         }
     }
 }

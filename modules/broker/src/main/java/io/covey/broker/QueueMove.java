@@ -23,7 +23,7 @@ public final class QueueMove {
     /** The retry limit for a chunk. A retry is needed when the target client connects during the move. */
     private static final int TRIES_MAX = 20;
 
-    private static final String SILENT = "a partition does not answer";
+    private static final String SILENT = "a partition did not respond in time";
     private static final int[] NO_IDS = {};
 
     private final Shard shard;
@@ -53,7 +53,7 @@ public final class QueueMove {
         ask(to, new Command.Describe(to), result -> {
             SessionDescription target = ((Result.Described) result).session();
             if (target == null) {
-                tell("there is no session of the client id '" + to + "'");
+                tell("no session exists for client id '" + to + "'");
             } else {
                 read(target);
             }
@@ -70,7 +70,7 @@ public final class QueueMove {
             Result.Queue queue = (Result.Queue) result;
             left = left < 0 ? queue.messages() : left; // later arrivals are not moved
             if (!queue.present()) {
-                tell("there is no session of the client id '" + from + "'");
+                tell("no session exists for client id '" + from + "'");
             } else if (left <= 0 || queue.first().isEmpty()) {
                 tell("");
             } else {
@@ -110,7 +110,7 @@ public final class QueueMove {
             } else if (++tries < TRIES_MAX && !isTransient(target)) {
                 begin(); // the client has connected meanwhile
             } else {
-                tell("the session of '" + to + "' ends with its connection, so it has no queue");
+                tell("the session of '" + to + "' is not persistent, so it has no queue");
             }
         });
     }
@@ -147,7 +147,7 @@ public final class QueueMove {
         ask(to, new Command.Describe(to), result -> {
             SessionDescription target = ((Result.Described) result).session();
             if (target == null) {
-                tell("the session of '" + to + "' has ended");
+                tell("the session of '" + to + "' was deleted or has expired");
             } else if (target.queue().droppedByLimit() > before.queue().droppedByLimit()) {
                 tellFull();
             } else {

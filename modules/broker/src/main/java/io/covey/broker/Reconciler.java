@@ -71,7 +71,7 @@ final class Reconciler {
 
     private void compare(List<Command.Reconcile.Progress> asked, Result result) {
         if (!(result instanceof Result.Reconciled reconciled)) {
-            throw new IllegalStateException("no answer to a reconcile: " + result);
+            throw new IllegalStateException("unexpected result for Reconcile: " + result);
         }
         if (reconciled.behind().isEmpty() && reconciled.fenced().isEmpty()) {
             return;

@@ -79,7 +79,7 @@ public final class SelfTest {
 
         @Override
         public void sendPublish(Delivery delivery, int packetId, boolean dup, int topicAlias) {
-            throw new IllegalStateException("it has subscribed to nothing");
+            throw new IllegalStateException("unexpected PUBLISH: the self-test client has no subscriptions");
         }
 
         @Override

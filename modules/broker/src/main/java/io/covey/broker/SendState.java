@@ -5,19 +5,19 @@ public enum SendState {
     /** The client has no connection. */
     NOT_CONNECTED("not connected"),
     /** The connection is waiting for its session, or has just closed. */
-    CONNECTION_CHANGING("its connection is being opened or has just ended"),
+    CONNECTION_CHANGING("the client is connecting or has just disconnected"),
     /** The node that holds the connection timed out. */
-    CONNECTION_UNKNOWN("the node that holds the connection does not answer"),
+    CONNECTION_UNKNOWN("the node that holds the connection did not respond"),
     /** Nothing is queued, and the session has no subscriptions. */
     NO_SUBSCRIPTION("no subscription"),
     /** Nothing is queued, because no matching message was published. */
-    QUEUE_EMPTY("queue empty: nothing that matches a subscription waits"),
+    QUEUE_EMPTY("queue empty: no messages are waiting"),
     /** The client is not reading from its socket. */
-    NOT_WRITABLE("socket not writable: the client does not read"),
+    NOT_WRITABLE("socket not writable: the client is a slow consumer"),
     /** The client has reached its limit of unacknowledged messages. */
     WINDOW_FULL("window full"),
     /** Messages are queued and deliverable, but none has been sent for a long time. This is a bug. */
-    STUCK("stuck: messages wait and there is room, but none is sent; its queue is asked for again every few seconds"),
+    STUCK("stuck: messages are queued and the window has space, but none are sent; retrying every few seconds"),
     /** Messages are queued and deliverable. */
     SENDING("messages are being sent");
 

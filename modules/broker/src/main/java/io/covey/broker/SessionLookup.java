@@ -48,19 +48,19 @@ final class SessionLookup {
     /** Looks up a client id's session. */
     void ask(String clientId, SessionCallback answer) {
         if (!shard.takesClients()) {
-            answer.unavailable("this node does not serve at the moment");
+            answer.unavailable("this node is not serving clients");
             return;
         }
         Lane lane = shard.lanes.lane(shard.lanes.partitionOfClient(clientId));
         if (pending.size() >= PENDING_MAX || lane.isFull()) {
-            answer.unavailable("this node has too much to do");
+            answer.unavailable("this node is overloaded; retry later");
             return;
         }
         long number = ++lastNumber;
         EventLoop.Cancellable limit = shard.loop.schedule(1_000L * MILLIS_MAX, () -> {
             Pending late = pending.remove(number);
             if (late != null) {
-                late.answer.unavailable("bucket unavailable: it did not answer in time");
+                late.answer.unavailable("bucket unavailable: the request timed out");
             }
         });
         pending.put(number, new Pending(answer, limit));
@@ -124,7 +124,7 @@ final class SessionLookup {
         pending.clear();
         for (Pending asked : left) {
             asked.limit.cancel();
-            asked.answer.unavailable("this node does not serve at the moment");
+            asked.answer.unavailable("this node is not serving clients");
         }
     }
 }

@@ -83,7 +83,7 @@ final class SessionOpener {
     }
 
     private ConnectionAuthentication authentication() {
-        return Objects.requireNonNull(authentication, "the client may still send AUTH");
+        return Objects.requireNonNull(authentication, "no authentication is in progress");
     }
 
     /** Returns why the client was refused, for the log; empty if the reason code is sufficient. */
@@ -163,7 +163,7 @@ final class SessionOpener {
     }
 
     private Command.OpenSession asked() {
-        return Objects.requireNonNull(asked, "the session was asked for");
+        return Objects.requireNonNull(asked, "the session has not been requested");
     }
 
     private void refuse(ReasonCode reason) {
@@ -203,7 +203,7 @@ final class SessionOpener {
             client.kicked(kickedUpTo);
             shard.takeovers.begin(client, opened);
         } else {
-            throw new IllegalStateException("no answer to an OpenSession: " + result);
+            throw new IllegalStateException("unexpected result for OpenSession: " + result);
         }
     }
 

@@ -40,7 +40,7 @@ final class SessionSearch {
 
         void ask() {
             if (!shard.takesClients()) {
-                answer.unavailable("this node does not serve at the moment");
+                answer.unavailable("this node is not serving clients");
                 return;
             }
             shard.loop.schedule(1_000L * MILLIS_MAX, this::tell);

@@ -252,7 +252,7 @@ final class Shard implements BucketCommands {
         } else if (message instanceof ShardMessage.Figures told) {
             figures.told(told);
         } else {
-            throw new IllegalArgumentException("not for a shard: " + message);
+            throw new IllegalArgumentException("unexpected message for a shard: " + message);
         }
     }
 

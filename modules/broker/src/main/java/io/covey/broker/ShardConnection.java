@@ -482,7 +482,7 @@ final class ShardConnection implements ClientInput, Subscriber {
 
     /** Returns the session's queue. The session must be open. */
     SessionQueue queue() {
-        return Objects.requireNonNull(queue, "the session is open");
+        return Objects.requireNonNull(queue, "the session is not open");
     }
 
     // Closing.

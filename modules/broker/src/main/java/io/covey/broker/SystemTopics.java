@@ -39,7 +39,7 @@ final class SystemTopics {
     void tell(List<Message> all, long nowMillis) {
         for (Message message : all) {
             if (message.qos() != QoS.AT_MOST_ONCE || !isOne(message.topic())) {
-                throw new IllegalArgumentException("the broker's own messages are of QoS 0 below $SYS");
+                throw new IllegalArgumentException("a system message must have QoS 0 and a topic under $SYS");
             }
             Message before = retained.get(message.topic());
             if (before == null || !Arrays.equals(before.payload(), message.payload())) {

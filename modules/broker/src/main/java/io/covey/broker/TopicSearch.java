@@ -22,7 +22,7 @@ final class TopicSearch {
     /** After this timeout, the results so far are returned. */
     static final int MILLIS_MAX = 2_000;
 
-    private static final String NOT_SERVING = "this node does not serve at the moment";
+    private static final String NOT_SERVING = "this node is not serving clients";
 
     private final Shard shard;
 

@@ -104,7 +104,7 @@ class InquiriesTest {
         }
         cluster.time.pass(20);
         assertThat(ask(two, "s").reason())
-                .isEqualTo("queue empty: nothing that matches a subscription waits, waiting for 3 acknowledgements");
+                .isEqualTo("queue empty: no messages are waiting, waiting for 3 acknowledgements");
         for (int i = 0; i < 4; i++) {
             publisher.publish("a", "" + i, QoS.AT_LEAST_ONCE);
         }
@@ -168,7 +168,7 @@ class InquiriesTest {
         one.node.describe("s", answers);
         cluster.time.pass(SessionLookup.MILLIS_MAX + 20);
 
-        assertThat(answers.all).containsExactly("bucket unavailable: it did not answer in time");
+        assertThat(answers.all).containsExactly("bucket unavailable: the request timed out");
     }
 
     @Test
@@ -181,7 +181,7 @@ class InquiriesTest {
         one.node.describe("s", answers);
         cluster.time.pass(50);
 
-        assertThat(answers.all).isNotEmpty().allMatch("this node does not serve at the moment"::equals);
+        assertThat(answers.all).isNotEmpty().allMatch("this node is not serving clients"::equals);
     }
 
     @Test
@@ -192,6 +192,6 @@ class InquiriesTest {
         }
         cluster.time.pass(1);
 
-        assertThat(answers.all).containsExactly("this node has too much to do");
+        assertThat(answers.all).containsExactly("this node is overloaded; retry later");
     }
 }

@@ -284,7 +284,7 @@ class LaneTest {
         time.pass(10);
 
         assertThat(results).hasSize(1);
-        assertThat(over).containsExactly("the lease is lost");
+        assertThat(over).containsExactly("lost quorum: the lease expired");
     }
 
     @Test

@@ -217,7 +217,7 @@ class PersistentSessionTest {
     }
 
     @Test
-    @DisplayName("[store first] a lost hint costs time, never a message")
+    @DisplayName("[persist before delivery] a lost hint costs time, never a message")
     void aLostHintIsFetched() {
         TestCluster.TestNode other = cluster.start(2, 1);
         TestClient subscriber = other.client().connect("s", true, 60);

@@ -36,7 +36,7 @@ class PublishTest {
     }
 
     @Test
-    @DisplayName("[acknowledged means kept] no acknowledgement before the bucket confirmed")
+    @DisplayName("[durable before ack] no acknowledgement before the bucket confirmed")
     void pubAckWaitsForTheConfirmationHoweverLongItTakes() {
         TestClient subscriber = persistentSubscriber("s", "a", QoS.AT_LEAST_ONCE);
         TestClient publisher = node.client().connect("p", true, 0);
@@ -56,7 +56,7 @@ class PublishTest {
     }
 
     @Test
-    @DisplayName("[acknowledged means kept] a batch of unknown fate is repeated as it is, and nothing overtakes it")
+    @DisplayName("[durable before ack] a batch of unknown fate is repeated as it is, and nothing overtakes it")
     void anUnconfirmedBatchIsRepeatedUntilItSucceeds() {
         TestClient subscriber = persistentSubscriber("s", "a", QoS.AT_LEAST_ONCE);
         TestClient publisher = node.client().connect("p", true, 0);
@@ -85,7 +85,7 @@ class PublishTest {
     }
 
     @Test
-    @DisplayName("[serves while it belongs] confirmed, but the lease is over: no acknowledgement, no delivery")
+    @DisplayName("[lease required to serve] confirmed, but the lease is over: no acknowledgement, no delivery")
     void leaseLostBetweenConfirmationAndAcknowledgement() {
         TestClient subscriber = persistentSubscriber("s", "a", QoS.AT_LEAST_ONCE);
         TestClient publisher = node.client().connect("p", true, 0);
@@ -101,14 +101,14 @@ class PublishTest {
         assertThat(subscriber.payloads()).isEmpty();
         assertThat(publisher.closed).isTrue();
         assertThat(subscriber.closed).isTrue();
-        assertThat(node.restarts).containsExactly("the lease is lost");
+        assertThat(node.restarts).containsExactly("lost quorum: the lease expired");
         assertThat(cluster.buckets.commands(Command.CloseSession.class))
                 .as("ends are not reported")
                 .isEmpty();
     }
 
     @Test
-    @DisplayName("[serves while it belongs] nothing that a thawed node finds waiting is acted on")
+    @DisplayName("[lease required to serve] nothing that a thawed node finds waiting is acted on")
     void inputsAfterTheLeaseIsLostCloseTheConnection() {
         TestClient subscriber = node.client().connect("s", true, 0);
         subscriber.subscribe("a", QoS.AT_LEAST_ONCE);
@@ -188,7 +188,7 @@ class PublishTest {
     }
 
     @Test // [MQTT-4.6.0-5..6]
-    @DisplayName("[order is kept] order per publisher and topic")
+    @DisplayName("[message ordering] order per publisher and topic")
     void oneSubscriberReceivesInTheOrderOfPublishing() {
         TestClient subscriber = persistentSubscriber("s", "#", QoS.EXACTLY_ONCE);
         TestClient publisher = node.client(1).connect("p", true, 60);
@@ -246,7 +246,7 @@ class PublishTest {
     }
 
     @Test
-    @DisplayName("[everything is bounded] a full disk refuses new messages above QoS 0 and nothing else")
+    @DisplayName("[bounded resources] a full disk refuses new messages above QoS 0 and nothing else")
     void aFullDiskRefusesPublishesAboveQos0UntilThereIsSpace() {
         TestClient subscriber = persistentSubscriber("s", "a", QoS.EXACTLY_ONCE);
         TestClient publisher = node.client().connect("p", true, 60);
@@ -278,7 +278,7 @@ class PublishTest {
     }
 
     @Test
-    @DisplayName("[everything is bounded] a lane that has too much to do pauses its publishers")
+    @DisplayName("[bounded resources] a lane that has too much to do pauses its publishers")
     void publishersOfASlowBucketAreNotRead() {
         TestCluster tight = new TestCluster()
                 .with(NodeSettings.SINGLE
@@ -307,7 +307,7 @@ class PublishTest {
 
     @Test
     @DisplayName(
-            "[everything is bounded] what waits for all partitions together pauses publishers, and at twice as much keeps clients out")
+            "[bounded resources] what waits for all partitions together pauses publishers, and at twice as much keeps clients out")
     void publishersAreNotReadWhileTooMuchWaitsInAllLanes() {
         TestCluster tight = new TestCluster().with(NodeSettings.SINGLE.withWaitingBytesMax(10_000));
         TestCluster.TestNode tightNode = tight.start(1, 1);
@@ -349,7 +349,7 @@ class PublishTest {
 
     @Test
     @DisplayName(
-            "[everything is bounded] transient sessions of a node that does not take more pause their publishers at QoS 1, and cost QoS 0")
+            "[bounded resources] transient sessions of a node that does not take more pause their publishers at QoS 1, and cost QoS 0")
     void publishersTowardsANodeThatDoesNotAnswerAreNotRead() {
         TestCluster.TestNode other = cluster.start(2, 1);
         TestClient subscriber = other.client().connect("s", true, 0);
@@ -381,7 +381,7 @@ class PublishTest {
 
     @Test
     @DisplayName(
-            "[order is kept] what a silent node has not received is not overtaken by the publisher's next connection while that node may hold its lease")
+            "[message ordering] what a silent node has not received is not overtaken by the publisher's next connection while that node may hold its lease")
     void aPublisherThatMovesWaitsForASilentNodeAsLongAsALeaseLasts() {
         TestCluster.TestNode silent = cluster.start(2, 1);
         TestCluster.TestNode next = cluster.start(3, 1);

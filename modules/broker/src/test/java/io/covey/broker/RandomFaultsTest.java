@@ -280,7 +280,7 @@ class RandomFaultsTest {
         missing.removeIf(payload -> group.equals("gb") && !payload.contains("t/b"));
         missing.removeAll(receivers.keySet());
         assertThat(missing)
-                .as("[acknowledged means kept] seed %d, group %s lacks", seed, group)
+                .as("[durable before ack] seed %d, group %s lacks", seed, group)
                 .isEmpty();
     }
 
@@ -300,7 +300,7 @@ class RandomFaultsTest {
             int number = Integer.parseInt(parts[2]);
             Integer before = newest.merge(parts[0] + parts[1], number, Math::max);
             assertThat(before)
-                    .as("[order is kept] seed %d, %s got %s late", seed, subscriber.clientId, got)
+                    .as("[message ordering] seed %d, %s got %s late", seed, subscriber.clientId, got)
                     .isEqualTo(number);
         }
         List<String> missing = new ArrayList<>();
@@ -314,7 +314,7 @@ class RandomFaultsTest {
             }
         }
         assertThat(missing)
-                .as("[acknowledged means kept] seed %d, %s lacks", seed, subscriber.clientId)
+                .as("[durable before ack] seed %d, %s lacks", seed, subscriber.clientId)
                 .isEmpty();
     }
 }

@@ -243,7 +243,7 @@ class RetainedTest {
     }
 
     @Test
-    @DisplayName("[acknowledged means kept] PUBACK of a retained publish stands for the stored value")
+    @DisplayName("[durable before ack] PUBACK of a retained publish stands for the stored value")
     void aRetainedPublishIsAcknowledgedOnceStored() {
         TestClient publisher = node.client().connect("p", true, 0);
         TestClient subscriber = node.client().connect("s", true, 0);
@@ -255,7 +255,7 @@ class RetainedTest {
         pass(1_000);
         assertThat(publisher.pubAcks()).isEmpty();
         assertThat(subscriber.payloads())
-                .as("stored first, and the next waits [order is kept]")
+                .as("stored first, and the next waits [message ordering]")
                 .isEmpty();
         cluster.buckets.release();
         pass(20);
@@ -425,7 +425,7 @@ class RetainedTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    @DisplayName("[SUBACK means live] SUBACK comes when the routes of bucket and shard are known everywhere")
+    @DisplayName("[routes active before SUBACK] SUBACK comes when the routes of bucket and shard are known everywhere")
     void subAckWaitsForTheRoutes(boolean bucketsAreSlow) {
         cluster.partitionsLiveAfterMicros = bucketsAreSlow ? 700_000 : 100;
         cluster.shardsLiveAfterMicros = bucketsAreSlow ? 100 : 700_000;

@@ -77,7 +77,7 @@ class SharedQueueTest {
     }
 
     @Test
-    @DisplayName("[acknowledged means kept] with nobody online messages are kept, and go to who comes first")
+    @DisplayName("[durable before ack] with nobody online messages are kept, and go to who comes first")
     void messagesWaitForAMember() {
         TestClient a = persistent(first, "a");
         TestClient b = persistent(second, "b");
@@ -95,7 +95,7 @@ class SharedQueueTest {
     }
 
     @Test
-    @DisplayName("[acknowledged means kept] no acknowledgement before the group's queue has it")
+    @DisplayName("[durable before ack] no acknowledgement before the group's queue has it")
     void pubAckWaitsForTheGroupsQueue() {
         persistent(first, "a").breakConnection();
         TestClient publisher = publisher();
@@ -273,7 +273,7 @@ class SharedQueueTest {
     }
 
     @Test
-    @DisplayName("[one owner] a member that comes back at another node goes on there with what it had")
+    @DisplayName("[single session owner] a member that comes back at another node goes on there with what it had")
     void aMemberMovesToAnotherNode() {
         TestClient a = first.client();
         a.receiveMaximum = 1;

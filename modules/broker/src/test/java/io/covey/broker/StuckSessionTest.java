@@ -71,7 +71,8 @@ class StuckSessionTest {
     }
 
     @Test
-    @DisplayName("[store first] a session whose hint was lost is found stuck, asked for again, and gets its message")
+    @DisplayName(
+            "[persist before delivery] a session whose hint was lost is found stuck, asked for again, and gets its message")
     void aLostHintLeavesASessionStuckUntilTheWatchdogKicksIt() {
         subscriber.subscribe("a", QoS.AT_LEAST_ONCE);
         untilReconciled();
@@ -164,6 +165,6 @@ class StuckSessionTest {
         SessionReport report = new SessionReport(session, stuck, true);
 
         assertThat(report.state()).isEqualTo(SendState.STUCK);
-        assertThat(report.reason()).startsWith("stuck: messages wait and there is room");
+        assertThat(report.reason()).startsWith("stuck: messages are queued and the window has space");
     }
 }

@@ -247,7 +247,7 @@ class TakeoverTest {
     }
 
     @Test
-    @DisplayName("[order is kept] publishes of the old connection come before those of the new one")
+    @DisplayName("[message ordering] publishes of the old connection come before those of the new one")
     void theNewConnectionWaitsForThePublishesOfTheOld() {
         TestClient subscriber = one.client().connect("s", true, 60);
         subscriber.subscribe("a", QoS.AT_LEAST_ONCE);
@@ -271,7 +271,8 @@ class TakeoverTest {
     }
 
     @Test
-    @DisplayName("[order is kept] also when a connection between the two has not been told yet that it has the session")
+    @DisplayName(
+            "[message ordering] also when a connection between the two has not been told yet that it has the session")
     void aChainOfTakeoversEndsWhenTheFirstConnectionIsGone() {
         TestCluster.TestNode three = cluster.start(3, 1);
         TestClient subscriber = one.client().connect("s", true, 60);
@@ -305,7 +306,7 @@ class TakeoverTest {
     }
 
     @Test
-    @DisplayName("[order is kept] also towards transient sessions of a third node")
+    @DisplayName("[message ordering] also towards transient sessions of a third node")
     void theNewConnectionWaitsUntilThePublishesOfTheOldHaveArrived() {
         TestCluster.TestNode three = cluster.start(3, 1);
         TestClient subscriber = three.client().connect("s", true, 0);
@@ -363,7 +364,7 @@ class TakeoverTest {
     }
 
     @Test
-    @DisplayName("[one owner] a superseded connection that was not told is found and closed")
+    @DisplayName("[single session owner] a superseded connection that was not told is found and closed")
     void reconcilingClosesAFencedConnection() {
         TestClient first = one.client().connect("c", true, 60);
         answerForOneThatIsNotGone();

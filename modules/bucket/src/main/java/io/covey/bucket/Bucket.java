@@ -170,9 +170,7 @@ public final class Bucket {
                 || !isNext(batch, last)) {
             return false;
         }
-        mutate(
-                batch.forLog(),
-                step); // skip queries: a backup's results are unused, and some queries scan all sessions
+        mutate(batch.forLog(), step); // skip queries: a backup's results are unused, and some queries scan all sessions
         state.takeLosses(); // discard the counts: the owner reports them
         return true;
     }
@@ -183,7 +181,7 @@ public final class Bucket {
 
     private void checkWhole() {
         if (mutating) {
-            throw new IllegalStateException("an earlier batch failed half-way");
+            throw new IllegalStateException("bucket replica is corrupt: an earlier batch failed midway");
         }
     }
 

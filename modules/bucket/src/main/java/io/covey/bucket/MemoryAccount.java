@@ -74,7 +74,7 @@ final class MemoryAccount {
     QuotaReason shortageForMessages(long added) {
         if (room.isExchanged()) {
             long before = bytes;
-            Objects.requireNonNull(absent, "the bucket is complete").free(Math.max(added, bytes / FREED_PIECES));
+            Objects.requireNonNull(absent, "eviction is not initialized").free(Math.max(added, bytes / FREED_PIECES));
             if (room == NodeCapacity.EXCHANGE && before - bytes < added) {
                 return QuotaReason.NODE;
             }
@@ -203,7 +203,8 @@ final class MemoryAccount {
         refused = in.varLong();
         long written = in.varLong();
         if (written != bytes) {
-            throw new IllegalStateException("a snapshot of " + written + " bytes was restored to " + bytes);
+            throw new IllegalStateException(
+                    "snapshot size mismatch: recorded " + written + " bytes, restored " + bytes);
         }
     }
 }

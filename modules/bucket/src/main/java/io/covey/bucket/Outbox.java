@@ -98,7 +98,7 @@ final class Outbox {
      */
     void remind(String clientId) {
         for (long number : wills.getOrDefault(clientId, NO_WILLS)) {
-            OutboxEffect will = Objects.requireNonNull(entries.get(number), "an unfinished will");
+            OutboxEffect will = Objects.requireNonNull(entries.get(number), "pending will is missing from the outbox");
             if (created.stream().noneMatch(entry -> entry.number() == number)) {
                 createdBytes += bytes(will);
                 if (createdBytes <= CREATED_BYTES_MAX) {

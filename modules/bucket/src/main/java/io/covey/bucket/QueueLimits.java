@@ -20,7 +20,7 @@ public record QueueLimits(int messagesMax, long bytesMax, long secondsMax) {
 
     public QueueLimits {
         if (messagesMax < 0 || bytesMax < 0 || secondsMax < 0) {
-            throw new IllegalArgumentException("a limit is negative");
+            throw new IllegalArgumentException("queue limits must not be negative");
         }
     }
 

@@ -136,8 +136,8 @@ final class SessionTable {
     }
 
     /**
-     * Arbitrates a takeover. Returns Occupied if another shard must close its connection first, Fenced if a later
-     * CONNECT has won the session, or null if the CONNECT may proceed.
+     * Arbitrates a takeover. Returns {@link Result.Occupied} if another shard must close its connection first,
+     * {@link Result.Fenced} if a later CONNECT has won the session, or null if the CONNECT may proceed.
      */
     private @Nullable Result postpone(SessionState present, Command.OpenSession open) {
         ShardAddress owner = present.owner();
@@ -181,7 +181,8 @@ final class SessionTable {
         if (session.owner() == null) {
             return new Result.Closed(false);
         }
-        predecessors.forget(close.clientId()); // a connection reports its disconnect only after all older ones are closed
+        predecessors.forget(
+                close.clientId()); // a connection reports its disconnect only after all older ones are closed
         DurableState durable = session.durable();
         if (durable != null && close.lastSentSequence() >= 0) {
             durable.queue().takeBack(close.lastSentSequence());

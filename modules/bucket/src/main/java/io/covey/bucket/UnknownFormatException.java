@@ -6,6 +6,6 @@ package io.covey.bucket;
  */
 public final class UnknownFormatException extends RuntimeException {
     UnknownFormatException(String what, int found, int known) {
-        super(what + " has format " + found + ", this release knows " + known);
+        super(what + " has format " + found + ", this release reads up to " + known);
     }
 }

@@ -157,13 +157,13 @@ class BatchCodecTest {
         batch[0] = 4;
         assertThatThrownBy(() -> BatchCodec.readBatch(new ByteReader(batch)))
                 .isInstanceOf(UnknownFormatException.class)
-                .hasMessage("a batch has format 4, this release knows 3");
+                .hasMessage("a batch has format 4, this release reads up to 3");
 
         byte[] result = bytes(result(new Result.Done()));
         result[0] = 4;
         assertThatThrownBy(() -> BatchCodec.readResult(new ByteReader(result)))
                 .isInstanceOf(UnknownFormatException.class)
-                .hasMessage("a batch's result has format 4, this release knows 3");
+                .hasMessage("a batch's result has format 4, this release reads up to 3");
     }
 
     @Test

@@ -344,8 +344,8 @@ class BatchRulesTest {
 
         assertThatThrownBy(() -> owner.apply(new Batch(SHARD_A, 1, TIME, failing), FIT))
                 .hasMessage("fails on purpose");
-        assertThatThrownBy(() -> owner.apply(open(SHARD_A, 1, "a"), FIT)).hasMessageContaining("half-way");
-        assertThatThrownBy(() -> owner.write(new ByteWriter(16))).hasMessageContaining("half-way");
-        assertThatThrownBy(() -> owner.replicate(open(SHARD_A, 1, "a"), step)).hasMessageContaining("half-way");
+        assertThatThrownBy(() -> owner.apply(open(SHARD_A, 1, "a"), FIT)).hasMessageContaining("midway");
+        assertThatThrownBy(() -> owner.write(new ByteWriter(16))).hasMessageContaining("midway");
+        assertThatThrownBy(() -> owner.replicate(open(SHARD_A, 1, "a"), step)).hasMessageContaining("midway");
     }
 }

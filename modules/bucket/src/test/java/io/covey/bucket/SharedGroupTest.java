@@ -177,7 +177,7 @@ class SharedGroupTest {
     }
 
     @Test
-    @DisplayName("what comes late of an older connection changes nothing [one owner]")
+    @DisplayName("what comes late of an older connection changes nothing [single session owner]")
     void olderConnectionsChangeNothing() {
         bucket.run(persistent("c", 5, SHARD_B, 9));
         bucket.run(persistent("c", 4, SHARD_A, 9));

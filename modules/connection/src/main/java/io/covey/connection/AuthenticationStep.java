@@ -36,7 +36,8 @@ public record AuthenticationStep(
 
     public AuthenticationStep {
         if (!reason.isError() && reason != ReasonCode.SUCCESS && reason != ReasonCode.CONTINUE_AUTHENTICATION) {
-            throw new IllegalArgumentException(reason + " neither ends nor continues an authentication");
+            throw new IllegalArgumentException(
+                    "reason must be SUCCESS, CONTINUE_AUTHENTICATION or an error, but is " + reason);
         }
     }
 

@@ -61,7 +61,7 @@ final class ClientOutput {
             throw new ProtocolViolation(
                     ReasonCode.PACKET_TOO_LARGE,
                     "MQTT-3.1.2-24",
-                    "the answer is beyond the client's Maximum Packet Size");
+                    "acknowledgement exceeds the client's Maximum Packet Size");
         }
         send(packet);
     }

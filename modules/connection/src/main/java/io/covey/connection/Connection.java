@@ -97,7 +97,7 @@ public final class Connection {
     private void first(ControlPacket packet, long nowMillis) {
         if (packet.type() != PacketType.CONNECT) { // [MQTT-3.1.0-1]
             violated(
-                    new ProtocolViolation(ReasonCode.PROTOCOL_ERROR, "MQTT-3.1.0-1", "a packet before CONNECT"),
+                    new ProtocolViolation(ReasonCode.PROTOCOL_ERROR, "MQTT-3.1.0-1", "first packet must be CONNECT"),
                     null,
                     nowMillis);
             return;

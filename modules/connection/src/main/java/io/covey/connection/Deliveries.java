@@ -163,7 +163,8 @@ final class Deliveries {
         if (delivery.qos() == QoS.AT_MOST_ONCE) {
             deliverAtMostOnce(delivery, nowMillis);
         } else if (persistent) {
-            throw new IllegalArgumentException("QoS above 0 comes to a persistent session through its queue");
+            throw new IllegalArgumentException(
+                    "QoS 1 and 2 messages for a persistent session must come from its queue");
         } else if (waiting() == 0 && hasRoom()) {
             sendNumbered(delivery, nowMillis);
         } else if (!makeRoom(delivery.message())) {
@@ -426,7 +427,7 @@ final class Deliveries {
                 done(sequence);
                 sendWaiting(nowMillis);
             }
-            default -> throw wrongAnswer("MQTT-4.3.3-3", "PUBACK to a PUBLISH of QoS 2");
+            default -> throw wrongAnswer("MQTT-4.3.3-3", "PUBACK for a QoS 2 PUBLISH; expected PUBREC");
         }
     }
 
@@ -451,7 +452,7 @@ final class Deliveries {
                 }
             }
             case OutboundWindow.AWAITING_PUBCOMP -> sendPubRel(packetId, ReasonCode.SUCCESS);
-            default -> throw wrongAnswer("MQTT-4.3.2-3", "PUBREC to a PUBLISH of QoS 1");
+            default -> throw wrongAnswer("MQTT-4.3.2-3", "PUBREC for a QoS 1 PUBLISH; expected PUBACK");
         }
     }
 

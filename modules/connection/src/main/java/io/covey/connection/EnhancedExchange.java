@@ -50,7 +50,9 @@ final class EnhancedExchange {
      */
     void beforeConnAck(ControlPacket packet, boolean authenticated, ConnectionEffects effects) {
         if (packet.type() != PacketType.AUTH || authenticated) {
-            throw violation("MQTT-3.1.2-30", "another packet than AUTH before CONNACK"); // [MQTT-3.1.2-30]
+            throw violation(
+                    "MQTT-3.1.2-30",
+                    "only the AUTH response to a challenge is allowed before CONNACK"); // [MQTT-3.1.2-30]
         }
         received((Auth) packet, effects);
     }
@@ -63,11 +65,11 @@ final class EnhancedExchange {
     void received(Auth packet, ConnectionEffects effects) {
         if (!method.equals(packet.properties().string(Property.AUTHENTICATION_METHOD))) {
             // [MQTT-4.12.0-5] [MQTT-4.12.1-1]
-            throw violation("MQTT-4.12.0-5", "AUTH with another Authentication Method than CONNECT");
+            throw violation("MQTT-4.12.0-5", "Authentication Method in AUTH differs from CONNECT");
         }
         Turn expected = packet.reason() == ReasonCode.REAUTHENTICATE ? Turn.DONE : Turn.CLIENT; // [MQTT-4.12.0-3]
         if (turn != expected) {
-            throw violation("4.12", "AUTH out of turn");
+            throw violation("4.12", "unexpected AUTH at this stage of the authentication");
         }
         turn = Turn.BROKER;
         effects.authenticateFurther(packet);

@@ -111,10 +111,14 @@ final class Handshake {
                         case V5 -> true; // [MQTT-3.1.3-6]
                     };
             if (!mayBeAssigned) {
-                throw invalidClientId("an empty client id");
+                throw invalidClientId("empty client id requires MQTT 5.0, or MQTT 3.1.1 with Clean Session");
             }
-        } else if (TextLength.exceeds(clientId, settings.packets().clientIdBytesMax())) { // [MQTT-3.1.3-5] MQTT 3.1 allows only 23 characters, but its clients expect brokers to accept more, as 3.1.1 permits.
-            throw invalidClientId("a client id that is too long");
+        } else if (TextLength.exceeds(
+                clientId,
+                settings.packets()
+                        .clientIdBytesMax())) { // [MQTT-3.1.3-5] MQTT 3.1 allows only 23 characters, but its clients
+            // expect brokers to accept more, as 3.1.1 permits.
+            throw invalidClientId("client id exceeds " + settings.packets().clientIdBytesMax() + " bytes");
         }
     }
 
@@ -125,7 +129,7 @@ final class Handshake {
     private static void checkWill(Connect.@Nullable Will will, SessionSettings settings) {
         ReasonCode refusal = will == null ? null : PublishChecks.refusal(will, settings);
         if (refusal != null && refusal != ReasonCode.NOT_AUTHORIZED) {
-            throw new ProtocolViolation(refusal, "3.1.3", "a Will that is not accepted");
+            throw new ProtocolViolation(refusal, "3.1.3", "Will rejected: " + PublishChecks.describe(refusal));
         }
     }
 

@@ -49,7 +49,10 @@ final class InboundAliases {
             return packet.topic();
         }
         if (alias == 0 || alias > aliasMaximum) { // [MQTT-3.3.2-8] [MQTT-3.3.2-9]
-            throw new ProtocolViolation(ReasonCode.TOPIC_ALIAS_INVALID, "MQTT-3.3.2-9", "Topic Alias out of range");
+            throw new ProtocolViolation(
+                    ReasonCode.TOPIC_ALIAS_INVALID,
+                    "MQTT-3.3.2-9",
+                    "Topic Alias " + alias + " exceeds the Topic Alias Maximum of " + aliasMaximum);
         }
         int index = (int) alias - 1;
         String known = index < topics.length ? topics[index] : null;
@@ -62,7 +65,9 @@ final class InboundAliases {
         int more = packet.topic().length() - (known == null ? 0 : known.length());
         if (characters + more > charactersMax) {
             throw new ProtocolViolation(
-                    ReasonCode.QUOTA_EXCEEDED, "MQTT 5.0, 4.13", "the Topic Names of all Topic Aliases are too long");
+                    ReasonCode.QUOTA_EXCEEDED,
+                    "MQTT 5.0, 4.13",
+                    "aliased Topic Names exceed " + charactersMax + " characters in total");
         }
         characters += more;
         if (index >= topics.length) {

@@ -135,11 +135,11 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
     private void refuse(Publish packet, String topic, ReasonCode reason) {
         boolean tells = packet.qos() != QoS.AT_MOST_ONCE && (terms.isV5() || isAcknowledgedBeforeV5(reason));
         if (!tells && reason != ReasonCode.NOT_AUTHORIZED) {
-            throw new ProtocolViolation(reason, "3.3", "a message that is not accepted");
+            throw new ProtocolViolation(reason, "3.3", "PUBLISH rejected: " + PublishChecks.describe(reason));
         }
         effects.reportRefused(ConnectionEvent.PUBLISH_REFUSED, reason, topic, packet.qos());
         if (reason == ReasonCode.NOT_AUTHORIZED && checks.endsPublisher(topic)) { // [MQTT311-3.3.5-2]
-            throw new ProtocolViolation(reason, "MQTT311-3.3.5-2", "it published what it may not");
+            throw new ProtocolViolation(reason, "MQTT311-3.3.5-2", "not authorized to publish to this topic");
         }
         if (tells) {
             acknowledgeInOrder(packet, reason);
@@ -205,7 +205,11 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
     private void checkQuota() {
         if (terms.isV5() && packetIds.size() >= settings.inFlight().receiveMaximum()) {
             // [MQTT-3.3.4-7] [MQTT-4.9.0-1]
-            throw new ProtocolViolation(ReasonCode.RECEIVE_MAXIMUM_EXCEEDED, "MQTT-3.3.4-7", "too many publishes");
+            throw new ProtocolViolation(
+                    ReasonCode.RECEIVE_MAXIMUM_EXCEEDED,
+                    "MQTT-3.3.4-7",
+                    "unacknowledged publishes exceed the Receive Maximum of "
+                            + settings.inFlight().receiveMaximum());
         }
     }
 

@@ -91,10 +91,10 @@ final class LiveSession {
             case UNSUBSCRIBE -> requests.unsubscribe((Unsubscribe) packet, inbound::uses);
             case PINGREQ -> output.send(PING_RESP); // [MQTT-3.12.4-1]
             // [MQTT311-3.1.0-2]
-            case CONNECT -> throw protocolError("MQTT-3.1.0-2", "a second CONNECT"); // [MQTT-3.1.0-2]
+            case CONNECT -> throw protocolError("MQTT-3.1.0-2", "repeated CONNECT"); // [MQTT-3.1.0-2]
             case AUTH -> authenticateAgain((Auth) packet);
             case CONNACK, SUBACK, UNSUBACK, PINGRESP, DISCONNECT ->
-                throw protocolError("2.1.2", "a packet that clients do not send here");
+                throw protocolError("2.1.2", "packet type not allowed from a connected client");
         }
     }
 
@@ -124,7 +124,7 @@ final class LiveSession {
             wakeInTime();
         }
         // [MQTT-4.12.0-6]
-        boolean told = Objects.requireNonNull(exchange, "CONNECT named no Authentication Method")
+        boolean told = Objects.requireNonNull(exchange, "CONNECT had no Authentication Method")
                 .tell(step, output);
         return told ? null : ReasonCode.PACKET_TOO_LARGE;
     }

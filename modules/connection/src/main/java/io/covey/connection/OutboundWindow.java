@@ -68,7 +68,7 @@ final class OutboundWindow { // [MQTT311-4.3.2-1] [MQTT311-4.3.3-1]
             end = sequence;
         }
         if (sequence < end || sequence - base >= PACKET_IDS) {
-            throw new IllegalArgumentException("sequence " + sequence + " outside of " + base + ".." + end);
+            throw new IllegalArgumentException("sequence " + sequence + " is outside the window " + base + ".." + end);
         }
         while (sequence - base >= states.length) {
             grow();

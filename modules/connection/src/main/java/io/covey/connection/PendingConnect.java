@@ -61,7 +61,7 @@ final class PendingConnect {
     /** Sends a challenge in an AUTH packet. Returns false if that exceeds the client's Maximum Packet Size. */
     boolean challenge(AuthenticationStep step, PacketOutput output) {
         // [MQTT-4.12.0-6]
-        return Objects.requireNonNull(exchange, "CONNECT named no Authentication Method")
+        return Objects.requireNonNull(exchange, "CONNECT had no Authentication Method")
                 .tell(step, new ClientOutput(output, terms));
     }
 

@@ -55,7 +55,7 @@ final class PendingPublishes {
     /** Records the outcome of a pending publish. */
     void complete(long token, ReasonCode reason) {
         if (token < firstToken || token >= firstToken + size || outcomes[index(token)] != null) {
-            throw new IllegalArgumentException("no publish in work has the token " + token);
+            throw new IllegalArgumentException("no pending publish has the token " + token);
         }
         outcomes[index(token)] = reason;
     }

@@ -56,6 +56,15 @@ final class PublishChecks {
         return will.isAllowedBy(permissions);
     }
 
+    /** Describes a rejection reason from these checks, for logs and Reason Strings. */
+    static String describe(ReasonCode reason) {
+        return switch (reason) {
+            case TOPIC_NAME_INVALID -> "Topic Name is invalid or exceeds the length or level limit";
+            case PAYLOAD_FORMAT_INVALID -> "payload is marked as UTF-8 but is not valid UTF-8";
+            default -> reason.name();
+        };
+    }
+
     /**
      * Returns whether an unauthorized publish to this topic closes the connection. Publishing to a reserved topic never
      * does.

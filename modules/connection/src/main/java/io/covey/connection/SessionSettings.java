@@ -198,7 +198,8 @@ public record SessionSettings(
 
     private static void checkRange(String name, long value, long min, long max) {
         if (value < min || value > max) {
-            throw new IllegalArgumentException(name + " is " + value + ", not in " + min + ".." + max);
+            throw new IllegalArgumentException(
+                    name + " is " + value + ", but must be in the range " + min + ".." + max);
         }
     }
 }

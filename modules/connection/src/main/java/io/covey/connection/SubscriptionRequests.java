@@ -281,7 +281,7 @@ final class SubscriptionRequests {
             awaited += reason == null ? 1 : 0;
         }
         if (awaited != outcomes.size()) {
-            throw new IllegalArgumentException(outcomes.size() + " answers to " + awaited + " filters");
+            throw new IllegalArgumentException("expected " + awaited + " reason codes, got " + outcomes.size());
         }
         int next = 0;
         for (int i = 0; i < request.reasons.length; i++) {
@@ -310,7 +310,7 @@ final class SubscriptionRequests {
                 return pending.remove(i);
             }
         }
-        throw new IllegalArgumentException("no request in work has the Packet Identifier " + packetId);
+        throw new IllegalArgumentException("no pending request has the Packet Identifier " + packetId);
     }
 
     // [MQTT-2.2.1-6] [MQTT-3.8.4-1] [MQTT-3.8.4-5] [MQTT-3.8.4-7] [MQTT-3.10.4-4..6] [MQTT311-3.10.4-4]

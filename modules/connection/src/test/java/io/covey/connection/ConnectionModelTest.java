@@ -220,7 +220,8 @@ class ConnectionModelTest {
                 }
                 if (i % 500 == 499 && broker.isIdle()) {
                     pass(5_000);
-                    broker.fetch(connection.nextSequence()); // as by the slow timer, for the last hint [persist before delivery]
+                    broker.fetch(connection.nextSequence()); // as by the slow timer, for the last hint [persist before
+                    // delivery]
                 }
             }
             assertThat(isDone()).as("all done, reading %s", effects.reading).isTrue();

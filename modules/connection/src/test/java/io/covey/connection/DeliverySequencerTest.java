@@ -13,7 +13,7 @@ class DeliverySequencerTest {
     private final TestClient client = new TestClient().persistent();
 
     @Test
-    @DisplayName("[store first] hints out of order are sent in order")
+    @DisplayName("[persist before delivery] hints out of order are sent in order")
     void earlyHintsWaitForTheMissingOne() {
         client.connected().hint(3, 1).hint(2, 1);
         assertThat(client.topics()).isEmpty();
@@ -26,7 +26,7 @@ class DeliverySequencerTest {
     }
 
     @Test
-    @DisplayName("[store first] repeated and late hints are ignored")
+    @DisplayName("[persist before delivery] repeated and late hints are ignored")
     void repeatsAreIgnored() {
         client.connected().hint(1, 1).hint(1, 1).hint(3, 1).hint(3, 1);
         client.handed(client.entry(1, 1), client.entry(2, 1), client.entry(3, 1));
@@ -36,7 +36,7 @@ class DeliverySequencerTest {
     }
 
     @Test
-    @DisplayName("[store first] a lost hint is fetched after a few milliseconds")
+    @DisplayName("[persist before delivery] a lost hint is fetched after a few milliseconds")
     void openGapIsFetched() {
         client.connected().hint(2, 1);
         assertThat(client.effects.wakes).containsExactly(client.nowMillis + DeliverySequencer.GAP_MILLIS);
@@ -101,7 +101,7 @@ class DeliverySequencerTest {
     }
 
     @Test
-    @DisplayName("[store first] what was hinted before the session was open is fetched at once")
+    @DisplayName("[persist before delivery] what was hinted before the session was open is fetched at once")
     void hintBeforeTheSessionIsOpenIsFetched() {
         client.sendConnect().authenticated().hint(6, 1);
 

@@ -125,7 +125,7 @@ class EndOfConnectionTest {
                 .containsExactly(new Disconnect(
                         ReasonCode.PROTOCOL_ERROR,
                         Properties.builder()
-                                .add(Property.REASON_STRING, "a second CONNECT")
+                                .add(Property.REASON_STRING, "repeated CONNECT")
                                 .build()));
     }
 
@@ -193,7 +193,7 @@ class EndOfConnectionTest {
 
     @Test
     @DisplayName(
-            "[serves while it belongs] without a lease nothing is acknowledged nor reported, and the client told to go elsewhere")
+            "[lease required to serve] without a lease nothing is acknowledged nor reported, and the client told to go elsewhere")
     void abandonedConnectionHearsOnlyThatItsServerCannotGoOn() {
         TestClient client = new TestClient().persistent().connected().hint(1, 1).send(publish(1, 1, "a"));
         client.wire();
@@ -226,7 +226,7 @@ class EndOfConnectionTest {
     }
 
     @Test
-    @DisplayName("[serves while it belongs] nor when the session opens later")
+    @DisplayName("[lease required to serve] nor when the session opens later")
     void abandonedWhileOpeningIsNotReported() {
         TestClient lost = new TestClient().sendConnect().authenticated();
         lost.connection.lost(lost.nowMillis);

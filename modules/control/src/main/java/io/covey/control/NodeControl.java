@@ -183,7 +183,7 @@ public final class NodeControl implements Control {
 
     private void doWhatIsDue(long now) {
         if (lease.hasLapsed(now)) {
-            incarnationOver("the lease has lapsed");
+            incarnationOver("lost quorum: the lease expired");
             return;
         }
         ports.state().setMembersNeeded(lease.quorum(), lease.expected());
@@ -282,7 +282,7 @@ public final class NodeControl implements Control {
             return;
         }
         if (!newest.nodes().contains(self)) {
-            incarnationOver("the members have dropped this node");
+            incarnationOver("the other members removed this node from the cluster");
             return;
         }
         long now = loop.monotonicMillis();
@@ -290,7 +290,7 @@ public final class NodeControl implements Control {
             doubtful = newest;
             loop.schedule(DOUBT_MICROS, () -> {
                 if (doubtful != null && doubtful.number() == newest.number()) {
-                    incarnationOver("the members that are left are no majority");
+                    incarnationOver("lost quorum: fewer than a majority of the members are reachable");
                 }
             });
             return;
@@ -383,7 +383,9 @@ public final class NodeControl implements Control {
         }
         long now = loop.monotonicMillis();
         if (lease.hasLapsed(now)) {
-            incarnationOver("the lease has lapsed"); // a node that was paused past its lease must not act on queued messages
+            incarnationOver(
+                    "lost quorum: the lease expired"); // a node that was paused past its lease must not act on queued
+            // messages
             return;
         }
         if (message instanceof ControlMessage.LeaseRequest request) {
@@ -436,7 +438,7 @@ public final class NodeControl implements Control {
                 digest(digest, now);
             }
         } else {
-            throw new IllegalArgumentException("not for a node's control: " + message);
+            throw new IllegalArgumentException("unexpected control message: " + message);
         }
     }
 
@@ -519,7 +521,7 @@ public final class NodeControl implements Control {
         digest.departed().forEach(this::departed);
         int differing = intake.digest(digest, now);
         if (differing > 0) {
-            ports.events().lifecycle("routes of " + differing + " origins differed from another node's: read anew");
+            ports.events().lifecycle("route table differs from another node's, reloading; sources=" + differing);
         }
     }
 

@@ -336,7 +336,7 @@ class LeaseTest {
 
     @Test
     @DisplayName(
-            "[serves while it belongs] whatever is lost, late, frozen, cut off or restarted, no majority overlooks a holder, no lease outlives its request, and no term that of a node that is gone")
+            "[lease required to serve] whatever is lost, late, frozen, cut off or restarted, no majority overlooks a holder, no lease outlives its request, and no term that of a node that is gone")
     void noMajorityOverlooksAHolder() {
         int pairs = 0;
         int agreements = 0;

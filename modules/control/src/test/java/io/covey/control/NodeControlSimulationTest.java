@@ -52,7 +52,7 @@ class NodeControlSimulationTest {
 
     @Test
     @DisplayName(
-            "[serves while it belongs] after a departure nobody changes the buckets that it owns before a majority has granted the lease anew")
+            "[lease required to serve] after a departure nobody changes the buckets that it owns before a majority has granted the lease anew")
     void afterADepartureBucketsWaitForTheAgreementOfAMajority() {
         SimulatedNodes nodes = new SimulatedNodes(1, 3);
         nodes.run(12_000);
@@ -86,7 +86,7 @@ class NodeControlSimulationTest {
 
     @Test
     @DisplayName(
-            "[serves while it belongs] whoever loses sight of a majority that may go on elsewhere does not serve until its lease ends")
+            "[lease required to serve] whoever loses sight of a majority that may go on elsewhere does not serve until its lease ends")
     void withoutTheMajorityANodeDoesNotWaitForTheEndOfItsLease() {
         SimulatedNodes nodes = new SimulatedNodes(1, 3);
         nodes.run(12_000);
@@ -106,7 +106,7 @@ class NodeControlSimulationTest {
 
     @Test
     @DisplayName(
-            "[serves while it belongs] whoever is left alone by processes that have ended goes on until its lease ends")
+            "[lease required to serve] whoever is left alone by processes that have ended goes on until its lease ends")
     void aNodeGoesOnForItsLeaseWhereTheOthersHaveEnded() {
         SimulatedNodes nodes = new SimulatedNodes(1, 2);
         nodes.run(12_000);
@@ -125,7 +125,7 @@ class NodeControlSimulationTest {
     /** The lease of the one that is away is over; the one that comes anew has not heard of it, and does not wait for it either. */
     @Test
     @DisplayName(
-            "[SUBACK means live] subscriptions are confirmed at once beside a node that has come anew, also while another one is away")
+            "[routes active before SUBACK] subscriptions are confirmed at once beside a node that has come anew, also while another one is away")
     void whoComesAnewHoldsUpNoSubscriptionWhereTheOthersAreAMajority() {
         for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
             SimulatedNodes nodes = new SimulatedNodes(seed, 5);
@@ -146,7 +146,7 @@ class NodeControlSimulationTest {
     }
 
     @Test
-    @DisplayName("[SUBACK means live] a subscription does not wait for the lease of a process that has ended")
+    @DisplayName("[routes active before SUBACK] a subscription does not wait for the lease of a process that has ended")
     void whoHasEndedHoldsUpNoSubscription() {
         for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
             SimulatedNodes nodes = new SimulatedNodes(seed, 3);
@@ -166,7 +166,7 @@ class NodeControlSimulationTest {
 
     @Test
     @DisplayName(
-            "[SUBACK means live] a subscription does not wait for the lease of a process that ended as soon as all nodes served")
+            "[routes active before SUBACK] a subscription does not wait for the lease of a process that ended as soon as all nodes served")
     void whoEndsSoonHoldsUpNoSubscription() {
         for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
             SimulatedNodes nodes = new SimulatedNodes(seed, 3);

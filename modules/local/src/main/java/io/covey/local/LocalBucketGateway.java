@@ -71,7 +71,7 @@ final class LocalBucketGateway implements BucketGateway {
     @Override
     public void submit(int partition, Batch batch, Answer answer) {
         if (!buckets.offer(new LocalBuckets.Work(this, partition, batch, answer))) {
-            loop.submit(() -> answer.unknown("no room at the bucket thread"));
+            loop.submit(() -> answer.unknown("the bucket thread is overloaded"));
         } else if (batch.commands().size() >= LARGE_BATCH_COMMANDS) {
             buckets.wake();
         } else if (!wakeComes) {

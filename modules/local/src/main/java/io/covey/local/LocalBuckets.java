@@ -187,7 +187,7 @@ public final class LocalBuckets implements AutoCloseable {
         CompletableFuture<T> answer = new CompletableFuture<>();
         Look look = new Look(partition, bucket -> answer.complete(reader.apply(bucket)));
         if (closed || !waiting.offer(look)) {
-            answer.completeExceptionally(new IllegalStateException("the buckets have too much to do"));
+            answer.completeExceptionally(new IllegalStateException("the bucket thread is overloaded or has stopped"));
         }
         wake();
         return answer;
@@ -226,8 +226,10 @@ public final class LocalBuckets implements AutoCloseable {
                 outcome = apply(work);
             } catch (RuntimeException | Error defect) {
                 LOG.error(
-                        "bucket failed while it applied a batch, the node halts; partition={}", work.partition, defect);
-                haltSwitch.halt("bucket " + work.partition + " failed while it applied a batch", defect);
+                        "internal error while applying a batch, halting the node; partition={}",
+                        work.partition,
+                        defect);
+                haltSwitch.halt("bucket " + work.partition + " failed while applying a batch", defect);
                 return;
             }
             work.gateway.add(work.answer, outcome);

@@ -40,7 +40,7 @@ public final class ByteReader {
     /** Reads an unsigned byte. */
     public int u8() {
         if (index >= end) {
-            throw new IndexOutOfBoundsException("read beyond the end");
+            throw new IndexOutOfBoundsException("unexpected end of input");
         }
         return bytes[index++] & 0xFF;
     }
@@ -77,13 +77,13 @@ public final class ByteReader {
                 return value;
             }
         }
-        throw new IndexOutOfBoundsException("a number of more than ten bytes");
+        throw new IndexOutOfBoundsException("variable-length integer exceeds ten bytes");
     }
 
     /** Reads the next {@code length} bytes into a new array. */
     public byte[] raw(int length) {
         if (length < 0 || length > remaining()) {
-            throw new IndexOutOfBoundsException("read beyond the end");
+            throw new IndexOutOfBoundsException("unexpected end of input");
         }
         byte[] result = Arrays.copyOfRange(bytes, index, index + length);
         index += length;
@@ -102,7 +102,7 @@ public final class ByteReader {
             return raw(length);
         }
         if (length > remaining()) {
-            throw new IndexOutOfBoundsException("read beyond the end");
+            throw new IndexOutOfBoundsException("unexpected end of input");
         }
         if (payloads == null) {
             payloads = new PayloadReader(Arrays::copyOfRange);
@@ -126,7 +126,7 @@ public final class ByteReader {
 
     private String string(int length) {
         if (length < 0 || length > remaining()) {
-            throw new IndexOutOfBoundsException("read beyond the end");
+            throw new IndexOutOfBoundsException("unexpected end of input");
         }
         String result = new String(bytes, index, length, StandardCharsets.UTF_8);
         index += length;

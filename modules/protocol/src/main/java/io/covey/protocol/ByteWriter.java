@@ -153,7 +153,7 @@ public final class ByteWriter {
     public ByteWriter mqttString(String value) {
         int length = value.length();
         if (length > Utf8.BYTES_MAX) {
-            throw new IllegalArgumentException("longer than 65535 bytes: " + length);
+            throw new IllegalArgumentException("MQTT field exceeds 65535 bytes: " + length);
         }
         int start = size;
         u16(length).ensure(length);
@@ -171,7 +171,7 @@ public final class ByteWriter {
     /** Writes Binary Data of MQTT: two bytes of length first; 65,535 bytes at most. */
     public ByteWriter mqttBinary(byte[] value) {
         if (value.length > 0xFFFF) {
-            throw new IllegalArgumentException("longer than 65535 bytes: " + value.length);
+            throw new IllegalArgumentException("MQTT field exceeds 65535 bytes: " + value.length);
         }
         return u16(value.length).raw(value);
     }

@@ -101,7 +101,7 @@ final class ConnectReader {
         // MQTT 3.1 ignores the reserved bit, and Will QoS and Will Retain without a Will.
         if (version != ProtocolVersion.V3_1) {
             if ((flags & RESERVED) != 0) {
-                throw ProtocolViolation.malformed("MQTT-3.1.2-3", "reserved connect flag"); // [MQTT-3.1.2-3]
+                throw ProtocolViolation.malformed("MQTT-3.1.2-3", "reserved CONNECT flag is set"); // [MQTT-3.1.2-3]
             }
             if ((flags & WILL) == 0 && (flags & WILL_QOS) != 0) {
                 throw ProtocolViolation.malformed("MQTT-3.1.2-11", "Will QoS without a Will"); // [MQTT-3.1.2-11]
@@ -111,7 +111,7 @@ final class ConnectReader {
             }
         }
         if ((flags & WILL) != 0 && (flags & WILL_QOS) == WILL_QOS) {
-            throw ProtocolViolation.malformed("MQTT-3.1.2-12", "Will QoS 3"); // [MQTT-3.1.2-12]
+            throw ProtocolViolation.malformed("MQTT-3.1.2-12", "Will QoS must be 0, 1 or 2"); // [MQTT-3.1.2-12]
         }
         if (!version.isV5() && (flags & PASSWORD) != 0 && (flags & USER_NAME) == 0) {
             // [MQTT311-3.1.2-22]; MQTT 5.0 allows it.

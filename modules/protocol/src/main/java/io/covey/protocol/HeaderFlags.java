@@ -44,7 +44,7 @@ final class HeaderFlags {
             mask = expected == 0 ? 0 : QOS_BITS;
         }
         if ((firstByte & mask) != expected) { // [MQTT311-2.2.2-2]
-            throw ProtocolViolation.malformed(CLAUSES[type.value()], "reserved header flags"); // [MQTT-2.1.3-1]
+            throw ProtocolViolation.malformed(CLAUSES[type.value()], "invalid fixed header flags"); // [MQTT-2.1.3-1]
         }
     }
 }

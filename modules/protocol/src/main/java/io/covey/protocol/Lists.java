@@ -38,7 +38,7 @@ public final class Lists {
     public static int count(ByteReader in) {
         int count = in.varInt();
         if (count < 0 || count > in.remaining()) {
-            throw new IndexOutOfBoundsException("a list longer than its bytes");
+            throw new IndexOutOfBoundsException("list size exceeds the remaining input");
         }
         return count;
     }

@@ -159,7 +159,7 @@ enum PacketContents {
     ReasonCode reason(int value) {
         ReasonCode reason = ReasonCode.of(value);
         if (reason == null || !allows(reason)) {
-            throw ProtocolViolation.protocolError(reasonClause, "a reason code that may not stand in this packet");
+            throw ProtocolViolation.protocolError(reasonClause, "reason code not allowed in this packet");
         }
         return reason;
     }

@@ -87,11 +87,11 @@ public final class PacketDecoder {
         }
         if (spoken == null) {
             // The G of an HTTP GET.
-            String what = firstByte == 'G' ? ProtocolViolation.HTTP : "a packet before CONNECT";
+            String what = firstByte == 'G' ? ProtocolViolation.HTTP : "first packet must be CONNECT";
             throw ProtocolViolation.protocolError("MQTT-3.1.0-1", what); // [MQTT-3.1.0-1]
         }
         if (type == null || type == PacketType.AUTH && !spoken.isV5()) {
-            throw ProtocolViolation.malformed("2.1.2", "a packet type that is reserved");
+            throw ProtocolViolation.malformed("2.1.2", "reserved packet type");
         }
         HeaderFlags.check(firstByte, type, spoken);
         return type;
@@ -131,7 +131,7 @@ public final class PacketDecoder {
             case DISCONNECT -> ReasonReader.disconnect(reader, spoken, true);
             case AUTH -> ReasonReader.auth(reader, true);
             case CONNECT, CONNACK, SUBACK, UNSUBACK, PINGRESP ->
-                throw ProtocolViolation.protocolError("2.1.2", "a packet that only servers send");
+                throw ProtocolViolation.protocolError("2.1.2", "packet type not allowed from a client");
         };
     }
 
@@ -152,12 +152,13 @@ public final class PacketDecoder {
 
     private static SubscriptionRequest request(String filter, int options) {
         if ((options & 0xC0) != 0) {
-            throw ProtocolViolation.malformed("MQTT-3.8.3-5", "reserved option bits"); // [MQTT-3.8.3-5]
+            throw ProtocolViolation.malformed(
+                    "MQTT-3.8.3-5", "reserved Subscription Options bits are set"); // [MQTT-3.8.3-5]
         }
         int qos = options & 3;
         int retainHandling = options >> 4;
         if (qos == 3 || retainHandling == 3) {
-            throw ProtocolViolation.protocolError("3.8.3.1", "Maximum QoS or Retain Handling 3");
+            throw ProtocolViolation.protocolError("3.8.3.1", "Maximum QoS and Retain Handling must be 0, 1 or 2");
         }
         boolean noLocal = (options & 4) != 0;
         if (noLocal && TopicFilters.isShared(filter)) {

@@ -215,7 +215,7 @@ public final class PacketEncoder {
 
     private static void auth(Auth packet, ProtocolVersion version, ByteWriter out) {
         if (!version.isV5()) {
-            throw new IllegalArgumentException("AUTH before MQTT 5.0");
+            throw new IllegalArgumentException("AUTH requires MQTT 5.0");
         }
         if (packet.reason() == ReasonCode.SUCCESS && packet.properties().isEmpty()) {
             out.u16(0xF000);
@@ -250,7 +250,8 @@ public final class PacketEncoder {
     /** Returns the length, or throws if it is too long for MQTT. */
     static int checkedLength(long remainingLength) {
         if (remainingLength > REMAINING_LENGTH_MAX) {
-            throw new IllegalArgumentException("a packet with " + remainingLength + " bytes after its header");
+            throw new IllegalArgumentException(
+                    "Remaining Length " + remainingLength + " exceeds the MQTT limit of " + REMAINING_LENGTH_MAX);
         }
         return (int) remainingLength;
     }

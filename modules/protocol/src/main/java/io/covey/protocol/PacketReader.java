@@ -53,7 +53,7 @@ final class PacketReader {
         int next = 0x80;
         for (int shift = 0; next >= 0x80; shift += 7) {
             if (at - start > VAR_INT_BYTES_MAX) {
-                throw ProtocolViolation.malformed("2.1.4", "Remaining Length of more than four bytes");
+                throw ProtocolViolation.malformed("2.1.4", "Remaining Length exceeds four bytes");
             }
             if (at >= limit) {
                 return false;
@@ -62,7 +62,10 @@ final class PacketReader {
             length |= (next & 0x7F) << shift;
         }
         if (at - start + length > maximumSizeBytes) {
-            throw new ProtocolViolation(ReasonCode.PACKET_TOO_LARGE, sizeClause, "packet beyond the maximum size");
+            throw new ProtocolViolation(
+                    ReasonCode.PACKET_TOO_LARGE,
+                    sizeClause,
+                    "packet of " + (at - start + length) + " bytes exceeds the limit of " + maximumSizeBytes);
         }
         if (length > limit - at) {
             return false;
@@ -77,14 +80,15 @@ final class PacketReader {
     /** Rejects a Remaining Length that is not minimally encoded, which only MQTT 5.0 forbids. */
     void checkLength(ProtocolVersion version) {
         if (version.isV5() && !lengthIsMinimal) {
-            throw ProtocolViolation.malformed("MQTT-1.5.5-1", "Remaining Length longer than needed"); // [MQTT-1.5.5-1]
+            throw ProtocolViolation.malformed(
+                    "MQTT-1.5.5-1", "Remaining Length is not minimally encoded"); // [MQTT-1.5.5-1]
         }
     }
 
     /** Finishes the packet and advances the buffer past it. Rejects a packet with unread trailing bytes. */
     void close() {
         if (index != end) {
-            throw ProtocolViolation.malformed("2.1.4", "surplus bytes in a packet");
+            throw ProtocolViolation.malformed("2.1.4", "unexpected bytes at the end of the packet");
         }
         in.position(end);
         in = NO_BUFFER;
@@ -116,7 +120,7 @@ final class PacketReader {
 
     private void need(int length) {
         if (length > end - index) {
-            throw ProtocolViolation.malformed("2.1.4", "content beyond the end of its packet or property list");
+            throw ProtocolViolation.malformed("2.1.4", "field extends past the end of its packet or property list");
         }
     }
 
@@ -147,12 +151,13 @@ final class PacketReader {
             value |= (next & 0x7F) << (7 * i);
             if (next < 0x80) {
                 if (next == 0 && i > 0) {
-                    throw ProtocolViolation.malformed("MQTT-1.5.5-1", "a number longer than needed"); // [MQTT-1.5.5-1]
+                    throw ProtocolViolation.malformed(
+                            "MQTT-1.5.5-1", "Variable Byte Integer is not minimally encoded"); // [MQTT-1.5.5-1]
                 }
                 return value;
             }
         }
-        throw ProtocolViolation.malformed("1.5.5", "a number of more than four bytes");
+        throw ProtocolViolation.malformed("1.5.5", "Variable Byte Integer exceeds four bytes");
     }
 
     /** Reads a Packet Identifier, 1 to 65535. */
@@ -160,7 +165,7 @@ final class PacketReader {
         int id = u16();
         if (id == 0) {
             // [MQTT311-2.3.1-1]
-            throw ProtocolViolation.protocolError("MQTT-2.2.1-3", "Packet Identifier 0"); // [MQTT-2.2.1-3]
+            throw ProtocolViolation.protocolError("MQTT-2.2.1-3", "Packet Identifier must not be 0"); // [MQTT-2.2.1-3]
         }
         return id;
     }

@@ -74,7 +74,7 @@ final class PropertyCodec {
             int id = in.u8();
             Property property = Property.of(id);
             if (property == null) {
-                throw new IllegalStateException("no property has the identifier " + id);
+                throw new IllegalStateException("unknown property identifier " + id);
             }
             switch (property.type()) {
                 case BYTE -> builder.add(property, in.u8());

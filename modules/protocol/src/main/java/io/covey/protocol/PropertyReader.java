@@ -21,16 +21,19 @@ final class PropertyReader {
         while (in.hasRemaining()) {
             Property property = Property.of(in.varInt());
             if (property == null || !contents.allows(property)) {
-                throw ProtocolViolation.malformed("2.2.2.2", "a property that may not stand in this packet");
+                throw ProtocolViolation.malformed("2.2.2.2", "property not allowed in this packet");
             }
             checkSender(property, contents);
             long bit = 1L << property.id();
             if ((seen & bit) != 0 && !mayRepeat(property, contents)) {
-                throw ProtocolViolation.protocolError(contents.section(), "a property twice");
+                throw ProtocolViolation.protocolError(contents.section(), "duplicate property " + property);
             }
             seen |= bit;
             if (property == Property.USER_PROPERTY && ++userProperties > in.userPropertiesMax()) {
-                throw new ProtocolViolation(ReasonCode.QUOTA_EXCEEDED, contents.section(), "too many User Properties");
+                throw new ProtocolViolation(
+                        ReasonCode.QUOTA_EXCEEDED,
+                        contents.section(),
+                        "too many User Properties; the limit is " + in.userPropertiesMax());
             }
             readValue(property, in, contents, builder);
         }
@@ -65,7 +68,8 @@ final class PropertyReader {
             case BYTE -> {
                 int value = in.u8();
                 if (value > 1) { // all one-byte properties are booleans
-                    throw ProtocolViolation.protocolError(contents.section(), "a property other than 0 or 1");
+                    throw ProtocolViolation.protocolError(
+                            contents.section(), "property " + property + " must be 0 or 1");
                 }
                 builder.add(property, value);
             }
@@ -84,12 +88,12 @@ final class PropertyReader {
         }
         if (property == Property.TOPIC_ALIAS) {
             // [MQTT-3.3.2-8]
-            throw new ProtocolViolation(ReasonCode.TOPIC_ALIAS_INVALID, "MQTT-3.3.2-8", "Topic Alias 0");
+            throw new ProtocolViolation(ReasonCode.TOPIC_ALIAS_INVALID, "MQTT-3.3.2-8", "Topic Alias must not be 0");
         }
         if (property == Property.RECEIVE_MAXIMUM
                 || property == Property.MAXIMUM_PACKET_SIZE
                 || property == Property.SUBSCRIPTION_IDENTIFIER) {
-            throw ProtocolViolation.protocolError(contents.section(), "a property that must not be 0");
+            throw ProtocolViolation.protocolError(contents.section(), "property " + property + " must not be 0");
         }
         return value;
     }
@@ -97,7 +101,7 @@ final class PropertyReader {
     private static String checkedString(Property property, String value) {
         if (property == Property.RESPONSE_TOPIC) {
             if (TopicFilters.hasWildcard(value)) { // [MQTT-3.3.2-14]
-                throw ProtocolViolation.protocolError("MQTT-3.3.2-14", "a Response Topic with wildcards");
+                throw ProtocolViolation.protocolError("MQTT-3.3.2-14", "Response Topic must not contain wildcards");
             }
             checkTopicName(value, "MQTT-3.3.2-2");
         }
@@ -110,10 +114,10 @@ final class PropertyReader {
      */
     static void checkTopicName(String name, String wildcardClause) {
         if (name.isEmpty()) {
-            throw ProtocolViolation.malformed("MQTT-4.7.3-1", "an empty Topic Name"); // [MQTT-4.7.3-1]
+            throw ProtocolViolation.malformed("MQTT-4.7.3-1", "Topic Name must not be empty"); // [MQTT-4.7.3-1]
         }
         if (TopicFilters.hasWildcard(name)) {
-            throw ProtocolViolation.malformed(wildcardClause, "a Topic Name with wildcards");
+            throw ProtocolViolation.malformed(wildcardClause, "Topic Name must not contain wildcards");
         }
     }
 

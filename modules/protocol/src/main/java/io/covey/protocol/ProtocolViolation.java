@@ -14,7 +14,7 @@ public final class ProtocolViolation extends RuntimeException {
     public static final String HTTP = "HTTP instead of MQTT";
 
     /** The message when a large packet arrives so slowly that its buffered part must be discarded. */
-    public static final String SLOW_PACKET = "a large packet came too slowly";
+    public static final String SLOW_PACKET = "timed out receiving a large packet";
 
     private final ReasonCode reason;
     private final String clause;

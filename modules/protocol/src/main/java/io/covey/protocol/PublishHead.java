@@ -18,7 +18,7 @@ public record PublishHead(byte[] bytes, int packetIdOffset, int expiryOffset) {
     /**
      * Encodes the head of a PUBLISH with QoS 0, RETAIN 0, DUP 0 in byte 0.
      *
-     * @param withPacketId whether room for a Packet Identifier is left (QoS 1 and 2)
+     * @param withPacketId whether to reserve space for a Packet Identifier (QoS 1 and 2)
      * @param topicAlias 0 for none; a positive alias is sent with the Topic Name, and the absolute value of a negative
      *     one instead of the Topic Name
      * @param subscriptionIds the Subscription Identifiers of the receiver's matching subscriptions, in any order
@@ -54,7 +54,7 @@ public record PublishHead(byte[] bytes, int packetIdOffset, int expiryOffset) {
             writeConnectionProperties(topicAlias, subscriptionIds, out);
             PropertyCodec.writeEntries(message.properties(), out); // [MQTT-3.3.2-17] [MQTT-3.3.2-18]
         }
-        assert out.size() == out.array().length : "the head was measured wrongly";
+        assert out.size() == out.array().length : "computed PUBLISH header size differs from the encoded size";
         return new PublishHead(out.array(), packetIdOffset, expiryOffset);
     }
 

@@ -30,10 +30,10 @@ final class PublishReader {
     static void checkFlags(int firstByte) {
         int qos = firstByte >> 1 & 3;
         if (qos == 3) {
-            throw ProtocolViolation.malformed("MQTT-3.3.1-4", "QoS 3"); // [MQTT-3.3.1-4]
+            throw ProtocolViolation.malformed("MQTT-3.3.1-4", "QoS must be 0, 1 or 2"); // [MQTT-3.3.1-4]
         }
         if (qos == 0 && (firstByte & 8) != 0) {
-            throw ProtocolViolation.malformed("MQTT-3.3.1-2", "DUP at QoS 0"); // [MQTT-3.3.1-2]
+            throw ProtocolViolation.malformed("MQTT-3.3.1-2", "DUP must not be set at QoS 0"); // [MQTT-3.3.1-2]
         }
     }
 
@@ -71,10 +71,10 @@ final class PublishReader {
 
     private static void checkAlias(ProtocolVersion version, Properties properties) {
         if (!version.isV5()) {
-            throw ProtocolViolation.malformed("MQTT-4.7.3-1", "an empty Topic Name"); // [MQTT-4.7.3-1]
+            throw ProtocolViolation.malformed("MQTT-4.7.3-1", "Topic Name must not be empty"); // [MQTT-4.7.3-1]
         }
         if (!properties.contains(Property.TOPIC_ALIAS)) {
-            throw ProtocolViolation.protocolError("3.3.2.1", "an empty Topic Name without a Topic Alias");
+            throw ProtocolViolation.protocolError("3.3.2.1", "empty Topic Name without a Topic Alias");
         }
     }
 }

@@ -65,7 +65,7 @@ public final class ServerPacketDecoder {
         int firstByte = in.get(in.position()) & 0xFF;
         PacketType type = PacketType.of(firstByte >> 4);
         if (type == null || type == PacketType.AUTH && !version.isV5()) {
-            throw ProtocolViolation.malformed("2.1.2", "a packet type that is reserved");
+            throw ProtocolViolation.malformed("2.1.2", "reserved packet type");
         }
         HeaderFlags.check(firstByte, type, version);
         if (!reader.open(in, maximumPacketSizeBytes)) {
@@ -91,14 +91,14 @@ public final class ServerPacketDecoder {
             case DISCONNECT -> disconnect();
             case AUTH -> ReasonReader.auth(reader, false);
             case CONNECT, SUBSCRIBE, UNSUBSCRIBE, PINGREQ ->
-                throw ProtocolViolation.protocolError("2.1.2", "a packet that only clients send");
+                throw ProtocolViolation.protocolError("2.1.2", "packet type not allowed from a server");
         };
     }
 
     private ConnAck connAck() {
         int flags = reader.u8();
         if (flags > 1 && version != ProtocolVersion.V3_1) {
-            throw ProtocolViolation.malformed("MQTT-3.2.2-1", "reserved acknowledge flags"); // [MQTT-3.2.2-1]
+            throw ProtocolViolation.malformed("MQTT-3.2.2-1", "reserved CONNACK flags are set"); // [MQTT-3.2.2-1]
         }
         boolean sessionPresent = flags == 1 && version != ProtocolVersion.V3_1;
         int code = reader.u8();
@@ -111,7 +111,7 @@ public final class ServerPacketDecoder {
 
     private static ReasonCode returnCode(int code) {
         if (code >= RETURN_CODES.length) {
-            throw ProtocolViolation.protocolError("MQTT-3.2.2-8", "a return code that is reserved");
+            throw ProtocolViolation.protocolError("MQTT-3.2.2-8", "reserved return code");
         }
         return RETURN_CODES[code];
     }
@@ -130,13 +130,13 @@ public final class ServerPacketDecoder {
 
     private List<ReasonCode> reasons(PacketContents contents) {
         if (!reader.hasRemaining()) {
-            throw ProtocolViolation.protocolError(contents.section(), "an acknowledgement without reason codes");
+            throw ProtocolViolation.protocolError(contents.section(), "acknowledgement has no reason codes");
         }
         List<ReasonCode> reasons = new ArrayList<>(1);
         while (reader.hasRemaining()) {
             int code = reader.u8();
             if (!version.isV5() && code > 2 && code != FAILURE_BEFORE_V5) {
-                throw ProtocolViolation.protocolError("MQTT-3.9.3-2", "a return code that is reserved");
+                throw ProtocolViolation.protocolError("MQTT-3.9.3-2", "reserved return code");
             }
             reasons.add(contents.reason(code));
         }
@@ -145,7 +145,7 @@ public final class ServerPacketDecoder {
 
     private Disconnect disconnect() {
         if (!version.isV5()) {
-            throw ProtocolViolation.protocolError("2.1.2", "a packet that only clients send");
+            throw ProtocolViolation.protocolError("2.1.2", "packet type not allowed from a server");
         }
         return ReasonReader.disconnect(reader, version, false);
     }

@@ -114,7 +114,8 @@ public final class Utf8 {
             return ILL_FORMED; // a continuation byte, an overlong form, above U+10FFFF, or truncated
         }
         int lowest = lead == 0xE0 ? 0xA0 : lead == 0xF0 ? 0x90 : 0x80; // lower values are overlong forms
-        int highest = lead == 0xED ? 0x9F : lead == 0xF4 ? 0x8F : 0xBF; // higher values are surrogates or above U+10FFFF
+        int highest =
+                lead == 0xED ? 0x9F : lead == 0xF4 ? 0x8F : 0xBF; // higher values are surrogates or above U+10FFFF
         int second = bytes[index + 1] & 0xFF;
         if (second < lowest || second > highest) {
             return ILL_FORMED;

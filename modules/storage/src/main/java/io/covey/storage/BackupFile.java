@@ -33,7 +33,7 @@ public final class BackupFile {
      */
     public static BackupContents write(List<Path> directories, Path file) {
         if (Files.exists(file)) {
-            throw new StorageException("cannot write " + file + ": it exists");
+            throw new StorageException("cannot write " + file + ": the file already exists");
         }
         List<RecoveredReplica> newest = newest(directories);
         try (PendingFile pending = new PendingFile(file)) {
@@ -136,14 +136,14 @@ public final class BackupFile {
         for (Path directory : directories) {
             StorageCheck doctor = StorageCheck.examine(directory);
             if (!formation.isEmpty() && !doctor.formation().isEmpty() && !formation.equals(doctor.formation())) {
-                throw new StorageException(directory + " belongs to another formation of the cluster than the"
-                        + " directories before it; back up each formation to a file of its own");
+                throw new StorageException(directory + " belongs to a different cluster formation than the preceding"
+                        + " directories; back up each formation to a separate file");
             }
             formation = formation.isEmpty() ? doctor.formation() : formation;
             List<RecoveredReplica> copies = doctor.copies();
             if (!newest.isEmpty() && newest.size() != copies.size()) {
-                throw new StorageException(directory + " was made for " + copies.size()
-                        + " partitions, the one before for " + newest.size());
+                throw new StorageException(directory + " was created with " + copies.size()
+                        + " partitions, but the preceding directory with " + newest.size());
             }
             for (RecoveredReplica copy : copies) {
                 if (newest.size() < copies.size() && newest.size() == copy.partition()) {
@@ -156,7 +156,7 @@ public final class BackupFile {
         for (RecoveredReplica copy : newest) {
             if (copy.damage() != null) {
                 throw new StorageException("partition " + copy.partition() + " is damaged: " + copy.damage()
-                        + "; name the directory of a node that has a sound copy, too");
+                        + "; also pass the directory of a node that has an intact replica");
             }
         }
         return newest;

@@ -46,7 +46,7 @@ enum BootMark {
         try {
             write(disk, SYNC_FAILED);
         } catch (IOException failure) {
-            LOG.warn("the next start will not know that a sync has failed: {}", failure.toString());
+            LOG.warn("cannot record the failed fsync for the next startup; cause={}", failure.toString());
         }
     }
 

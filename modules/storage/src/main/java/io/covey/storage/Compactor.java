@@ -116,7 +116,7 @@ final class Compactor {
         try {
             var unused = file.nowSynced(disk);
         } catch (IOException failure) {
-            LOG.debug("a snapshot keeps the name of one that is not synced", failure);
+            LOG.debug("cannot rename a snapshot to mark it as synced", failure);
         }
         filesOf[file.partition()].recordSnapshot(file.position(), bytes);
         writtenAtNanos[file.partition()] = System.nanoTime();
@@ -135,7 +135,8 @@ final class Compactor {
         synchronized (this) {
             if (!toldFailure) {
                 toldFailure = true;
-                LOG.error("the log cannot be written, messages are refused until it can: {}", failure.toString());
+                LOG.error(
+                        "cannot write the log, rejecting messages until it is writable; cause={}", failure.toString());
             }
             full = true;
             tell(true);
@@ -173,7 +174,7 @@ final class Compactor {
                 events.failed("snapshot");
                 if (!toldNoCompaction) {
                     toldNoCompaction = true;
-                    LOG.warn("the directory cannot be compacted now, it is tried again: {}", failure.toString());
+                    LOG.warn("log compaction failed, will retry; cause={}", failure.toString());
                 }
                 // Back off: an immediate retry would keep the partition threads busy with snapshots.
                 nextCompactionNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
@@ -216,7 +217,7 @@ final class Compactor {
                 log.flush();
             }
         } catch (IOException failure) {
-            LOG.debug("the disk does not answer as it should: {}", failure.toString());
+            LOG.debug("disk check failed; cause={}", failure.toString());
         }
         synchronized (this) {
             // Check and report under one lock, or this could report free space just after a write has failed on a full
@@ -239,16 +240,16 @@ final class Compactor {
             return;
         }
         if (fullNow && !reserve.isLacking() && usableBytes >= settings.reserveBytes()) {
-            LOG.error("the log cannot be written, messages are refused until it can; directory={}", disk);
+            LOG.error("cannot write the log, rejecting messages until it is writable; directory={}", disk);
         } else if (fullNow) {
             LOG.error(
-                    "the disk is full: messages of QoS 1 and 2 are refused until there is space; directory={} usable={}"
+                    "the disk is full, rejecting QoS 1 and 2 messages until space is freed; directory={} usable={}"
                             + " storage.reserve={}",
                     disk,
                     usableBytes,
                     settings.reserveBytes());
         } else {
-            LOG.info("there is space on the disk again: messages are taken; directory={} usable={}", disk, usableBytes);
+            LOG.info("disk space is available again, accepting messages; directory={} usable={}", disk, usableBytes);
         }
     }
 
@@ -322,7 +323,7 @@ final class Compactor {
         long bytes = file.bytes(written.bytes().length());
         if (disk.usableBytes() < bytes - reserve.held()) {
             // Without this check the reserve would shrink for a snapshot that does not fit anyway.
-            throw new IOException("no room for a snapshot of " + bytes + " bytes");
+            throw new IOException("not enough disk space for a snapshot of " + bytes + " bytes");
         }
         reserve.lendAll(bytes, () -> file.write(disk, written.version(), written.bytes()));
         filesOf[partition].recordSnapshot(written.position(), bytes);
@@ -340,7 +341,7 @@ final class Compactor {
                 }
             }
         } catch (IOException failure) {
-            LOG.warn("an old snapshot could not be deleted: {}", failure.toString());
+            LOG.warn("cannot delete an old snapshot; cause={}", failure.toString());
         }
     }
 
@@ -371,7 +372,7 @@ final class Compactor {
             thread.join();
             reserve.close();
         } catch (IOException failure) {
-            LOG.debug("the reserve could not be closed", failure);
+            LOG.debug("cannot close the reserve file", failure);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }

@@ -278,7 +278,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
             }
         } catch (IOException failure) {
             BootMark.distrust(disk);
-            LOG.warn("the log could not be closed cleanly: {}", failure.toString());
+            LOG.warn("cannot close the log cleanly; cause={}", failure.toString());
         } finally {
             release.run();
         }

@@ -69,7 +69,7 @@ final class DiskReserve {
     private void lend(long bytes, long leave, Write write) throws IOException {
         // Keep the log from taking the space that the reserve has just released for a snapshot.
         if (held < leave && disk.usableBytes() - bytes < leave - held) {
-            throw new IOException("what is left of the reserve is kept for compaction");
+            throw new IOException("disk full: the remaining reserve is needed for compaction");
         }
         while (true) {
             try {
@@ -121,7 +121,7 @@ final class DiskReserve {
         return bytesMax - held;
     }
 
-    /** Returns whether the log has used up half of its part of the reserve, so that compaction must make room. */
+    /** Returns whether the log has used up half of its part of the reserve, so that compaction must free space. */
     synchronized boolean isTight(long usableBytes) {
         return lacking && usableBytes < bytesMax - bytesMax / 4 - held;
     }
@@ -136,7 +136,7 @@ final class DiskReserve {
                 fill();
             }
         } catch (IOException noRoom) {
-            LOG.debug("the reserve for compaction stays short of {} bytes", forCompaction() - held);
+            LOG.debug("cannot refill the disk reserve for compaction; missingBytes={}", forCompaction() - held);
         }
     }
 

@@ -82,14 +82,14 @@ final class LogFormat {
         int version = in.i32();
         if (version > VERSION) {
             throw new StorageException("log segment " + name(base) + " has format " + version
-                    + ", this release reads up to " + VERSION + "; start the newer release again");
+                    + ", this release reads up to " + VERSION + "; this data requires a newer release");
         }
         long written = in.i64();
         in.i64();
         if (in.i32() != crc(segment, 0, HEADER_BYTES - 4)) {
             return "its header fails its checksum";
         }
-        return written == base ? null : "its header names position " + written;
+        return written == base ? null : "its header has the wrong position " + written;
     }
 
     /** Returns the end position of the previous segment's records, as stored in a valid header. */

@@ -125,15 +125,14 @@ final class LogReader {
 
     private String tornTail(Gap gap) {
         int behind = records - gap.recordsBefore;
-        String cut = "the log is cut at position " + gap.position + "; what followed was never synced";
+        String cut = "log truncated at position " + gap.position + "; the data after it was never synced";
         if (cache == BootMark.DISTRUSTED) {
-            return cut + ", for the disk has failed; " + behind + " sound records behind it go, too; with"
-                    + " storage.durability=os some of it may have been acknowledged";
+            return cut + " because of a disk failure; " + behind + " valid records are discarded too; with"
+                    + " storage.durability=os some of them may have been acknowledged";
         }
         return behind == 0
                 ? cut
-                : cut + "; " + behind
-                        + " sound records behind it go, too: the power was lost, or this place is corrupt";
+                : cut + "; " + behind + " valid records are discarded too, due to a power loss or corruption";
     }
 
     private static String corruptMiddle(Gap gap) {

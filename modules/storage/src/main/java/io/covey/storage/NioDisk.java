@@ -155,7 +155,7 @@ final class NioDisk implements Disk {
                 channel.write(bytes);
             }
             channel.force(true);
-            return "the device has not taken what was written";
+            return "the device did not persist the data";
         } catch (IOException same) {
             return reason(same);
         }

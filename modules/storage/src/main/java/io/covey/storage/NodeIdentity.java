@@ -76,7 +76,7 @@ record NodeIdentity(
         String[] lines = text.split("\n");
         if (!lines[0].startsWith(HEAD) || sumAt < 0) {
             throw new StorageException(
-                    "storage.directory: " + disk + "/" + FILE + " is corrupt; put it back from a copy");
+                    "storage.directory: " + disk + "/" + FILE + " is corrupt; restore it from a backup");
         }
         refuseNewer(disk, lines[0].substring(HEAD.length()).strip());
         byte[] covered = text.substring(0, sumAt).getBytes(StandardCharsets.UTF_8);
@@ -107,11 +107,11 @@ record NodeIdentity(
             number = Integer.parseInt(version);
         } catch (NumberFormatException noNumber) {
             throw new StorageException(
-                    "storage.directory: " + disk + "/" + FILE + " is corrupt; put it back from a copy", noNumber);
+                    "storage.directory: " + disk + "/" + FILE + " is corrupt; restore it from a backup", noNumber);
         }
         if (number > LogFormat.VERSION) {
             throw new StorageException("storage.directory: " + disk + " has format " + number
-                    + ", this release reads up to " + LogFormat.VERSION + "; start the newer release again");
+                    + ", this release reads up to " + LogFormat.VERSION + "; this data requires a newer release");
         }
     }
 }

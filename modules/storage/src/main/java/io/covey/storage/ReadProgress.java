@@ -35,7 +35,11 @@ final class ReadProgress {
         events.recovering(readBytes, allBytes);
         if (System.nanoTime() - loggedNanos >= LOGGED_EVERY_NANOS) {
             loggedNanos = System.nanoTime();
-            LOG.info("storage: reading; doneBytes={} ofBytes={} directory={}", readBytes, allBytes, directory);
+            LOG.info(
+                    "storage: recovery in progress; doneBytes={} ofBytes={} directory={}",
+                    readBytes,
+                    allBytes,
+                    directory);
         }
     }
 }

@@ -111,7 +111,7 @@ final class Recovery implements LogReader.Visitor {
             throw failure.getCause();
         } catch (UnknownFormatException newer) {
             throw new StorageException(
-                    "storage.directory: " + disk + ": " + newer.getMessage() + "; start the newer release again",
+                    "storage.directory: " + disk + ": " + newer.getMessage() + "; this data requires a newer release",
                     newer);
         } finally {
             threads = null;
@@ -186,7 +186,7 @@ final class Recovery implements LogReader.Visitor {
         running().awaitUnchecked();
         for (Partition partition : partitions) {
             if (partition.snapshot != null && partition.snapshot.position() < position) {
-                partition.doubt = "its last records may be among those that are corrupt";
+                partition.doubt = "its latest records may be in the corrupt part of the log";
             }
         }
     }
@@ -209,7 +209,7 @@ final class Recovery implements LogReader.Visitor {
     private RecoveryThreads running() {
         RecoveryThreads running = threads;
         if (running == null) {
-            throw new IllegalStateException("nothing is being read");
+            throw new IllegalStateException("recovery is not running");
         }
         return running;
     }

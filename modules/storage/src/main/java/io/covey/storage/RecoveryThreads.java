@@ -54,7 +54,7 @@ final class RecoveryThreads implements AutoCloseable {
             full.getQueue().put(task);
         } catch (InterruptedException ending) {
             Thread.currentThread().interrupt();
-            throw new StorageException("interrupted while the files are read", ending);
+            throw new StorageException("interrupted during recovery", ending);
         }
     }
 
@@ -88,7 +88,7 @@ final class RecoveryThreads implements AutoCloseable {
             done.await();
         } catch (InterruptedException ending) {
             Thread.currentThread().interrupt();
-            throw new StorageException("interrupted while the files are read", ending);
+            throw new StorageException("interrupted during recovery", ending);
         }
         pendingBytes = 0;
         Throwable thrown = failure.get();

@@ -231,7 +231,7 @@ final class SegmentLog {
             if (segments.size() == 1) {
                 throw noRoom;
             }
-            LOG.debug("the newest log segment cannot be completed; older ones are compacted", noRoom);
+            LOG.debug("cannot roll the active log segment, compacting only the older ones", noRoom);
             return;
         }
         Segment newest = newest();
@@ -271,7 +271,7 @@ final class SegmentLog {
             unsynced.add(complete);
             rolled = true;
         } catch (IOException noRoom) {
-            LOG.debug("no new log segment can be made; the last one goes on", noRoom);
+            LOG.debug("cannot create a new log segment, continuing with the current one", noRoom);
         }
     }
 

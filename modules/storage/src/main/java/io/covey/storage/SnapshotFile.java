@@ -125,7 +125,7 @@ record SnapshotFile(int partition, long position, boolean synced) {
         int format = in.i32();
         if (format > LogFormat.VERSION) {
             throw new StorageException("snapshot " + name() + " has format " + format + ", this release reads up to "
-                    + LogFormat.VERSION + "; start the newer release again");
+                    + LogFormat.VERSION + "; this data requires a newer release");
         }
         int namedPartition = in.i32();
         boolean named = namedPartition == partition && in.i64() == position;
@@ -137,7 +137,8 @@ record SnapshotFile(int partition, long position, boolean synced) {
             throw new CorruptFileException(name() + " fails its header's checksum");
         }
         if (length != file.length - HEADER_BYTES) {
-            throw new CorruptFileException(name() + " has " + (file.length - HEADER_BYTES) + " bytes of " + length);
+            throw new CorruptFileException(
+                    name() + " has " + (file.length - HEADER_BYTES) + " bytes, expected " + length);
         }
         if (crc != LogFormat.crc(file, HEADER_BYTES, length)) {
             throw new CorruptFileException(name() + " fails its checksum");

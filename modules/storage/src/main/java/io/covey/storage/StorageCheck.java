@@ -41,10 +41,10 @@ public record StorageCheck(
         recovery.run();
         List<String> lines = new ArrayList<>();
         lines.add("node        " + identity.node());
-        lines.add("cluster     " + (identity.cluster().isEmpty() ? "none, the node is alone" : identity.cluster()));
+        lines.add("cluster     " + (identity.cluster().isEmpty() ? "none (standalone node)" : identity.cluster()));
         lines.add("formation   " + (identity.formation().isEmpty() ? "none" : identity.formation()));
         if (identity.left()) {
-            lines.add("drained     yes: others have all that it had, and its copies are not used");
+            lines.add("drained     yes: its data has moved to other nodes, and these replicas are not used");
         }
         lines.add("format      " + LogFormat.VERSION);
         lines.add("log         " + recovery.log().segments().size() + " segments, "
@@ -66,7 +66,7 @@ public record StorageCheck(
 
     private static String line(RecoveredReplica copy) {
         Bucket bucket = copy.bucket();
-        String state = copy.damage() != null ? "damaged: " + copy.damage() : bucket == null ? "not here" : "sound";
+        String state = copy.damage() != null ? "damaged: " + copy.damage() : bucket == null ? "no replica" : "intact";
         if (bucket == null) {
             return copy.partition() + "  -  -  -  -  -  -  " + state;
         }

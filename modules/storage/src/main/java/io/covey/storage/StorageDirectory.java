@@ -74,7 +74,7 @@ public final class StorageDirectory {
             for (String name : files) {
                 if (LogFormat.base(name) >= 0 || SnapshotFile.of(name) != null) {
                     throw new StorageException("storage.directory: " + disk + " holds data, but its "
-                            + NodeIdentity.FILE + " is missing; put that back, or choose another directory."
+                            + NodeIdentity.FILE + " is missing; restore that file, or choose another directory."
                             + " If covey restore was interrupted, empty the directory and run it again");
                 }
             }
@@ -84,24 +84,26 @@ public final class StorageDirectory {
         NodeIdentity found = NodeIdentity.read(disk);
         if (!found.cluster().equals(mine.cluster())) {
             throw new StorageException("storage.directory: " + disk + " belongs to " + clusterOf(found)
-                    + ", and this is " + clusterOf(mine)
+                    + ", but this is " + clusterOf(mine)
                     + ". If it was just restored, move it away and run covey restore "
                     + (mine.cluster().isEmpty() ? "without --cluster" : "with --cluster " + mine.cluster()));
         }
         if (!found.node().equals(mine.node())) {
             throw new StorageException("storage.directory: " + disk + " belongs to the node '" + found.node()
-                    + "', and this is '" + mine.node() + "'; give each node a directory of its own, or set node.name="
+                    + "', but this is '" + mine.node() + "'; give each node its own directory, or set node.name="
                     + found.node());
         }
         if (found.partitions() != mine.partitions()) {
-            throw new StorageException("storage.directory: " + disk + " was made for " + found.partitions()
-                    + " partitions, and cluster.partitions says " + mine.partitions() + "; it cannot be changed");
+            throw new StorageException("storage.directory: " + disk + " was created with " + found.partitions()
+                    + " partitions, but cluster.partitions is " + mine.partitions() + "; the count cannot be changed");
         }
         return found;
     }
 
     private static String clusterOf(NodeIdentity identity) {
-        return identity.cluster().isEmpty() ? "a node alone" : "a node of the cluster '" + identity.cluster() + "'";
+        return identity.cluster().isEmpty()
+                ? "a standalone node"
+                : "a node of the cluster '" + identity.cluster() + "'";
     }
 
     /** Returns whether no node has used the directory before. It may contain unrelated files, as new volumes do. */
@@ -159,7 +161,7 @@ public final class StorageDirectory {
     private Recovery recovered() {
         Recovery running = recovery;
         if (running == null) {
-            throw new IllegalStateException("not recovered yet");
+            throw new IllegalStateException("recover() must be called first");
         }
         return running;
     }
@@ -182,7 +184,7 @@ public final class StorageDirectory {
             if (onDevice) {
                 BootMark.write(disk);
             } else {
-                LOG.warn("storage: a sync has failed before, all buckets are written anew; directory={}", disk);
+                LOG.warn("storage: an earlier fsync failed, rewriting all buckets; directory={}", disk);
             }
             deleteUnfinished(running);
             SegmentLog log = new SegmentLog(
@@ -220,7 +222,7 @@ public final class StorageDirectory {
             files.run();
             return true;
         } catch (IOException failure) {
-            LOG.error("storage: what was found cannot be synced: {}", failure.toString());
+            LOG.error("storage: cannot fsync the recovered files; cause={}", failure.toString());
             BootMark.distrust(disk);
             return false;
         }
@@ -339,7 +341,7 @@ public final class StorageDirectory {
         try {
             disk.close();
         } catch (IOException failure) {
-            LOG.warn("the directory's lock could not be given back: {}", failure.toString());
+            LOG.warn("cannot release the lock on the data directory; cause={}", failure.toString());
         }
     }
 }

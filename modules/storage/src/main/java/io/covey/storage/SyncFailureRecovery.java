@@ -70,8 +70,8 @@ final class SyncFailureRecovery {
         }
         if (!on) {
             LOG.error(
-                    "a sync has failed, and what was written since the last one may be lost on the disk: nothing is"
-                            + " acknowledged until all buckets are written anew from memory; directory={} cause={}",
+                    "fsync failed, recent writes may be lost on disk; pausing acknowledgements until all buckets are"
+                            + " rewritten from memory; directory={} cause={}",
                     disk,
                     NioDisk.reason(failure));
         }
@@ -118,16 +118,16 @@ final class SyncFailureRecovery {
         unwritten.clear();
         events.renewing(false);
         on = false; // cleared last, so that writers resume only after the event is reported
-        LOG.info("all buckets are written anew and synced, the node goes on; directory={}", disk);
+        LOG.info("all buckets rewritten and synced, resuming acknowledgements; directory={}", disk);
     }
 
     private void giveUp(IOException failure) {
         if (!givenUp) {
             givenUp = true;
-            events.unusable("storage.directory: " + disk + " fails: " + NioDisk.reason(failure)
-                    + "; what is in memory could not be written anew either. Look at the device (dmesg), then start the"
-                    + " node again: it goes on from what the disk still has, or on another disk from the other nodes'"
-                    + " copies or a backup");
+            events.unusable("storage.directory: " + disk + " has failed: " + NioDisk.reason(failure)
+                    + "; rewriting the buckets from memory also failed. Check the device (dmesg), then restart the"
+                    + " node: it recovers what is left on this disk or, on a new disk, from the other nodes'"
+                    + " replicas or a backup");
         }
     }
 

@@ -240,8 +240,8 @@ class DamageTest {
         assertThat(torn.faults()).singleElement().satisfies(fault -> {
             assertThat(fault.harmless()).isTrue();
             assertThat(fault.text())
-                    .startsWith("the log is cut at position ")
-                    .endsWith("; what followed was never synced");
+                    .startsWith("log truncated at position ")
+                    .endsWith("; the data after it was never synced");
         });
 
         for (int back : new int[] {1, 300}) {
@@ -269,8 +269,8 @@ class DamageTest {
         assertThat(directory.faults()).singleElement().satisfies(fault -> {
             assertThat(fault.harmless()).isTrue();
             assertThat(fault.text())
-                    .matches("the log is cut at position [0-9]+; what followed was never synced; [0-9]+ sound"
-                            + " records behind it go, too: the power was lost, or this place is corrupt");
+                    .matches("log truncated at position [0-9]+; the data after it was never synced; [0-9]+ valid"
+                            + " records are discarded too, due to a power loss or corruption");
         });
         assertThat(copies).noneMatch(copy -> copy.damage() != null);
     }
@@ -282,13 +282,13 @@ class DamageTest {
         assertThatThrownBy(() -> StorageDirectory.open(disk, "node-2", "", PARTITIONS))
                 .isInstanceOf(StorageException.class)
                 .hasMessage(
-                        "storage.directory: memory belongs to the node 'node-1', and this is 'node-2'; give each node"
-                                + " a directory of its own, or set node.name=node-1");
+                        "storage.directory: memory belongs to the node 'node-1', but this is 'node-2'; give each node"
+                                + " its own directory, or set node.name=node-1");
         assertThatThrownBy(() -> StorageDirectory.open(disk, TestNode.NAME, "shop", PARTITIONS))
-                .hasMessageContaining("belongs to a node alone, and this is a node of the cluster 'shop'")
+                .hasMessageContaining("belongs to a standalone node, but this is a node of the cluster 'shop'")
                 .hasMessageEndingWith("run covey restore with --cluster shop");
         assertThatThrownBy(() -> StorageDirectory.open(disk, TestNode.NAME, "", 5))
-                .hasMessageContaining("was made for 3 partitions, and cluster.partitions says 5");
+                .hasMessageContaining("was created with 3 partitions, but cluster.partitions is 5");
     }
 
     @Test
@@ -300,12 +300,12 @@ class DamageTest {
         disk.put(name, segment);
         assertThatThrownBy(this::recover)
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("has format 2, this release reads up to 1; start the newer release again");
+                .hasMessageContaining("has format 2, this release reads up to 1; this data requires a newer release");
 
         disk.put(NodeIdentity.FILE, "covey-storage 2\nnode=node-1\n\ncrc32c=0\n".getBytes(StandardCharsets.UTF_8));
         assertThatThrownBy(this::directory)
                 .hasMessage(
-                        "storage.directory: memory has format 2, this release reads up to 1; start the newer release again");
+                        "storage.directory: memory has format 2, this release reads up to 1; this data requires a newer release");
     }
 
     @Test
@@ -318,7 +318,7 @@ class DamageTest {
         assertThatThrownBy(this::recover)
                 .isInstanceOf(StorageException.class)
                 .hasMessageMatching("storage.directory: memory: a bucket's snapshot has format 99, "
-                        + "this release knows \\d+; start the newer release again");
+                        + "this release reads up to \\d+; this data requires a newer release");
     }
 
     @Test

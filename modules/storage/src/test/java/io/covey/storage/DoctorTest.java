@@ -36,7 +36,9 @@ class DoctorTest {
 
         assertThat(doctor.isSound()).isTrue();
         assertThat(doctor.faults()).isEmpty();
-        assertThat(doctor.lines()).contains("node        node-1", "no faults").anyMatch(line -> line.endsWith("sound"));
+        assertThat(doctor.lines())
+                .contains("node        node-1", "no faults")
+                .anyMatch(line -> line.endsWith("intact"));
         assertThat(names(data)).isEqualTo(before);
     }
 
@@ -127,7 +129,8 @@ class DoctorTest {
         }
         Path file = temporary.resolve("backup");
 
-        assertThatThrownBy(() -> BackupFile.write(directories, file)).hasMessageContaining("another formation");
+        assertThatThrownBy(() -> BackupFile.write(directories, file))
+                .hasMessageContaining("different cluster formation");
         assertThat(file).doesNotExist();
     }
 

@@ -152,7 +152,7 @@ class FailedSyncTest {
 
         await(() -> !node.isWritable() && told.size() == 2);
 
-        assertThat(told.get(1)).startsWith("storage.directory: memory fails: Input/output error; ");
+        assertThat(told.get(1)).startsWith("storage.directory: memory has failed: Input/output error; ");
         disk.failSyncs(0, "", MemoryDisk.Cache.KEPT);
         assertThat(node.isWritable()).isFalse();
         assertThat(node.step()).isFalse();
@@ -224,6 +224,6 @@ class FailedSyncTest {
         assertThat(directory.faults())
                 .isNotEmpty()
                 .allMatch(StorageDamage::harmless)
-                .anyMatch(fault -> fault.toString().contains("the disk has failed"));
+                .anyMatch(fault -> fault.toString().contains("because of a disk failure"));
     }
 }
