@@ -194,6 +194,6 @@ class TraceRoutesTest {
         assertThat(port.get("/api/v1/trace?seconds=3601").getString("error"))
                 .contains("seconds must be a number from 1 to 3600");
         source.nodes = List.of();
-        assertThat(port.get("/api/v1/trace").getString("error")).contains("does not serve");
+        assertThat(port.get("/api/v1/trace").getString("error")).contains("is not ready");
     }
 }
