@@ -14,7 +14,7 @@
     <!-- Only for the order of the build: the tests run the distribution as a process. -->
     <dependency>
       <groupId>io.covey</groupId>
-      <artifactId>covey-server</artifactId>
+      <artifactId>covey-cli</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -49,7 +49,7 @@
             <KUBECONFIG>${project.build.directory}/kubeconfig</KUBECONFIG>
           </environmentVariables>
           <systemPropertyVariables>
-            <covey.dist>${project.basedir}/../server/target/dist/lib</covey.dist>
+            <covey.dist>${project.basedir}/../cli/target/dist/lib</covey.dist>
             <covey.root>${project.basedir}/../..</covey.root>
           </systemPropertyVariables>
         </configuration>

@@ -14,7 +14,7 @@
     <!-- Only for the order of the build: the tests run the distribution as processes. -->
     <dependency>
       <groupId>io.covey</groupId>
-      <artifactId>covey-server</artifactId>
+      <artifactId>covey-cli</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -98,7 +98,7 @@
           </statelessTestsetReporter>
           <systemPropertyVariables>
             <covey.root>${maven.multiModuleProjectDirectory}</covey.root>
-            <covey.dist>${project.basedir}/../server/target/dist/lib</covey.dist>
+            <covey.dist>${project.basedir}/../cli/target/dist/lib</covey.dist>
             <covey.work>${project.build.directory}/nodes</covey.work>
           </systemPropertyVariables>
           <!-- The long ones begin. -->

@@ -165,7 +165,7 @@ class NodeConfigurationTest {
                     .contains("\"ready\"");
             assertThat(helmTest(ready.group(2), 0)).contains("node 0:").contains("\"ready\"");
             assertThat(asked(ready.group(2), 1, List.of("covey", "drain", "--management", MANAGEMENT)))
-                    .contains("this node stands alone");
+                    .contains("a standalone node cannot be drained");
             node.destroyForcibly().waitFor();
             assertThat(helmTest(ready.group(2), 1)).contains("node 0:").doesNotContain("\"ready\"");
         } finally {
@@ -203,7 +203,7 @@ class NodeConfigurationTest {
                 "-XX:+UseSerialGC",
                 "-cp",
                 Path.of(System.getProperty("covey.dist")).resolve("*").toString(),
-                "io.covey.server.Main",
+                "io.covey.cli.Main",
                 command,
                 "--config",
                 file.toString(),
@@ -239,7 +239,7 @@ class NodeConfigurationTest {
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 Path.of(System.getProperty("covey.dist")).resolve("*").toString(),
-                "io.covey.server.Main"));
+                "io.covey.cli.Main"));
         command.stream()
                 .skip(1)
                 .map(word -> word.replace("8080", managementPort))

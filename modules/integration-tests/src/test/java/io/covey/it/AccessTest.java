@@ -71,7 +71,7 @@ class AccessTest {
         return nodes.node(node)
                 .log()
                 .lines()
-                .filter(line -> line.contains("has changed and is in force"))
+                .filter(line -> line.contains("reloaded ACL file"))
                 .count();
     }
 

@@ -177,7 +177,7 @@ class DatabaseLogInTest {
         database.start();
         annaIsBack("once it has started again");
         assertThat(node.log())
-                .contains("the database of auth.sql.url could not be asked")
+                .contains("the authentication database (auth.sql.url) is unavailable")
                 .doesNotContain("of the node")
                 .as("what drivers note of packets")
                 .doesNotContain("socket.Writer");

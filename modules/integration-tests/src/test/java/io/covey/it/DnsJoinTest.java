@@ -49,7 +49,7 @@ class DnsJoinTest {
             }
             for (NodeProcess node : nodes) {
                 Waiting.until("it says what it waits for", () -> node.get("/health/started")
-                        .contains("names are looked up"));
+                        .contains("resolving the other nodes"));
                 assertThat(node.get("/health/live")).contains("\"live\" : true");
                 assertThat(node.get("/health/ready")).contains("\"ready\" : false");
                 assertThat(node.get("/metrics")).contains("covey_ready 0");
@@ -156,7 +156,7 @@ class DnsJoinTest {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-cp",
                         System.getProperty("covey.dist") + "/*",
-                        "io.covey.server.Main",
+                        "io.covey.cli.Main",
                         "drain",
                         "--management",
                         "http://127.0.0.1:" + node.managementPort())

@@ -149,7 +149,7 @@ class FailedSyncTest {
         assertThat(orders.resolve("once")).doesNotExist();
         Waiting.until("everything is written anew", () -> node.get("/metrics").contains("\ncovey_storage_renewing 0"));
         assertThat(node.get("/metrics")).contains("covey_storage_failures_total{operation=\"sync\"} 1");
-        assertThat(node.log()).contains("a sync has failed").contains("all buckets are written anew and synced");
+        assertThat(node.log()).contains("fsync failed").contains("all buckets rewritten and synced");
         publish(writer, 40, 60);
         node.kill();
         start("fsync");
@@ -166,12 +166,12 @@ class FailedSyncTest {
 
         assertThat(node.awaitEnd()).isEqualTo(70);
         assertThat(node.log())
-                .contains("the node ends: storage.directory: " + data
-                        + " fails: the device has not taken what was written; ")
+                .contains("halting the node; reason=storage.directory: " + data
+                        + " has failed: the device did not persist the data; ")
                 .doesNotContain("\tat ");
         Files.delete(orders.resolve("always"));
         start("os");
-        assertThat(node.log()).contains("all buckets are written anew");
+        assertThat(node.log()).contains("an earlier fsync failed, rewriting all buckets");
         assertReceives(20);
     }
 }

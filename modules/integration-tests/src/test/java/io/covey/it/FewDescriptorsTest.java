@@ -49,7 +49,7 @@ class FewDescriptorsTest {
                 NodeProcess.newData("few"),
                 List.of());
         node.awaitReady();
-        assertThat(node.log()).contains(DESCRIPTORS + " file descriptors are allowed, enough for ");
+        assertThat(node.log()).contains("the file descriptor limit is low; limit=" + DESCRIPTORS + " ");
 
         connect("first", false);
         int refused = 0;
@@ -74,7 +74,7 @@ class FewDescriptorsTest {
                 .contains("mqtt_connections_refused_total{listener=\"tcp\",reason=\"descriptors\"} " + refused)
                 .contains("covey_storage_full 0");
         assertThat(node.log())
-                .containsOnlyOnce("file descriptors run out, new connections are refused")
+                .containsOnlyOnce("out of file descriptors, refusing new connections")
                 .contains("ulimit -n")
                 .doesNotContain("\tat ")
                 .doesNotContain("disk is full");

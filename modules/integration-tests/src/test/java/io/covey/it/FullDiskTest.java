@@ -124,7 +124,7 @@ class FullDiskTest {
         fillTheDisk();
 
         until(QUOTA_EXCEEDED, writer);
-        assertThat(node.get("/health/ready")).contains("the disk of a node is full");
+        assertThat(node.get("/health/ready")).contains("a node's disk is full");
         assertThat(publish(writer, 2)).isEqualTo(QUOTA_EXCEEDED);
         Wire old = connect(Mqtt.V311, "old", false, false);
         old.send(old.make.publish("more/1", "m", 1, old.nextId()));

@@ -95,7 +95,7 @@ class LauncherTest {
 
         Map<String, String> tellsClasses = Map.of("COVEY_JAVA_OPTS", "-Xlog:class+load");
         assertThat(end(begin("", tellsClasses, launcher.toString(), "start", "--help")))
-                .contains("Usage: covey start", "io.covey.server.Main source: shared objects file");
+                .contains("Usage: covey start", "io.covey.cli.Main source: shared objects file");
     }
 
     /** Also where the user may not raise priorities, of which Java would warn. */

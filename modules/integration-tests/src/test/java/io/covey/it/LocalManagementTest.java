@@ -49,7 +49,7 @@ class LocalManagementTest {
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 System.getProperty("covey.dist") + "/*",
-                "io.covey.server.Main"));
+                "io.covey.cli.Main"));
         command.addAll(List.of(arguments));
         command.addAll(List.of("--config", "/dev/null", "--set", "management.port=" + node.managementPort()));
         command.addAll(List.of("--set", "storage.directory=" + directory.resolve("data")));
@@ -70,7 +70,7 @@ class LocalManagementTest {
 
     @Test
     void reloadReplacesTheIgnoredSighupAndReportsAnInvalidFile() throws Exception {
-        assertThat(node.log()).contains("SIGHUP does not reload this node");
+        assertThat(node.log()).contains("reload on SIGHUP is disabled");
         assertThat(covey(0, "reload")).contains("local: reloaded");
 
         Files.writeString(tokens, "nonsense");

@@ -329,6 +329,6 @@ class ManagementApiTest {
                 .contains("changes mqtt.subscriptions-per-client");
         assertThat(send(0, "PATCH", "/configuration", "{\"cluster.name\": \"x\"}")
                         .body())
-                .contains("takes no change of this key");
+                .contains("cannot be changed at runtime");
     }
 }

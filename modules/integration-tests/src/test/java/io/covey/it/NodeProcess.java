@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.zip.ZipFile;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -84,6 +85,20 @@ final class NodeProcess {
         return launch(List.of(), name, mqttPort, managementPort, data, assignments, javaOptions);
     }
 
+    /** Returns the main class of the distribution under test. Upgrade tests also run builds without the module cli. */
+    private static String mainClass() throws IOException {
+        try (var jars = Files.newDirectoryStream(Path.of(System.getProperty("covey.dist")), "covey-cli-*.jar")) {
+            for (Path jar : jars) {
+                try (var contents = new ZipFile(jar.toFile())) {
+                    if (contents.getEntry("io/covey/cli/Main.class") != null) {
+                        return "io.covey.cli.Main";
+                    }
+                }
+            }
+        }
+        return "io.covey.server.Main";
+    }
+
     private static NodeProcess launch(
             List<String> program,
             String name,
@@ -109,7 +124,7 @@ final class NodeProcess {
         command.addAll(List.of(
                 "-cp",
                 System.getProperty("covey.dist") + "/*",
-                "io.covey.server.Main",
+                mainClass(),
                 "start",
                 "--config",
                 "/dev/null", // none that is on this machine

@@ -71,14 +71,14 @@ class OperatorsLogTest {
         assertThat(node.log())
                 .contains("starting; version=")
                 .contains("limits; mqtt.connections=")
-                .contains("data directory made anew; path=" + data + " sessions=0");
+                .contains("data directory created; path=" + data + " sessions=0");
         try (Wire reader = connect(new ConnectBytes(Mqtt.V311, "reader").resume())) {
             reader.next(Packet.CONNACK);
             reader.subscribe("a", 1).disconnect();
         }
 
         assertThat(node.terminate()).isZero();
-        assertThat(node.log()).contains("told to stop by SIGTERM");
+        assertThat(node.log()).contains("received SIGTERM, shutting down");
         start();
 
         assertThat(node.log()).contains("data directory found; path=" + data + " sessions=1");
@@ -112,8 +112,8 @@ class OperatorsLogTest {
         node.hangUp();
 
         awaitLog("SIGHUP: reloading users and reloadable settings");
-        assertThat(node.log()).doesNotContain("SIGHUP does not reload");
-        awaitLog("has changed and is in force; users=1");
+        assertThat(node.log()).doesNotContain("reload on SIGHUP is disabled");
+        awaitLog("reloaded password file " + passwords + "; users=1");
         try (Wire ben = connect(as("lamp", "ben"));
                 Wire anna = connect(as("phone", "anna"))) {
             assertThat(ben.next(Packet.CONNACK).code()).isZero();
@@ -130,7 +130,7 @@ class OperatorsLogTest {
             node.post("/api/v1/node/drain");
             Waiting.until("it refuses", () -> node.get("/api/v1/node/drain").contains("\"failed\""));
 
-            assertThat(node.get("/api/v1/node/drain")).contains("this node stands alone");
+            assertThat(node.get("/api/v1/node/drain")).contains("a standalone node cannot be drained");
             assertThat(node.get("/health/ready")).contains("\"ready\" : true");
             assertThat(node.log()).doesNotContain("bridge stopped here");
             try (Wire client = connect(new ConnectBytes(Mqtt.V311, "still-served"))) {

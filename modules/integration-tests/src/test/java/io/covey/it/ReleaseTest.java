@@ -85,7 +85,7 @@ class ReleaseTest {
         Process node = builder.start();
         try {
             Waiting.until("the notice", () -> notices.toFile().length() > 0);
-            assertThat(notices).hasContent("--ready --status=serves clients");
+            assertThat(notices).hasContent("--ready --status=serving clients");
             node.destroy();
             assertThat(node.waitFor(60, TimeUnit.SECONDS)).isTrue();
             assertThat(node.exitValue()).isZero();

@@ -78,7 +78,7 @@ class ReleasedDataTest {
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 System.getProperty("covey.dist") + "/*",
-                "io.covey.server.Main"));
+                "io.covey.cli.Main"));
         command.addAll(List.of(arguments));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

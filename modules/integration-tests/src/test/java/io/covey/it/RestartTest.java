@@ -184,7 +184,7 @@ class RestartTest {
         node = NodeProcess.start("another", ports[0], ports[1], data, List.of());
         assertThat(node.awaitEnd()).isEqualTo(2);
         assertThat(node.log())
-                .contains("covey: storage.directory: " + data + " belongs to the node 'alone', and this is 'another'");
+                .contains("covey: storage.directory: " + data + " belongs to the node 'alone', but this is 'another'");
 
         Path file = Files.createFile(data.resolveSibling(data.getFileName() + "-file"));
         node = NodeProcess.start("alone", ports[0], ports[1], file, List.of());

@@ -96,7 +96,7 @@ class SecretsStaySecretTest {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-cp",
                 System.getProperty("covey.dist") + "/*",
-                "io.covey.server.Main"));
+                "io.covey.cli.Main"));
         line.addAll(List.of(command));
         ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
         builder.environment().putAll(variables);

@@ -90,7 +90,7 @@ class WallClocksTest {
             }
             connect(client("short" + set, 0), false).disconnect();
             assertThat(node.conditions().get("clock").detail())
-                    .contains(shift == 0 ? "right" : shift < 0 ? "behind" : "ahead");
+                    .contains(shift == 0 ? "in sync" : shift < 0 ? "behind" : "ahead");
             assertThat(node.isReady()).isTrue();
             set++;
         }
