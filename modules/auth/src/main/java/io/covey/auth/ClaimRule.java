@@ -48,8 +48,8 @@ record ClaimRule(String claim, String key, List<String> wanted) {
                 return null;
             }
         }
-        return "the claim " + claim + " of its token is " + (given == null ? "missing" : "'" + given + "'")
-                + ", and " + key + " requires "
+        return "the token's claim " + claim + " is " + (given == null ? "missing" : "'" + given + "'")
+                + ", but " + key + " requires "
                 + (accepted.isEmpty()
                         ? "a user name, which the client has not sent"
                         : "'" + String.join("' or '", accepted) + "'");

@@ -97,38 +97,40 @@ final class HttpAuthProvider implements AuthProvider {
     private AuthResult verdict(AuthRequest client, int status, String body) throws IOException {
         if (status == NO_CONTENT || status == OK && body.isBlank()) {
             if (dialect == Dialect.VERNEMQ || dialect == Dialect.EMQX && status == OK) {
-                throw new IOException("its response has status " + status + " and no body with a result");
+                throw new IOException("the response has status " + status + " and no body with a result");
             }
             return AuthResult.accepted(client.userName());
         }
         if (status >= FAILED || status == REQUEST_TIMEOUT || status == TOO_MANY_REQUESTS) {
-            throw new IOException("it responded with status " + status);
+            throw new IOException("the service responded with status " + status);
         }
         if (status != OK) {
-            return AuthResult.refused("the authentication service (auth.http.url) denied it with status " + status);
+            return AuthResult.refused(
+                    "the authentication service (auth.http.url) denied the client with status " + status);
         }
         try {
             return verdict(client, JsonUtil.parseJson(body));
         } catch (JoseException malformed) {
-            throw new IOException("its response is not a JSON object", malformed);
+            throw new IOException("the response is not a JSON object", malformed);
         }
     }
 
     private static AuthResult verdict(AuthRequest client, Map<String, Object> answer) throws IOException {
         if (answer.get("result") instanceof Map<?, ?> refusal && refusal.get("error") != null) {
-            return AuthResult.refused("the authentication service (auth.http.url) denied it: " + refusal.get("error"));
+            return AuthResult.refused(
+                    "the authentication service (auth.http.url) denied the client: " + refusal.get("error"));
         }
         if (answer.get("modifiers") instanceof Map<?, ?> changes && !Collections.disjoint(changes.keySet(), IDENTITY)) {
             throw new IOException(
-                    "its response has modifiers that change the client's identity, which Covey does not" + " support");
+                    "the response has modifiers that change the client's identity, which Covey does not" + " support");
         }
         return switch (String.valueOf(answer.get("result"))) {
             case "allow", "ok" ->
                 new AuthResult.Accepted(
                         client.userName(), JsonAttributes.ofEmqxFields(answer), validMillis(answer.get("expire_at")));
             case "ignore", "next" -> AuthResult.unknown();
-            case "deny" -> AuthResult.refused("the authentication service (auth.http.url) denied it");
-            default -> throw new IOException("its response has no result of allow, deny or ignore");
+            case "deny" -> AuthResult.refused("the authentication service (auth.http.url) denied the client");
+            default -> throw new IOException("the response has no result of allow, deny or ignore");
         };
     }
 
@@ -140,7 +142,7 @@ final class HttpAuthProvider implements AuthProvider {
             long seconds = expireAt instanceof Number number ? number.longValue() : Long.parseLong(expireAt.toString());
             return Math.max(0, Math.multiplyExact(Math.max(0, seconds), 1_000L) - System.currentTimeMillis());
         } catch (NumberFormatException | ArithmeticException invalid) {
-            throw new IOException("expire_at in its response is not a number of seconds since 1970", invalid);
+            throw new IOException("expire_at in the response is not a number of seconds since 1970", invalid);
         }
     }
 

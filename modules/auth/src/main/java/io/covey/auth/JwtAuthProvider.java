@@ -55,7 +55,7 @@ final class JwtAuthProvider implements AuthProvider {
     private static final Set<String> METHODS = Set.of("OAUTH2-JWT", "JWT");
 
     private static final AuthResult OTHER_KEY =
-            AuthResult.refused("its token is not signed with a key configured in auth.jwt");
+            AuthResult.refused("the token is not signed with a key configured in auth.jwt");
 
     private final JwtKeySource source;
     private final Settings settings;
@@ -155,9 +155,8 @@ final class JwtAuthProvider implements AuthProvider {
         Map<String, String> attributes = JsonAttributes.ofFields(claims.getClaimsMap());
         String user = attributes.get(settings.userClaim);
         if (JsonAttributes.UNUSABLE.equals(user)) {
-            return AuthResult.refused("the claim " + settings.userClaim
-                    + " of its token is empty, a list or an object; set auth.jwt.user-claim to a claim with"
-                    + " the user name");
+            return AuthResult.refused("the token's claim " + settings.userClaim
+                    + " is not a user name; set auth.jwt.user-claim to a claim that is");
         }
         attributes.putAll(JsonAttributes.ofEmqxFields(claims.getClaimsMap()));
         return new AuthResult.Accepted(user, attributes, validMillis(claims.getExpirationTime()));
@@ -176,13 +175,13 @@ final class JwtAuthProvider implements AuthProvider {
     private static String why(Exception invalid) {
         if (invalid instanceof InvalidJwtException token) {
             if (token.hasExpired()) {
-                return "its token has expired; the client needs a new one";
+                return "the token has expired; the client needs a new one";
             }
             if (token.hasErrorCode(ErrorCodes.NOT_YET_VALID)) {
-                return "its token is not valid yet; check the clocks of this node and of the token issuer";
+                return "the token is not valid yet; check the clocks of this node and of the token issuer";
             }
         }
-        return "its token is malformed: " + invalid.getMessage();
+        return "the token is malformed: " + invalid.getMessage();
     }
 
     @Override

@@ -99,9 +99,9 @@ final class PasswordFileAuthProvider implements AuthProvider {
         return AuthResult.accepted(name, () -> {
             String current = file.content().file.hashOf(name);
             if (current == null) {
-                return "its user was deleted from the password file";
+                return "the user was deleted from the password file";
             }
-            return current.equals(hash) ? null : "the password of its user has changed";
+            return current.equals(hash) ? null : "the user's password has changed";
         });
     }
 

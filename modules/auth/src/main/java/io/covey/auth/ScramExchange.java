@@ -55,8 +55,7 @@ final class ScramExchange implements AuthExchange {
         try {
             ClientFirstMessage first = ClientFirstMessage.parseFrom(message);
             if (first.isChannelBindingRequired()) {
-                return Reply.end(
-                        AuthResult.refused("it requested SCRAM channel binding, which Covey does not support"));
+                return Reply.end(AuthResult.refused("SCRAM with channel binding is not supported"));
             }
             // Read from the message, since the parser returns the name in escaped form [RFC 5802, 5.1].
             String user = message.split(",", -1)[2]
@@ -106,7 +105,7 @@ final class ScramExchange implements AuthExchange {
     }
 
     private static Reply malformed() {
-        return Reply.end(new AuthResult.Refused(
-                ReasonCode.PROTOCOL_ERROR, "its Authentication Data is not a valid SCRAM message"));
+        return Reply.end(
+                new AuthResult.Refused(ReasonCode.PROTOCOL_ERROR, "the Authentication Data is not a SCRAM message"));
     }
 }

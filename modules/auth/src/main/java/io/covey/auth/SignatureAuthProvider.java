@@ -43,11 +43,11 @@ final class SignatureAuthProvider implements AuthProvider {
                     accessKey,
                     () -> secret.equals(keys.content().secretOf(accessKey))
                             ? null
-                            : "its access key was deleted or its secret key has changed"));
+                            : "the client's signature key was deleted or changed"));
         } else {
-            answer.accept(
-                    AuthResult.refused("its signature does not match its client id and access key; the password must be"
-                            + " Base64(HMAC-SHA1(secret key, client id or group id))"));
+            answer.accept(AuthResult.refused("the signature does not match the client id and access key;"
+                    + " the password is"
+                    + " Base64(HMAC-SHA1(secret key, client id or group id))"));
         }
     }
 

@@ -167,7 +167,7 @@ final class SqlAuthProvider implements AuthProvider {
 
     private AuthResult verdict(AuthRequest client, List<SqlRow> users) throws SQLException {
         if (users.isEmpty()) {
-            return isLast ? refused(client, 0, "auth.sql.query returned no row for this client") : AuthResult.unknown();
+            return isLast ? refused(client, 0, "auth.sql.query returned no row for the client") : AuthResult.unknown();
         }
         SqlRow first = users.get(0);
         if (query.hasPassword()) {
@@ -181,7 +181,7 @@ final class SqlAuthProvider implements AuthProvider {
     }
 
     private AuthResult comparedByDatabase(AuthRequest client, SqlRow user) throws SQLException {
-        AuthResult wrong = AuthResult.refused("auth.sql.query rejected its password");
+        AuthResult wrong = AuthResult.refused("auth.sql.query rejected the password");
         boolean named = user.names().contains(AUTHENTICATED);
         if (filtersByPassword && !named) {
             return user.saysNo() ? wrong : accepted(client, user);
@@ -215,7 +215,7 @@ final class SqlAuthProvider implements AuthProvider {
             }
         }
         return kind.isEmpty()
-                ? refused(client, compared, "its password does not match the result of auth.sql.query")
+                ? refused(client, compared, "the password does not match the result of auth.sql.query")
                 : unreadable(kind);
     }
 

@@ -165,7 +165,7 @@ class ScramTest {
             logIn.logIn.refresh();
 
             assertThat(logIn.logIn.revision()).isPositive();
-            assertThat(anna.credential().revocation()).contains("password of its user has changed");
+            assertThat(anna.credential().revocation()).contains("user's password has changed");
             assertThat(ben.credential().revocation()).contains("deleted");
             assertThat(cachedBen.credential().revocation()).contains("deleted");
             assertThat(cleo.credential().revocation()).isNull();

@@ -282,7 +282,7 @@ class SqlLogInTest {
     void noShapeOfResultAcceptsAWrongPassword(String query) throws Exception {
         AuthResult verdict = ask(logIn(true, 0, "auth.sql.query=" + query), "anna", "wrong");
 
-        assertThat(why(verdict)).containsAnyOf("a column named authenticated", "rejected its password");
+        assertThat(why(verdict)).containsAnyOf("a column named authenticated", "rejected the password");
     }
 
     @Test

@@ -146,7 +146,7 @@ class TokenLogInTest {
 
             assertThat(logIn.step("press-2", "anna", token(claims, "HS256", HMAC, null))
                             .why())
-                    .isEqualTo("the claim clientid of its token is 'press-1', and auth.jwt.claims requires 'press-2'");
+                    .isEqualTo("the token's claim clientid is 'press-1', but auth.jwt.claims requires 'press-2'");
             assertThat(logIn.step("press-1", null, token(claims, "HS256", HMAC, null))
                             .why())
                     .contains("a user name, which the client has not sent");

@@ -193,7 +193,8 @@ class SignedDevicesStoryTest {
                 .isInstanceOfSatisfying(MqttSecurityException.class, refused -> assertThat(refused.getReasonCode())
                         .isEqualTo(NOT_AUTHORIZED));
 
-        assertThat(node.log()).contains("refused client '" + DEVICE + "'", "its signature does not match");
+        assertThat(node.log())
+                .contains("refused a connection: ", "; clientId='" + DEVICE + "'", "the signature does not match");
         assertThat(node.log()).doesNotContain(SECRET_KEY);
     }
 
