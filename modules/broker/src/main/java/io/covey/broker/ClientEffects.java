@@ -122,14 +122,17 @@ final class ClientEffects implements ConnectionEffects, ClientName {
             drops = counted;
         }
         client.events().connection(output.listener(), clientId(), event, reason);
+        String cause = event == ConnectionEvent.CONNECT_REFUSED
+                ? client.opening().connectRefusal(reason)
+                : client.opening().refusal();
         if (event == ConnectionEvent.CONNECTED) {
             client.events().connected(this);
         } else if (event == ConnectionEvent.CONNECT_REFUSED || event == ConnectionEvent.DISCONNECTED) {
-            client.events().turnedAway(this, event, reason, client.opening().refusal());
+            client.events().turnedAway(this, event, reason, cause);
         }
         Tracer tracer = client.tracer();
         if (tracer != null) {
-            tracer.connection(this, event, reason, client.opening().refusal());
+            tracer.connection(this, event, reason, cause);
         }
     }
 

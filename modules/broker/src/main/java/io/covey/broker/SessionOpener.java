@@ -36,6 +36,10 @@ final class SessionOpener {
     private Command.@Nullable OpenSession asked;
     private long number;
     private String refusal = "";
+
+    /** The reason code of the latest authentication step. */
+    private ReasonCode authenticationResult = ReasonCode.CONTINUE_AUTHENTICATION;
+
     private Credential credential = Credential.IRREVOCABLE;
     private @Nullable String sessionUser;
     private long kickedUpTo = -1;
@@ -91,10 +95,23 @@ final class SessionOpener {
         return refusal;
     }
 
+    /** Returns why the CONNECT was refused. Distinguishes the causes that share the reason code Not Authorized. */
+    String connectRefusal(ReasonCode reason) {
+        if (!refusal.isEmpty() || reason != ReasonCode.NOT_AUTHORIZED) {
+            return refusal;
+        }
+        return switch (authenticationResult) {
+            case SUCCESS -> "the ACL denies the topic of the client's Will Message";
+            case CONTINUE_AUTHENTICATION -> "authentication did not complete in time";
+            default -> "";
+        };
+    }
+
     private void authenticated(AuthenticationStep step) {
         if (shard.mayServe() && !output.isClosed()) {
             untilMillis = Long.MAX_VALUE;
             refusal = step.why();
+            authenticationResult = step.reason();
             if (step.reason() == ReasonCode.SUCCESS) {
                 credential = step.credential();
                 sessionUser = step.sessionUser();

@@ -127,9 +127,13 @@ final class Handshake {
     }
 
     private static void checkWill(Connect.@Nullable Will will, SessionSettings settings) {
-        ReasonCode refusal = will == null ? null : PublishChecks.refusal(will, settings);
+        if (will == null) {
+            return;
+        }
+        ReasonCode refusal = PublishChecks.refusal(will, settings);
         if (refusal != null && refusal != ReasonCode.NOT_AUTHORIZED) {
-            throw new ProtocolViolation(refusal, "3.1.3", "Will rejected: " + PublishChecks.describe(refusal));
+            throw new ProtocolViolation(
+                    refusal, "3.1.3", "Will rejected: " + PublishChecks.describe(refusal, will.topic(), settings));
         }
     }
 

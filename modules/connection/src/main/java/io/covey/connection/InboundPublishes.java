@@ -135,7 +135,7 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
     private void refuse(Publish packet, String topic, ReasonCode reason) {
         boolean tells = packet.qos() != QoS.AT_MOST_ONCE && (terms.isV5() || isAcknowledgedBeforeV5(reason));
         if (!tells && reason != ReasonCode.NOT_AUTHORIZED) {
-            throw new ProtocolViolation(reason, "3.3", "PUBLISH rejected: " + PublishChecks.describe(reason));
+            throw new ProtocolViolation(reason, "3.3", "PUBLISH rejected: " + checks.describe(reason, topic));
         }
         effects.reportRefused(ConnectionEvent.PUBLISH_REFUSED, reason, topic, packet.qos());
         if (reason == ReasonCode.NOT_AUTHORIZED && checks.endsPublisher(topic)) { // [MQTT311-3.3.5-2]

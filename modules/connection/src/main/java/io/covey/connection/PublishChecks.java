@@ -56,13 +56,27 @@ final class PublishChecks {
         return will.isAllowedBy(permissions);
     }
 
-    /** Describes a rejection reason from these checks, for logs and Reason Strings. */
-    static String describe(ReasonCode reason) {
+    /** Describes why these checks rejected a PUBLISH, for logs and Reason Strings. */
+    String describe(ReasonCode reason, String topic) {
+        return describe(reason, topic, settings);
+    }
+
+    /** Describes why a PUBLISH or Will was rejected under these settings. */
+    static String describe(ReasonCode reason, String topic, SessionSettings settings) {
         return switch (reason) {
-            case TOPIC_NAME_INVALID -> "Topic Name is invalid or exceeds the length or level limit";
+            case TOPIC_NAME_INVALID -> describeTopic(topic, settings.packets());
             case PAYLOAD_FORMAT_INVALID -> "payload is marked as UTF-8 but is not valid UTF-8";
             default -> reason.name();
         };
+    }
+
+    private static String describeTopic(String topic, SessionSettings.Packets limits) {
+        if (TextLength.exceeds(topic, limits.topicBytesMax())) {
+            return "Topic Name is longer than " + limits.topicBytesMax() + " bytes";
+        }
+        return TopicFilters.levels(topic) > limits.topicLevelsMax()
+                ? "Topic Name has more than " + limits.topicLevelsMax() + " levels"
+                : "Topic Name is empty or contains a wildcard";
     }
 
     /**

@@ -103,8 +103,9 @@ class AddressesTest {
         assertThat(answer.statusCode()).isEqualTo(404);
         assertThat(answer.body()).isEqualTo("MQTT over WebSocket is served at /broker/mqtt\n");
         assertThat(node.log())
-                .containsPattern("refused a client, from 127\\.0\\.0\\.1:\\d+ at listener web: it asked for the path"
-                        + " '/mqtt'; MQTT over WebSocket is served at /broker/mqtt \\(listeners\\.web\\.paths\\)");
+                .containsPattern(
+                        "refused a connection: unknown WebSocket path '/mqtt'; address=127\\.0\\.0\\.1:\\d+"
+                                + " listener=web\\. MQTT over WebSocket is served at /broker/mqtt \\(listeners\\.web\\.paths\\)");
     }
 
     @Test

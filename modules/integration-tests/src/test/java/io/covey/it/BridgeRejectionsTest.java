@@ -102,9 +102,9 @@ class BridgeRejectionsTest {
         Waiting.until("the drops are shown", () -> node.get("/api/v1/bridges").contains("\"dropped\" : 7"));
         try (DashboardBrowser browser = DashboardBrowser.open(node.managementPort(), "en-US")) {
             browser.go("overview");
-            browser.awaitText("The bridge hub is not connected");
-            browser.awaitText("The bridge hub has dropped messages");
-            assertThat(browser.text()).doesNotContain("All is well");
+            browser.awaitText("Bridge hub is not connected");
+            browser.awaitText("Bridge hub has dropped messages");
+            assertThat(browser.text()).doesNotContain("Cluster healthy");
         }
         assertThat(node.log()).contains("bridges.hub.queue-messages");
     }

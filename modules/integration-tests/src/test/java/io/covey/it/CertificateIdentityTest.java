@@ -108,7 +108,7 @@ class CertificateIdentityTest {
     void certificateNamesTheClient() throws Exception {
         leaveSession(ports[2], "other", "-u", "somebody", "-P", "secret");
         assertThat(node.get("/api/v1/sessions/sensor-7")).contains("\"subscriptions\"");
-        assertThat(node.get("/api/v1/sessions/other")).contains("no session of this client id");
+        assertThat(node.get("/api/v1/sessions/other")).contains("no session for this client id");
 
         leaveSession(ports[3], "other");
         assertThat(node.get("/api/v1/sessions/urn:sensor:7")).contains("\"subscriptions\"");
@@ -156,7 +156,7 @@ class CertificateIdentityTest {
         assertThatThrownBy(() -> publish(ports[2], "nameless")).hasMessageContaining("Bad User Name or Password");
 
         assertThat(node.log())
-                .containsPattern("refused a client, from \\S+ at listener by-both: its certificate has no common name;"
-                        + " listeners\\.by-both\\.certificate-identity-field says which part");
+                .containsPattern("refused a connection: the client certificate has no common name; address=\\S+"
+                        + " listener=by-both\\. Set listeners\\.by-both\\.certificate-identity-field");
     }
 }

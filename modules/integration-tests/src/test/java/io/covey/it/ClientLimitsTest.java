@@ -100,9 +100,8 @@ class ClientLimitsTest {
             assertThat(logIn(address, "one-more", "secret")).isEqualTo(-1);
             assertThat(logIn(OTHERS, "other", "secret")).isEqualTo(ACCEPTED);
             assertThat(node.log())
-                    .containsPattern(
-                            "refused a client, from 127\\.0\\.0\\.11:\\d+ at listener tcp: its address has as many"
-                                    + " connections as one may have; mqtt.address.connections is the limit");
+                    .containsPattern("refused a connection: the client's address has reached its connection limit;"
+                            + " address=127\\.0\\.0\\.11:\\d+ listener=tcp\\. Raise mqtt.address.connections");
             assertThat(node.get("/metrics"))
                     .containsPattern("mqtt_connections_refused_total\\{[^}]*reason=\"address_connections\"[^}]*} 1");
         } finally {
@@ -176,6 +175,6 @@ class ClientLimitsTest {
 
         assertThat(node.get("/metrics"))
                 .containsPattern("mqtt_clients_slowed_total\\{[^}]*reason=\"takeovers\"[^}]*} [1-9]");
-        assertThat(node.log()).contains("client id 'twin' is used by two clients");
+        assertThat(node.log()).contains("two clients take over one session; clientId='twin'");
     }
 }

@@ -147,15 +147,16 @@ class ExplainTest {
         for (int i = 0; i < QUEUE + 1; i++) {
             writer.publish(topic, "number " + i, 1);
         }
-        assertThat(verdict("window_full", "slow", topic)).contains("has not acknowledged " + WINDOW + " messages");
+        assertThat(verdict("window_full", "slow", topic))
+                .contains("is full with " + WINDOW + " unacknowledged messages");
         slow.disconnect();
-        assertThat(verdict("away", "slow", topic)).contains(QUEUE + " messages wait");
+        assertThat(verdict("away", "slow", topic)).contains("Queued messages: " + QUEUE + ".");
 
         Wire back = probe.accepted(probe.connect("slow").persistent(), true);
         for (int i = 0; i < QUEUE; i++) {
             back.receive(topic, "number " + i);
         }
-        assertThat(verdict("queue_full", "slow", topic)).contains("So far 1 messages");
+        assertThat(verdict("queue_full", "slow", topic)).startsWith("1 messages for");
     }
 
     @Test
@@ -164,7 +165,7 @@ class ExplainTest {
         probe.client("lazy").subscribe(topic, 1);
         probe.client("writer").publish(topic, "one", 1);
 
-        assertThat(verdict("unacknowledged", "lazy", topic)).contains("1 messages were sent");
+        assertThat(verdict("unacknowledged", "lazy", topic)).contains("has not acknowledged 1 messages");
     }
 
     @Test
@@ -180,11 +181,11 @@ class ExplainTest {
                 .contains("\"expired\""));
         verdict("away", "absent", topic);
         probe.accepted(absent, true);
-        assertThat(verdict("expired", "absent", topic)).contains("So far 1 messages");
+        assertThat(verdict("expired", "absent", topic)).startsWith("1 messages for");
 
         probe.accepted(probe.connect(Mqtt.V5, "small").maximumPacketSize(200)).subscribe(topic, 1);
         writer.publish(topic, "x".repeat(300), 1);
-        assertThat(verdict("too_large", "small", topic)).contains("So far 1 messages");
+        assertThat(verdict("too_large", "small", topic)).startsWith("1 messages for");
     }
 
     @Test
@@ -199,7 +200,7 @@ class ExplainTest {
         }
         verdict("not_reading", "slow", topic);
         slow.send(ClientBytes.PINGREQ).answer(Packet.PINGRESP); // after all that waited
-        assertThat(verdict("slow_reader", "slow", topic)).contains("did not read fast enough");
+        assertThat(verdict("slow_reader", "slow", topic)).contains("read too slowly");
     }
 
     @Test
@@ -212,7 +213,7 @@ class ExplainTest {
         echo.publish(topic, "mine", 1);
         echo.quiet();
 
-        assertThat(verdict("shared", "one", topic)).contains("with 1 others");
-        assertThat(verdict("no_local", "echo", topic)).contains("does not get what it publishes itself");
+        assertThat(verdict("shared", "one", topic)).contains("with 1 other clients");
+        assertThat(verdict("no_local", "echo", topic)).contains("does not receive its own messages");
     }
 }

@@ -199,7 +199,8 @@ class ManagementApiTest {
 
         String end = "{\"action\": \"end\"}";
         for (String nobody : List.of("", "?dryRun=false")) {
-            assertThat(send(1, "POST", "/clients/actions" + nobody, end).body()).contains("select the clients");
+            assertThat(send(1, "POST", "/clients/actions" + nobody, end).body())
+                    .contains("a filter parameter is required");
         }
         // As a script's empty variable leaves it.
         assertThat(send(1, "POST", "/clients/actions?state=away&clientId=", end).body())
@@ -212,7 +213,7 @@ class ManagementApiTest {
                     .isEqualTo(404);
             assertThat(send(0, "POST", "/clients/" + encoded(clientId) + "/actions", end)
                             .body())
-                    .contains("no session of this client id");
+                    .contains("no session for this client id");
         }
         here.refused(0x98);
     }
@@ -264,7 +265,7 @@ class ManagementApiTest {
                                 "/clients/x/actions",
                                 subscribe.copy().put("filter", "a/#/b").encode())
                         .body())
-                .contains("takes a Topic Filter");
+                .contains("must be a Topic Filter");
     }
 
     @Test

@@ -113,7 +113,7 @@ class ManagementFaultsTest {
                         "the nodes know each other's names",
                         () -> cluster.node(1).get("/api/v1/nodes").contains("node1"));
                 cluster.node(0).freeze();
-                assertThat(reader.await("missing").getString("text")).contains("node1 does not answer");
+                assertThat(reader.await("missing").getString("text")).contains("node1 is not responding");
                 Set<String> verdicts = new TreeSet<>();
                 // All at once: each answer waits for the silent node, which counts as dead some seconds later.
                 Waiting.until("a client's node is silent", () -> {

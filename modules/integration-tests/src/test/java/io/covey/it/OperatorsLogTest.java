@@ -89,7 +89,7 @@ class OperatorsLogTest {
         try (Wire wrong = connect(as("lamp", "ben"))) {
             assertThat(wrong.next(Packet.CONNACK).code()).isEqualTo(4);
         }
-        awaitLog("refused client 'lamp', user 'ben', from 127.0.0.1:");
+        awaitLog("clientId='lamp' user='ben' address=127.0.0.1:");
         awaitLog("wrong user name or password");
 
         for (int i = 0; i < 10; i++) {
@@ -101,7 +101,7 @@ class OperatorsLogTest {
                 }
             }
         }
-        awaitLog("client id 'twin' is used by two clients, at 127.0.0.1:");
+        awaitLog("two clients take over one session; clientId='twin' oldAddress=127.0.0.1:");
         assertThat(node.log().lines().filter(line -> line.contains("'twin'"))).hasSize(1);
     }
 

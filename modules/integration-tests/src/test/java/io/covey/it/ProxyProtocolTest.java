@@ -217,7 +217,7 @@ class ProxyProtocolTest {
     void theProxysHealthChecksAreNoRefusedClients() throws Exception {
         TimeUnit.SECONDS.sleep(1); // some checks of each listener
 
-        assertThat(node.log()).doesNotContain("refused a client, from 127.0.0.1:");
+        assertThat(node.log()).doesNotContainPattern("refused a connection: .* address=127\\.0\\.0\\.1:");
     }
 
     @Test
@@ -225,9 +225,8 @@ class ProxyProtocolTest {
         assertThatThrownBy(() -> publish("direct", ports[0])).isInstanceOf(AssertionError.class);
 
         assertThat(node.log())
-                .containsPattern(
-                        "refused a client, from 127\\.0\\.0\\.9:\\d+ at listener tcp: it comes past the proxies from which"
-                                + " this listener takes clients; connect to the proxy, or add the address to"
-                                + " listeners\\.tcp\\.proxy-addresses if it is one");
+                .containsPattern("refused a connection: the peer is not a trusted proxy of this listener;"
+                        + " address=127\\.0\\.0\\.9:\\d+ listener=tcp\\. Connect through the proxy, or add the"
+                        + " address to listeners\\.tcp\\.proxy-addresses");
     }
 }

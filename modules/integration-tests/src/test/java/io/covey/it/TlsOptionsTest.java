@@ -137,8 +137,8 @@ class TlsOptionsTest {
         assertThatThrownBy(() -> Authority.run(command)).isInstanceOf(AssertionError.class);
 
         Waiting.untilDone("the log tells of the client", () -> assertThat(node.log())
-                .containsPattern("refused a client, from \\S+ at listener several: it does not trust the listener's"
-                        + " certificate"));
+                .containsPattern("refused a connection: the client does not trust the listener's certificate;"
+                        + " address=\\S+ listener=several"));
     }
 
     @Test
@@ -163,7 +163,7 @@ class TlsOptionsTest {
     void acceptsEd25519AndP521ClientCertificates() throws Exception {
         assertThat(publish("edwards", ports[6])).isEmpty();
         assertThat(publish("p521", ports[6])).isEmpty();
-        assertThat(node.log()).contains("listener pinned speaks TLS; library=Java");
+        assertThat(node.log()).contains("TLS enabled; listener=pinned library=Java");
     }
 
     private static Process connect(String name) throws Exception {
@@ -252,7 +252,7 @@ class TlsOptionsTest {
         assertThat(said).containsAnyOf("alert unknown ca", "alert certificate unknown");
         Waiting.untilDone("the log tells of the client", () -> assertThat(node.log())
                 .containsPattern(
-                        "refused a client, from \\S+ at listener checking: its certificate comes from no authority"));
+                        "the client certificate is not signed by a trusted CA; address=\\S+ listener=checking"));
     }
 
     @Test
@@ -284,7 +284,7 @@ class TlsOptionsTest {
                 .isInstanceOf(AssertionError.class));
         publish("good");
         Waiting.untilDone("the log tells of the client", () -> assertThat(node.log())
-                .containsPattern("refused a client, from \\S+ at listener checking: its certificate has been revoked"));
+                .containsPattern("the client certificate has been revoked; address=\\S+ listener=checking"));
         for (String version : List.of("-tls1_2", "-tls1_3")) {
             assertThat(resume(version)).doesNotContain("Reused, ");
         }

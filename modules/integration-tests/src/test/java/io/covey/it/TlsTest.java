@@ -179,9 +179,8 @@ class TlsTest {
                 .hasCauseInstanceOf(SSLHandshakeException.class);
 
         Waiting.untilDone("the log tells of the client", () -> assertThat(node.log())
-                .containsPattern(
-                        "refused a client, from 127\\.0\\.0\\.1:\\d+ at listener secure: it does not trust the listener's"
-                                + " certificate; give the client the certificate of the authority that signed it"));
+                .containsPattern("refused a connection: the client does not trust the listener's certificate;"
+                        + " address=127\\.0\\.0\\.1:\\d+ listener=secure\\. Give the client the CA certificate"));
     }
 
     @Test
