@@ -10,6 +10,10 @@
   <artifactId>covey-helm-tests</artifactId>
   <name>Covey :: helm-tests</name>
 
+  <properties>
+    <!-- Most of these tests start processes or render the chart many times; they run with -Pfull. -->
+    <helm.tags>smoke</helm.tags>
+  </properties>
   <dependencies>
     <!-- Only for the order of the build: the tests run the distribution as a process. -->
     <dependency>
@@ -45,6 +49,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <groups>${helm.tags}</groups>
           <environmentVariables>
             <KUBECONFIG>${project.build.directory}/kubeconfig</KUBECONFIG>
           </environmentVariables>
@@ -56,4 +61,12 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <id>full</id>
+      <properties>
+        <helm.tags />
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
@@ -16,6 +17,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 /**
  * Every value is described, known to the schema, and in the README's table, which {@code -Dcovey.write.reference=true} writes anew.
  */
+@Tag("smoke")
 class ValuesReferenceTest {
     private static final String BEGIN = "<!-- values: written by ValuesReferenceTest -->\n";
     private static final String END = "<!-- end of values -->\n";
