@@ -14,17 +14,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** A node accepts the covey.yaml in the README, and the one that packages install. */
+/** A node accepts the covey.yaml examples in the manual, and the one that packages install. */
 class ReadmeConfigurationTest {
     @TempDir
     Path directory;
 
-    /** The example in README that begins with this line. */
-    private static String example(String firstLine) throws IOException {
-        String readme = Files.readString(Path.of("../../README.md"));
-        int begin = readme.indexOf("```yaml\n" + firstLine + "\n") + 8;
+    /** Returns the first example on a page of docs/ that begins with this line. */
+    private static String example(String page, String firstLine) throws IOException {
+        String text = Files.readString(Path.of("../../docs", page));
+        int begin = text.indexOf("```yaml\n" + firstLine + "\n") + 8;
         assertThat(begin).isGreaterThan(8);
-        return readme.substring(begin, readme.indexOf("```", begin));
+        return text.substring(begin, text.indexOf("```", begin));
     }
 
     private static String resource(String name) throws URISyntaxException {
@@ -38,7 +38,7 @@ class ReadmeConfigurationTest {
         String passwords = Files.writeString(directory.resolve("passwords"), "").toString();
         Path file = Files.writeString(
                 directory.resolve("covey.yaml"),
-                example("listeners:")
+                example("tls.md", "listeners:")
                         .replace(": covey.crt ", ": " + resource("/listener.crt") + " ")
                         .replace(": covey.key ", ": " + resource("/listener.key") + " ")
                         .replace(": passwords", ": " + passwords));
@@ -53,11 +53,13 @@ class ReadmeConfigurationTest {
         assertThat(status).isZero();
     }
 
-    /** What it suggests stands behind a #, like its text; the text has one blank after that. */
+    /** Below the header, a line that starts with # is a suggested setting unless exactly one space follows. */
     @Test
     void theOneOfThePackagesIsTakenAndSoIsAllThatItSuggests() throws Exception {
         String packaged = Files.readString(Path.of("../../deploy/covey.yaml"));
-        String suggested = packaged.replaceAll("(?m)^#(?! \\S)", "")
+        String belowHeader = packaged.substring(packaged.indexOf("\n\n"));
+        String suggested = belowHeader
+                .replaceAll("(?m)^#(?! \\S)", "")
                 .replace("/etc/covey/covey.crt", resource("/listener.crt"))
                 .replace("/etc/covey/covey.key", resource("/listener.key") + "\n    key-password: secret")
                 .replace(": SECRET ", ": 0123456789abcdef "); // a node does not take the word that stands there
@@ -82,8 +84,8 @@ class ReadmeConfigurationTest {
     }
 
     @Test
-    void theExampleOfReadmeIsTaken() throws Exception {
-        String example = example("node:");
+    void theExampleOfTheInstallPageIsTaken() throws Exception {
+        String example = example("install.md", "node:");
         assertThat(example).contains("password-file: passwords ");
         Path passwords = Files.writeString(directory.resolve("passwords"), "");
         Path file = Files.writeString(

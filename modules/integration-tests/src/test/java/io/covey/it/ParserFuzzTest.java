@@ -59,16 +59,16 @@ class ParserFuzzTest {
                 .toList();
     }
 
-    private static String readme() throws IOException {
-        String readme = Files.readString(Path.of("../../README.md"));
-        int begin = readme.indexOf("```yaml\n") + 8;
-        return readme.substring(begin, readme.indexOf("```", begin));
+    private static String documentedExample() throws IOException {
+        String page = Files.readString(Path.of("../../docs/tls.md"));
+        int begin = page.indexOf("```yaml\n") + 8;
+        return page.substring(begin, page.indexOf("```", begin));
     }
 
     @Test
     void configurationFiles() throws Exception {
         List<byte[]> samples = new ArrayList<>(bytes(
-                readme(),
+                documentedExample(),
                 "log.level: debug\n\"mqtt.queue.messages\": 10_000 # many\n",
                 "cluster: {enabled: true, members: ['a:1', \"[::1]:2\", c], name: &n Küche}\nnode:\n  name: *n\n",
                 "node:\n  name: |\n    several\n    lines\nauth:\n  password-file: ~/users\n",

@@ -20,7 +20,7 @@ final class ReadmeCluster implements Closeable {
     private final List<Path> logs = new ArrayList<>();
 
     ReadmeCluster() throws IOException {
-        String command = ReadmeTest.commandsOf("Start").get(0);
+        String command = ReadmeTest.startCommand();
         for (int node = 0; node < NODES; node++) {
             Path data = NodeProcess.newData("readme");
             Path log = Files.createFile(data.resolveSibling(data.getFileName() + ".log"));

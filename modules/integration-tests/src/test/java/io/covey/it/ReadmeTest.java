@@ -21,13 +21,16 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The commands in README.md do what it says, and print what it shows. They are taken from there; only the ports and the directory are others, and so are
- * numbers in what they print.
+ * Runs the commands of README.md and of the manual's first examples, and compares their output with the documented one.
+ * Only the ports, the directory and the numbers in the output differ.
  */
 @Timeout(300)
 @BesideOthers
 class ReadmeTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+    private static final String README = "README.md";
+    private static final String BACKUP = "docs/backup.md";
+    private static final String MANAGEMENT_PAGE = "docs/management.md";
 
     /** README's first port of MQTT and of management; node i has the i-th port from there. */
     private static final int MQTT = 1883;
@@ -76,21 +79,28 @@ class ReadmeTest {
         }
     }
 
-    /** The commands of the first block behind a heading, without their comments. */
-    static List<String> commandsOf(String heading) throws IOException {
-        String readme = Files.readString(ROOT.resolve("README.md"));
-        int section = readme.indexOf("\n## " + heading + "\n");
-        assertThat(section).as("README has a section " + heading).isNotNegative();
-        return block(readme, section);
+    /** Returns the quick start's command that runs a node in an existing clone. */
+    static String startCommand() throws IOException {
+        List<String> commands = commandsOf(README, "Quick start");
+        assertThat(commands).containsExactly("git clone REPOSITORY_URL covey && cd covey", "scripts/covey start");
+        return commands.get(1);
     }
 
-    /** Whether the lines of README's next block of output, from this place on, are there in that order; numbers may be others. */
-    private static void assertPrinted(String after, String printed) throws IOException {
-        String readme = Files.readString(ROOT.resolve("README.md"));
-        int place = readme.indexOf(after);
-        assertThat(place).as("README has: " + after).isNotNegative();
-        int begin = readme.indexOf("```text\n", place) + 8;
-        List<String> shown = readme.substring(begin, readme.indexOf("```", begin))
+    /** Returns the commands of the first shell block after a heading, without their comments. */
+    private static List<String> commandsOf(String page, String heading) throws IOException {
+        String text = Files.readString(ROOT.resolve(page));
+        int section = text.indexOf("\n## " + heading + "\n");
+        assertThat(section).as(page + " has a section " + heading).isNotNegative();
+        return block(text, section);
+    }
+
+    /** Asserts that the lines of the page's next output block were printed in order, ignoring numbers. */
+    private static void assertPrinted(String page, String after, String printed) throws IOException {
+        String text = Files.readString(ROOT.resolve(page));
+        int place = text.indexOf(after);
+        assertThat(place).as(page + " has: " + after).isNotNegative();
+        int begin = text.indexOf("```text\n", place) + 8;
+        List<String> shown = text.substring(begin, text.indexOf("```", begin))
                 .lines()
                 .filter(line -> !line.strip().equals("..."))
                 .map(ReadmeTest::withoutNumbers)
@@ -103,9 +113,9 @@ class ReadmeTest {
         return line.replaceAll("\\d+", "0");
     }
 
-    private static List<String> block(String readme, int from) {
-        int begin = readme.indexOf("```\n", from) + 4;
-        String block = readme.substring(begin, readme.indexOf("```", begin));
+    private static List<String> block(String text, int from) {
+        int begin = text.indexOf("```sh\n", from) + 6;
+        String block = text.substring(begin, text.indexOf("```", begin));
         return block.lines().map(line -> line.replaceFirst("\\s+# .*", "")).toList();
     }
 
@@ -164,19 +174,17 @@ class ReadmeTest {
 
     @Test
     void oneNodeServesThisMachine() throws Exception {
-        List<String> start = commandsOf("Start");
-        assertThat(start).containsExactly("scripts/covey start");
         Path node = begin(
-                start.get(0),
+                startCommand(),
                 Map.of(
                         "COVEY_LISTENERS__TCP__PORT", Integer.toString(MQTT + shift),
                         "COVEY_MANAGEMENT__PORT", Integer.toString(MANAGEMENT + shift),
                         "COVEY_STORAGE__DIRECTORY", directory.resolve("data").toString()));
         awaitText(node, "covey ready");
-        assertPrinted("Among lines of its log it says", Files.readString(node));
+        assertPrinted(README, "## Quick start", Files.readString(node));
 
-        String readme = Files.readString(ROOT.resolve("README.md"));
-        List<String> clients = block(readme, readme.indexOf("With mosquitto's clients:"));
+        String readme = Files.readString(ROOT.resolve(README));
+        List<String> clients = block(readme, readme.indexOf("Send a message"));
         assertThat(clients).hasSize(2);
         String port = " -p " + MQTT;
         String subscriber = clients.get(0).replaceFirst(" &$", "");
@@ -185,22 +193,22 @@ class ReadmeTest {
             run(clients.get(1).replaceFirst("mosquitto_pub", "mosquitto_pub" + port));
             return Files.readString(received);
         });
-        assertPrinted("With mosquitto's clients:", Files.readString(received));
+        assertPrinted(README, "Send a message", Files.readString(received));
 
         started.get(0).destroy();
         assertThat(started.get(0).waitFor(60, TimeUnit.SECONDS)).isTrue();
         StringBuilder printed = new StringBuilder();
-        for (String command : commandsOf("Back up and restore")) {
+        for (String command : commandsOf(BACKUP, "Back up stopped nodes")) {
             printed.append(run(command.replaceAll(" (data2?|covey\\.backup)\\b", " " + directory + "/$1")));
         }
-        assertPrinted("## Back up and restore", printed.toString().replace(directory + "/", ""));
+        assertPrinted(BACKUP, "## Back up stopped nodes", printed.toString().replace(directory + "/", ""));
         assertThat(directory.resolve("data2")).isDirectory();
     }
 
     /** The password is typed into a pipe, as there is no terminal. */
     @Test
     void usersOfAFileAreLetInAndNobodyElse() throws Exception {
-        List<String> commands = commandsOf("Users and passwords").stream()
+        List<String> commands = commandsOf("docs/authentication.md", "Password file").stream()
                 .map(command -> command.replaceAll("(?<=[ =])passwords\\b", directory + "/passwords"))
                 .toList();
         assertThat(commands).hasSize(3);
@@ -221,7 +229,7 @@ class ReadmeTest {
 
     @Test
     void aSessionOutlivesItsNode() throws Exception {
-        List<String> commands = commandsOf("Lose a node and keep the session");
+        List<String> commands = commandsOf(README, "Kill a node, keep the session");
         assertThat(commands).hasSize(7);
         String nodes = run(commands.get(0));
         Path first = begin(commands.get(1), Map.of());
@@ -232,18 +240,17 @@ class ReadmeTest {
         run(commands.get(4));
         Path second = begin(commands.get(5), Map.of());
         awaitText(second, "two");
-        assertPrinted(
-                "What is printed: by the first command", nodes + Files.readString(first) + Files.readString(second));
+        assertPrinted(README, "## Kill a node", nodes + Files.readString(first) + Files.readString(second));
         run(commands.get(6));
         assertThat(directory.resolve("cluster")).doesNotExist();
     }
 
-    /** README's look at a session, asked of the second node until it is as README shows it. */
+    /** Queries the second node for the session until the response matches docs/management.md. */
     private void lookAtTheSession() throws Exception {
-        List<String> commands = commandsOf("Look into a node");
+        List<String> commands = commandsOf(MANAGEMENT_PAGE, "Inspect a session");
         assertThat(commands).hasSize(1);
         String command = commands.get(0).replace(":" + MANAGEMENT, ":" + (MANAGEMENT + 1));
         await("orders/#", () -> run(command));
-        Waiting.untilDone("the session is shown", () -> assertPrinted(commands.get(0), run(command)));
+        Waiting.untilDone("the session is shown", () -> assertPrinted(MANAGEMENT_PAGE, commands.get(0), run(command)));
     }
 }
