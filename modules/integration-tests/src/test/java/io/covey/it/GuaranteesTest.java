@@ -77,7 +77,7 @@ class GuaranteesTest {
                 .dropWhile(line -> !line.startsWith("## Faults"))
                 .skip(1)
                 .takeWhile(line -> !line.startsWith("## "))
-                .filter(line -> line.startsWith("| ") && !line.startsWith("| fault |"))
+                .filter(line -> line.startsWith("| ") && !line.startsWith("| Fault |"))
                 .collect(Collectors.toList());
         assertThat(rows).hasSizeGreaterThan(10);
         assertThat(rows).allMatch(row -> TEST.matcher(row).find(), "names a test");
