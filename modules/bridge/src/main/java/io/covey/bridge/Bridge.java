@@ -25,8 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One bridge on the node that runs it. First it opens the bridge's session in this cluster, which ends the bridge on any other node. Then it connects to the
- * remote broker, and copies until one of the two connections ends. After that it begins again. Owned by one event loop, except where a method says otherwise.
+ * Runs one bridge on this node. It first opens the bridge's session in this cluster, which takes the bridge over from
+ * any other node. It then connects to the remote broker and forwards messages until either connection closes, and
+ * reconnects. Owned by one event loop unless a method says otherwise.
  */
 final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(Bridge.class);
@@ -52,7 +53,10 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
     private boolean stateLoaded;
     private boolean connectedBefore;
 
-    /** Whether a CONNECT has gone unanswered. It may have begun a new remote session that the next CONNACK reports as present. */
+    /**
+     * Whether a CONNECT got no response. It may have created a new remote session that the next CONNACK reports as
+     * present.
+     */
     private boolean sessionUncertain;
 
     private long connectedMillis;
@@ -63,12 +67,12 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
     private volatile boolean over;
 
     /**
-     * What a bridge needs of its node.
+     * The node services that a bridge depends on.
      *
-     * @param cluster accepts a client without a socket
+     * @param cluster connects an in-process client to this cluster
      * @param network opens connections to remote brokers
      * @param retained this cluster's retained messages
-     * @param packetBytesMax the largest packet that this cluster takes
+     * @param packetBytesMax the maximum packet size of this cluster
      */
     record Surroundings(
             EventLoop loop,
@@ -110,22 +114,22 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
         return settings;
     }
 
-    /** Whether the bridge has ended on this node. From any thread. */
+    /** Returns whether the bridge has stopped on this node. Thread-safe. */
     boolean isOver() {
         return over;
     }
 
-    /** Returns whether messages that this cluster acknowledges from now on are queued for the bridge. From any thread. */
+    /** Returns whether messages that this cluster acknowledges from now on are queued for the bridge. Thread-safe. */
     boolean isSubscribed() {
         return subscribed;
     }
 
-    /** Returns the state for the operator. From any thread. */
+    /** Returns the state for the operator. Thread-safe. */
     BridgeState state() {
         return state;
     }
 
-    /** Begins. From any thread, once. */
+    /** Starts the bridge. Call once, from any thread. */
     void start() {
         loop.submit(() -> {
             openLocal();
@@ -133,12 +137,12 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
         });
     }
 
-    /** Ends the bridge on this node; its sessions stay. From any thread. */
+    /** Stops the bridge on this node and keeps its sessions. Thread-safe. */
     void stop() {
         loop.submit(() -> {
             if (!over) {
                 end();
-                LOG.info("bridge stopped here; name={}", settings.name());
+                LOG.info("bridge stopped on this node; name={}", settings.name());
             }
         });
     }
@@ -212,7 +216,7 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
         }
     }
 
-    /** Ends the subscriptions by which an earlier configuration of this bridge sent messages. */
+    /** Removes local subscriptions left over from an earlier configuration of this bridge. */
     private void forgetRules(LocalSession session, @Nullable Result result) {
         if (session == local && result instanceof Result.Described described && described.session() != null) {
             List<String> wanted = context.names.localFilters();
@@ -226,7 +230,10 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
         }
     }
 
-    /** Asks for messages with the RETAIN flag with which they were published, and for none that the bridge itself has brought [MQTT 5.0, 3.8.3.1]. */
+    /**
+     * Subscribes in this cluster with Retain As Published and No Local, so that the bridge does not receive its own
+     * messages [MQTT 5.0, 3.8.3.1].
+     */
     private void subscribe(LocalSession session) {
         List<SubscriptionRequest> requests = context.names.out().stream()
                 .map(rule -> new SubscriptionRequest(
@@ -276,7 +283,7 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
         if (session == local) {
             local = null;
             end();
-            LOG.info("bridge ended here; name={} why={}", settings.name(), why);
+            LOG.info("bridge lost its local session and stopped on this node; name={} reason={}", settings.name(), why);
         }
     }
 
@@ -347,8 +354,8 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
                 loop.monotonicMicros() + (outcome.poisonFound() ? reconnectPolicy.backoffMicros(1) : pauseMicros);
         if (connected) {
             around.events().connected(false);
-            // A reopened session resends what was not acknowledged. It is reopened before the pause, or another node
-            // would take the bridge.
+            // Reopening the session resends unacknowledged messages. Do it before the backoff, or another node would
+            // take over the bridge.
             closeLocal();
             openLocal();
         } else {
@@ -364,16 +371,16 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
         }
     }
 
-    /** Logs why there is no connection, once for each reason. */
+    /** Logs a connection failure, unless the address and reason are unchanged. */
     private void report(boolean wasConnected, String why) {
         String now = "not connected to " + reconnectPolicy.address() + ": " + why;
         if (!now.equals(connection)) {
             connection = now;
             publishState();
             LOG.warn(
-                    "bridge {} {}; remote={} why: {}; it tries again, at most every {} s",
+                    "bridge {}; name={} remote={} reason={}; retrying with a backoff of up to {} s",
+                    wasConnected ? "lost its connection" : "cannot connect",
                     settings.name(),
-                    wasConnected ? "has lost its connection" : "cannot connect",
                     reconnectPolicy.address(),
                     why,
                     settings.remote().retrySecondsMax());

@@ -7,15 +7,15 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * What the operator has changed in the bridges while the node runs.
+ * The changes to the bridges after a configuration reload.
  *
- * @param all the bridges from now on; those that are as before have their old settings, which know the present content of files
+ * @param all the current bridges; unchanged ones keep their old settings objects, which hold the reloaded file contents
  * @param added the names of new bridges
- * @param changed the names of those with other settings
- * @param removed the names of those that are gone or turned off
+ * @param changed the names of bridges with changed settings
+ * @param removed the names of removed or disabled bridges
  */
 public record BridgeChanges(List<BridgeSettings> all, List<String> added, List<String> changed, List<String> removed) {
-    /** Compares the bridges before with those of a configuration that was read again. */
+    /** Compares the running bridges with those of a reloaded configuration. */
     public static BridgeChanges between(List<BridgeSettings> before, List<BridgeSettings> now) {
         Map<String, BridgeSettings> known =
                 before.stream().collect(Collectors.toMap(BridgeSettings::name, Function.identity()));
@@ -42,7 +42,7 @@ public record BridgeChanges(List<BridgeSettings> all, List<String> added, List<S
         return added.isEmpty() && changed.isEmpty() && removed.isEmpty();
     }
 
-    /** For the log. */
+    /** Formats the changes for the log. */
     @Override
     public String toString() {
         return "added=" + added + " changed=" + changed + " removed=" + removed;

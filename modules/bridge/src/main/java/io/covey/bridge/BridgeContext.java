@@ -17,7 +17,9 @@ final class BridgeContext {
     final SubscriptionHistory subscriptionHistory = new SubscriptionHistory();
     final OverlapFilter overlaps = new OverlapFilter();
 
-    /** Whether a second connection has taken over the bridge's session, so that none is opened again. */
+    /**
+     * Whether the second connection once caused a takeover of the bridge's session. If so, it is never opened again.
+     */
     boolean secondConnectionTakesOver;
 
     /** Whether the remote broker has closed the second connection, perhaps because it had too many subscriptions. */

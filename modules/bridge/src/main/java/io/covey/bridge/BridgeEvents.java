@@ -1,39 +1,39 @@
 package io.covey.bridge;
 
-/** What happens to one bridge, for metrics. Called on the bridge's loop. */
+/** Receives the events of one bridge, for metrics. Called on the bridge's event loop. */
 public interface BridgeEvents {
-    /** Why a bridge has not copied a message. */
+    /** Why a bridge did not forward a message. */
     enum Drop {
-        /** No rule is about its topic. */
+        /** No topic rule matches the message. */
         NO_RULE,
-        /** It has passed this cluster already. */
+        /** The message has already passed through this cluster. */
         LOOP,
-        /** The remote broker sent it once for each of several overlapping subscriptions, and this is not the first copy. */
+        /** The message is a duplicate that the remote broker sent because subscriptions overlap. */
         DUPLICATE,
-        /** The broker that should have got it has refused it for good. */
+        /** The receiving broker rejected the message permanently. */
         REFUSED,
-        /** The remote broker repeatedly closed the connection, or did not acknowledge, when it was sent. */
+        /** Sending the message repeatedly caused a disconnect or an acknowledgement timeout. */
         UNACKNOWLEDGED,
-        /** The remote broker takes no packet of this size. */
+        /** The message exceeds the remote broker's maximum packet size. */
         TOO_LARGE,
-        /** Its topic or properties would not be valid MQTT on the other side. */
+        /** The message's topic or properties would not be valid MQTT on the other side. */
         INVALID,
-        /** It expired while the remote broker was rejecting or not reading. */
+        /** The message expired while the remote broker was rejecting messages or not reading. */
         EXPIRED,
-        /** It was of QoS 0, and the remote broker reads too slowly. */
+        /** The message had QoS 0, and the remote broker is a slow consumer. */
         SLOW
     }
 
-    /** The bridge is connected to its remote broker from now on, or is not any more. */
+    /** Reports that the bridge has connected to or disconnected from its remote broker. */
     void connected(boolean now);
 
-    /** The receiving broker has acknowledged a message, or a QoS 0 message was sent to it. */
+    /** Reports a forwarded message: acknowledged by the receiving broker, or sent at QoS 0. */
     void copied(boolean out);
 
-    /** A message was not copied. */
+    /** Reports a message that was not forwarded. */
     void dropped(boolean out, Drop reason);
 
-    /** The remote broker has rejected a message temporarily, and the bridge will retry it. */
+    /** Reports that the remote broker rejected a message temporarily, and that the bridge will retry it. */
     void retried();
 
     /** Reports the size of the dead-letter queue, or 0 when this node stops running the bridge. */

@@ -10,11 +10,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs and counts what happens to single messages of one bridge. Each statement has a budget of lines per minute; the
- * rest is logged as a count. Owned by the event loop.
+ * Logs and counts per-message events of one bridge. Each log statement is rate-limited per minute; suppressed lines are
+ * logged as a count. Owned by the event loop.
  */
 final class BridgeLog {
-    /** The budget of a statement whose lines name a message that the operator may have to find. */
+    /** The lines per minute for log statements that identify a message which the operator may need to find. */
     static final int MESSAGE_LINES = 100;
 
     private static final Logger LOG = LoggerFactory.getLogger(Bridge.class);
@@ -77,7 +77,7 @@ final class BridgeLog {
         return loop.monotonicMillis() < recentLossUntilMillis;
     }
 
-    /** Logs the counts of suppressed lines: those whose minute is over, or all of them. */
+    /** Logs the counts of suppressed lines, either for statements whose minute has elapsed or for all. */
     void flush(boolean all) {
         long now = loop.monotonicMillis();
         budgets.entrySet().removeIf(each -> {

@@ -120,7 +120,9 @@ public record BridgeSettings(
         return List.copyOf(bridges);
     }
 
-    /** Two bridges with the same client id would keep taking over each other's session. */
+    /**
+     * Rejects two bridges with the same client id and remote broker, which would keep taking over each other's session.
+     */
     private static void refuseSameSession(Configuration configuration, BridgeSettings bridge, BridgeSettings other) {
         boolean sameBroker = bridge.remote.addresses.stream().anyMatch(other.remote.addresses::contains);
         if (sameBroker && bridge.session.clientId.equals(other.session.clientId)) {

@@ -29,17 +29,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which bridges this node runs. For each bridge, the members of the cluster have an order. The first runs it; another one begins when nobody has had the
- * bridge's session for a while, and so goes on for a node that has died, drains or is cut off. Where two begin at once, the session decides: the later one ends
- * the earlier one. From any thread.
+ * Decides which bridges run on this node, and fails them over. Each bridge ranks the cluster's nodes by rendezvous
+ * hashing. The first node runs it. Another node starts it when the bridge's session has been offline for a while,
+ * because its node died, is draining or is isolated. If two nodes start it concurrently, session takeover stops the
+ * earlier one. Thread-safe.
  */
 public final class Bridges {
-    /** How often {@link #look} is to be called. */
+    /** The interval at which {@link #look} must be called. */
     public static final int LOOK_MILLIS = 500;
 
     private static final String CLIENT_ID_PREFIX = "$bridge/";
 
-    /** For how many looks nobody may have had the session before the second, third... member begins. */
+    /** How many polls, per rank, the bridge's session must be offline before a standby node starts the bridge. */
     private static final int PATIENCE_LOOKS = 4;
 
     private static final int SECRET_BYTES = 32;
@@ -55,8 +56,8 @@ public final class Bridges {
     private @Nullable Node node;
 
     /**
-     * @param loops one per shard of the node
-     * @param events by the name of the bridge
+     * @param loops the event loops, one per shard
+     * @param events returns the event listener for a bridge name
      */
     public Bridges(
             List<BridgeSettings> all,
@@ -72,12 +73,15 @@ public final class Bridges {
         new SecureRandom().nextBytes(secret);
     }
 
-    /** The client id of a bridge in this cluster. */
+    /** Returns a bridge's client id in this cluster. */
     private static String clientId(BridgeSettings bridge) {
         return CLIENT_ID_PREFIX + bridge.name();
     }
 
-    /** Accepts the bridges of this process, and nobody else under their client ids. All other clients are the other authenticator's. */
+    /**
+     * Returns an authenticator that reserves the bridges' client ids for the bridges of this process, and delegates all
+     * other clients.
+     */
     public Authenticator before(Authenticator others) {
         return new Authenticator() {
             @Override
@@ -107,7 +111,7 @@ public final class Bridges {
                                 || (clientId(bridge) + DeadLetters.CLIENT_ID_SUFFIX).equals(clientId));
     }
 
-    /** Uses other settings. Bridges whose settings are the same go on. */
+    /** Applies new settings. Bridges with unchanged settings keep running. */
     public synchronized void use(List<BridgeSettings> now) {
         all = List.copyOf(now);
         if (node != null) {
@@ -123,19 +127,19 @@ public final class Bridges {
         look();
     }
 
-    /** Reads passwords and certificates again, for the next connections. Blocks on the disk. */
+    /** Reloads passwords and certificates for future connections. Blocks on disk I/O. */
     public void refresh() {
         all.forEach(BridgeSettings::refresh);
     }
 
-    /** This incarnation serves clients from now on, and so may run bridges. */
+    /** Starts running bridges, because this incarnation of the node now serves clients. */
     public synchronized void serve(Node incarnation) {
         node = incarnation;
         incarnation.dropReturned(LoopDetector.left(all));
         look();
     }
 
-    /** The node serves no clients any more. */
+    /** Stops all bridges, because the node no longer serves clients. */
     public synchronized void rest() {
         node = null;
         running.values().forEach(Bridge::stop);
@@ -143,7 +147,7 @@ public final class Bridges {
         vacantLooks.clear();
     }
 
-    /** What each bridge does, for the operator; empty where there are none. */
+    /** Returns a summary of each bridge's state for the operator, or the empty string if there are no bridges. */
     public synchronized String states() {
         return all.stream()
                 .map(bridge -> {
@@ -156,7 +160,7 @@ public final class Bridges {
                 .collect(Collectors.joining("; "));
     }
 
-    /** The settings of each bridge with its state, or null where another node runs the bridge. */
+    /** Returns the state of each bridge by its settings; the state is null if another node runs the bridge. */
     public synchronized Map<BridgeSettings, @Nullable BridgeState> statesByBridge() {
         Map<BridgeSettings, @Nullable BridgeState> states = new LinkedHashMap<>();
         all.forEach(bridge -> {
@@ -196,7 +200,7 @@ public final class Bridges {
         return present != null && present.containsAll(wanted);
     }
 
-    /** Begins the bridges that are this node's. */
+    /** Starts the bridges that this node should run. */
     public synchronized void look() {
         Node serving = node;
         if (serving == null) {
@@ -215,7 +219,10 @@ public final class Bridges {
         }
     }
 
-    /** This node's place in the order of the members for this bridge, from 0. Each bridge has another order, so that the bridges spread over the nodes. */
+    /**
+     * Returns this node's rank for a bridge, starting at 0. The ranking differs per bridge, which spreads bridges
+     * across nodes.
+     */
     private static int place(BridgeSettings bridge, Node serving) {
         long own = weight(bridge, serving.state().node());
         return (int) serving.state().members().nodes().stream()
@@ -279,7 +286,7 @@ public final class Bridges {
         begun.start();
     }
 
-    /** Takes the Topic Filters from a session's description. */
+    /** Extracts the Topic Filters from a session report. */
     private record Filters(Consumer<List<String>> taker) implements SessionCallback {
         @Override
         public void found(SessionReport report) {

@@ -10,13 +10,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One way to begin a conversation with a remote broker. The bridge tries them in order until the remote broker takes one.
+ * A protocol variant for connecting to a remote broker. The bridge tries the variants in order until one is accepted.
  *
- * @param bridgeBit whether the protocol level has the private bit 0x80, by which brokers before MQTT 5.0 keep RETAIN towards a bridge and do not send it
- *     its own messages
+ * @param bridgeBit whether the protocol level has the non-standard bit 0x80, which makes pre-5.0 brokers preserve
+ *     RETAIN and not echo the bridge's own messages
  */
 record ConnectVariant(ProtocolVersion version, boolean bridgeBit) {
-    /** The ways that the operator allows, the best first. */
+    /** Returns the variants for the configured protocol version, in order of preference. */
     static List<ConnectVariant> all(@Nullable ProtocolVersion wanted) {
         if (wanted == null) {
             return List.of(
@@ -29,12 +29,12 @@ record ConnectVariant(ProtocolVersion version, boolean bridgeBit) {
                 : List.of(new ConnectVariant(wanted, true), new ConnectVariant(wanted, false));
     }
 
-    /** Whether the remote broker refuses this way, and perhaps not the next one. */
+    /** Returns whether the CONNACK refuses only this variant, so that the next one may succeed. */
     boolean isRefusedBy(ConnAck answer) {
         return answer.reason() == ReasonCode.UNSUPPORTED_PROTOCOL_VERSION;
     }
 
-    /** Whether the bridge can ask for the RETAIN flag as it was published, and for none of its own messages. */
+    /** Returns whether this variant provides Retain As Published and No Local semantics. */
     boolean asksAsBridge() {
         return version.isV5() || bridgeBit;
     }

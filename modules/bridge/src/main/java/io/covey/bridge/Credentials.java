@@ -1,8 +1,8 @@
 package io.covey.bridge;
 
 /**
- * How a bridge logs in to its own cluster.
+ * The credentials with which a bridge authenticates to its own cluster.
  *
- * @param password is known to this process only, so that no client can take the session
+ * @param password known only to this process, so that no client can take over the bridge's session
  */
 record Credentials(String clientId, String userName, byte[] password) {}

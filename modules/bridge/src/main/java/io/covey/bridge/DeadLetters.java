@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * for queues inspect, replay and purge it. Owned by the event loop.
  */
 final class DeadLetters implements LocalSession.Owner {
-    /** Follows the bridge's own client id. */
+    /** Appended to the bridge's client id to form the id of the dead-letter session. */
     static final String CLIENT_ID_SUFFIX = "/dead-letters";
 
     private static final int BATCH_MESSAGES_MAX = 64;
@@ -62,7 +62,7 @@ final class DeadLetters implements LocalSession.Owner {
         }
     }
 
-    /** Forgets messages that are not being stored yet. They remain in the bridge's queue for the next connection. */
+    /** Cancels the pending dead letters. They remain in the bridge's queue for the next connection. */
     void cancel() {
         pending.clear();
     }

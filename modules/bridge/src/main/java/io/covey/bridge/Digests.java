@@ -16,7 +16,7 @@ final class Digests {
     /** The digest of a retained message that does not exist. */
     static final long NONE = 0;
 
-    /** The digests are stored in so many parts, so that a change writes a small one. */
+    /** The number of chunks in which digests are stored, so that a change rewrites only a small chunk. */
     static final int PARTS = 256;
 
     private static final long OFFSET = 0xCBF2_9CE4_8422_2325L;
@@ -30,7 +30,7 @@ final class Digests {
         }
     }
 
-    /** The digest of a payload, and {@link #NONE} for an empty one, which deletes. */
+    /** Returns the digest of a payload, or {@link #NONE} for an empty payload, which is a deletion. */
     static long of(byte[] payload) {
         long digest = OFFSET;
         for (byte each : payload) {
@@ -44,7 +44,7 @@ final class Digests {
         return message == null ? NONE : of(message.payload());
     }
 
-    /** The digest of a message's topic and payload together. */
+    /** Returns the combined digest of a topic and a payload. */
     static long of(String topic, byte[] payload) {
         return key(topic) * PRIME ^ of(payload);
     }
@@ -66,7 +66,7 @@ final class Digests {
         return parts.get(part(key)).getOrDefault(key, NONE);
     }
 
-    /** Reads a part that was stored. */
+    /** Loads one stored chunk of digests. */
     void decode(byte[] stored) {
         ByteReader in = new ByteReader(stored);
         for (int left = stored.length / (2 * Long.BYTES); left > 0; left--) {

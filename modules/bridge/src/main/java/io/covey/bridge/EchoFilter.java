@@ -4,11 +4,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The messages that a remote broker is about to send back. Without the option No Local of MQTT 5.0, and without the bridge bit, a client that publishes to a topic to
- * which it is subscribed gets its own message. Owned by the event loop.
+ * Filters out the bridge's own messages when the remote broker echoes them. Without No Local (MQTT 5.0) or the bridge
+ * bit, a client that publishes to a topic it subscribes to receives its own message. Owned by the event loop.
  */
 final class EchoFilter {
-    /** An equal message that comes later counts as somebody else's. */
+    /** How long an echo is expected. An identical message that arrives later is treated as another client's. */
     private static final int MILLIS_MAX = 10_000;
 
     private static final int AWAITED_MAX = 65_536;
@@ -25,14 +25,17 @@ final class EchoFilter {
         }
     };
 
-    /** The bridge has sent this message. */
+    /** Records a message that the bridge has sent. */
     void sent(String topic, byte[] payload, long nowMillis) {
         Awaited echo = awaited.computeIfAbsent(Digests.of(topic, payload), first -> new Awaited());
         echo.copies++;
         echo.untilMillis = nowMillis + MILLIS_MAX;
     }
 
-    /** Whether a message that the remote broker sends is one of the bridge's own. Each copy is recognised once. */
+    /**
+     * Returns whether an incoming message is an echo of one that the bridge sent. Each sent message matches only one
+     * echo.
+     */
     boolean isOne(String topic, byte[] payload, long nowMillis) {
         if (awaited.isEmpty()) {
             return false;

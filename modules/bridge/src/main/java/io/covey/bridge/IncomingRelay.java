@@ -20,14 +20,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes in this cluster what the remote broker sends, for one connection to it. Packet Identifiers stay as they are, and the remote broker gets its
- * acknowledgement when this cluster has given it: so nothing is lost, and a message of QoS 2 that comes again is recognised by this cluster.
+ * Publishes the messages of one remote connection in this cluster. Packet Identifiers are preserved, and a message is
+ * acknowledged to the remote broker only after this cluster has acknowledged it. So no message is lost, and this
+ * cluster deduplicates resent QoS 2 messages.
  *
- * <p>Acknowledgements to the remote broker always say Success: clients may not send 0x10, and Azure Event Grid closes
- * the connection at any other reason code.
+ * <p>Acknowledgements to the remote broker always carry Success: clients may not send 0x10, and Azure Event Grid closes
+ * the connection on any other reason code.
  */
 final class IncomingRelay {
-    /** Up to here the bridge reads on while messages are held, because the PUBRELs that free the window come behind them. */
+    /**
+     * The bridge keeps reading until this many bytes are buffered, because the PUBRELs that free the window arrive
+     * after the buffered messages.
+     */
     private static final long HELD_BYTES_MAX = 16L << 20;
 
     private static final int HELD_OVERHEAD_BYTES = 128;
@@ -40,16 +44,16 @@ final class IncomingRelay {
     private final @Nullable EchoFilter echoFilter;
     private final Consumer<String> failed;
 
-    /** Messages that this cluster has no room for yet. */
+    /** Messages waiting for space in this cluster's receive window. */
     private final ArrayDeque<Publish> held = new ArrayDeque<>();
 
     /** The topics of messages that this cluster has not completed, by Packet Identifier. */
     private final Map<Integer, String> inFlight = new HashMap<>();
 
-    /** QoS 2 identifiers that this cluster received on earlier connections, and for which no PUBREL has come. */
+    /** QoS 2 identifiers that this cluster received on earlier connections, and that still await PUBREL. */
     private final BitSet unreleased = new BitSet();
 
-    /** Identifiers that this cluster is to forget. Their PUBCOMPs are not for the remote broker. */
+    /** Identifiers that the bridge itself is releasing in this cluster. Their PUBCOMPs are not forwarded. */
     private final BitSet forgetting = new BitSet();
 
     private boolean localReads = true;
@@ -59,8 +63,8 @@ final class IncomingRelay {
     private long messages;
 
     /**
-     * @param echoFilter null where the remote broker does not send the bridge's own messages back
-     * @param failed ends the connection, with a reason, because this cluster cannot take a message at the moment
+     * @param echoFilter null if the remote broker does not echo the bridge's own messages
+     * @param failed closes the connection with a reason when this cluster temporarily rejects a message
      */
     IncomingRelay(
             BridgeContext context,
@@ -95,7 +99,7 @@ final class IncomingRelay {
         local.packet(new PubRel(packetId, ReasonCode.SUCCESS, Properties.EMPTY));
     }
 
-    /** The remote broker sends a message. */
+    /** Handles a PUBLISH from the remote broker. */
     void publish(Publish packet) {
         messages++;
         String topic = context.names.toLocal(packet.topic());
@@ -160,7 +164,7 @@ final class IncomingRelay {
         local.packet(packet);
     }
 
-    /** The properties that are about the message, and not about the connection to the remote broker. */
+    /** Returns the properties to forward, without those that apply only to the remote connection. */
     static Properties forwarded(Properties properties) {
         if (!properties.contains(Property.SUBSCRIPTION_IDENTIFIER) && !properties.contains(Property.TOPIC_ALIAS)) {
             return properties;
@@ -179,13 +183,13 @@ final class IncomingRelay {
         }
     }
 
-    /** The remote broker sends PUBREL. */
+    /** Handles a PUBREL from the remote broker. */
     void release(PubRel packet) {
         unreleased.clear(packet.packetId());
         local.packet(packet);
     }
 
-    /** This cluster answers a message, from within its own work on the last packet. */
+    /** Handles an acknowledgement from this cluster. Called while the cluster is still processing the last packet. */
     void answered(ControlPacket packet) {
         if (packet instanceof PubAck ack) {
             answered(ack.packetId(), QoS.AT_LEAST_ONCE, ack.reason());
@@ -205,7 +209,7 @@ final class IncomingRelay {
     private void answered(int packetId, QoS qos, ReasonCode reason) {
         if (reason.isError() && !Rejections.isPermanent(reason)) {
             // Without an acknowledgement the remote broker keeps the message, and resends it on the next connection.
-            failed.accept("this cluster takes no messages at the moment: " + BridgeLog.code(reason));
+            failed.accept("this cluster is temporarily rejecting messages: " + BridgeLog.code(reason));
             return;
         }
         progressed = true;
@@ -242,7 +246,7 @@ final class IncomingRelay {
         readOrNot();
     }
 
-    /** This cluster has no room for more, or has some again. */
+    /** Applies back-pressure from this cluster by pausing or resuming reads from the remote broker. */
     void reading(boolean on) {
         localReads = on;
         readOrNot();
@@ -257,7 +261,7 @@ final class IncomingRelay {
         return progressed;
     }
 
-    /** Returns a number that grows with every message. */
+    /** Returns the number of messages received so far. */
     long messages() {
         return messages;
     }

@@ -22,11 +22,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bridge as a client of its own cluster, without a socket. Its session is a durable one like any other: its queue holds what the remote broker has not
- * acknowledged, and a node that opens it ends the bridge on the node that had it before [one owner]. Owned by the event loop.
+ * The bridge's in-process client connection to its own cluster. It uses an ordinary persistent session, whose queue
+ * holds the messages that the remote broker has not acknowledged. Opening the session takes the bridge over from the
+ * node that ran it before [single session owner]. Owned by the event loop.
  */
 final class LocalSession implements ClientConnection {
-    /** The listener of all bridges, in metrics and in the list of clients. */
+    /** The listener name of all bridges, in metrics and in the client list. */
     static final String LISTENER = "bridge";
 
     private static final long NEVER_EXPIRES_SECONDS = 0xFFFF_FFFFL;
@@ -39,7 +40,7 @@ final class LocalSession implements ClientConnection {
     private @Nullable ClientInput input;
     private @Nullable OutgoingRelay outgoing;
     private @Nullable IncomingRelay incoming;
-    private String why = "this cluster has closed the session's connection";
+    private String why = "this cluster closed the bridge's local connection";
     private int receiveMaximum = RECEIVE_MAXIMUM_DEFAULT;
     private int keepAliveSeconds;
     private long pingedMillis;
@@ -48,17 +49,17 @@ final class LocalSession implements ClientConnection {
     private boolean ready;
     private boolean over;
 
-    /** What the session tells the bridge that has opened it. */
+    /** Callbacks to the bridge that opened the session. */
     interface Owner {
         void opened(LocalSession session, ConnAck answer);
 
         void subscribed(LocalSession session, SubAck answer);
 
-        /** This cluster has ended the connection, or refused it. */
+        /** Called when this cluster has closed or refused the connection. */
         void ended(LocalSession session, String why);
     }
 
-    /** @param queue limits of what waits for the remote broker */
+    /** @param queue the limits of the queue for the remote broker */
     LocalSession(EventLoop loop, QueueLimits queue, Owner owner) {
         this.loop = loop;
         this.queue = queue;
@@ -66,10 +67,10 @@ final class LocalSession implements ClientConnection {
     }
 
     /**
-     * Opens the session. Until {@link #copy} the cluster sends no messages to it.
+     * Opens the session. The cluster delivers no messages to it until {@link #copy} is called.
      *
      * @param cluster accepts the connection
-     * @param receiveMaximum how many messages may be on their way to the remote broker
+     * @param receiveMaximum the maximum number of messages in flight to the remote broker
      */
     void open(Function<ClientConnection, ClientInput> cluster, Credentials credentials, int receiveMaximum) {
         ClientInput connected = cluster.apply(this);
@@ -91,7 +92,7 @@ final class LocalSession implements ClientConnection {
                 credentials.password()));
     }
 
-    /** Copies messages in both directions from now on. */
+    /** Starts forwarding messages in both directions. */
     void copy(OutgoingRelay to, IncomingRelay from) {
         outgoing = to;
         incoming = from;
@@ -109,7 +110,7 @@ final class LocalSession implements ClientConnection {
         }
     }
 
-    /** How many publishes this cluster takes before it has acknowledged the first. */
+    /** Returns this cluster's Receive Maximum. */
     int receiveMaximum() {
         return receiveMaximum;
     }
@@ -139,7 +140,7 @@ final class LocalSession implements ClientConnection {
         }
     }
 
-    /** Leaves the session, which stays. Must not be called while this cluster sends a packet. */
+    /** Disconnects and keeps the session. Must not be called while this cluster sends a packet. */
     void leave() {
         if (input != null && !over) {
             over = true;
@@ -165,15 +166,15 @@ final class LocalSession implements ClientConnection {
                 }
             }
             case DISCONNECT ->
-                why = "this cluster has ended the session's connection: " + ((Disconnect) packet).reason();
+                why = "this cluster disconnected the bridge: " + BridgeLog.code(((Disconnect) packet).reason());
             default -> {} // PINGRESP, UNSUBACK: nothing waits for them
         }
     }
 
     private void greeted(ConnAck answer) {
         if (answer.reason().isError()) {
-            why = "this cluster has refused the session: " + answer.reason();
-            return; // it closes the connection next
+            why = "this cluster refused the bridge's local connection: " + BridgeLog.code(answer.reason());
+            return; // the cluster closes the connection next
         }
         receiveMaximum = (int) answer.properties().number(Property.RECEIVE_MAXIMUM, RECEIVE_MAXIMUM_DEFAULT);
         present = answer.sessionPresent();
@@ -184,7 +185,7 @@ final class LocalSession implements ClientConnection {
     @Override
     public void sendPublish(Delivery delivery, int packetId, boolean dup, int topicAlias) {
         if (outgoing == null) {
-            throw new IllegalStateException("a message for a bridge that is not connected");
+            throw new IllegalStateException("cannot deliver a message to a bridge that is not connected");
         }
         outgoing.publish(delivery, packetId, dup);
     }

@@ -14,22 +14,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes into each message that a bridge copies which bridges it has passed, and in which direction, so that a ring of bridges does not pass it round for ever.
- * The trail is a User Property, which brokers keep. Messages of MQTT 3.1.1 have none.
+ * Detects forwarding loops in a ring of bridges. Each forwarded message carries a trail: a User Property that lists the
+ * bridges it has passed, and in which direction. Brokers preserve User Properties, but MQTT 3.1.1 messages have none.
  */
 final class LoopDetector {
     private static final String NAME = "bridged-by";
     private static final String SEPARATOR = ",";
     private static final int DIGITS = 16;
 
-    /** A longer trail is replaced, since a string of MQTT has at most 65,535 bytes. It would have over 1,000 bridges. */
+    /** A longer trail (over 1,000 bridges) is reset, because an MQTT string is limited to 65,535 bytes. */
     private static final int PASSED_CHARACTERS_MAX = 20_000;
 
     private final Stamp out;
     private final Stamp in;
     private final Set<String> ownMarks;
 
-    /** Adds one mark to messages. */
+    /** A bridge's mark in the trail, with prebuilt properties for messages that have no others. */
     private record Stamp(String mark, Properties alone) {
         Stamp(String mark) {
             this(mark, Properties.builder().addUserProperty(NAME, mark).build());
@@ -45,7 +45,10 @@ final class LoopDetector {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** A number that no other bridge has: two with the same client id at the same remote broker would throw each other out. */
+    /**
+     * Returns a unique mark for a bridge and direction. Client id and remote address identify a bridge, because two
+     * bridges that shared both would take over each other's session.
+     */
     private static String mark(BridgeSettings bridge, boolean out) {
         String identity = bridge.session().clientId() + " " + bridge.remote().addresses() + (out ? "" : " in");
         return UUID.nameUUIDFromBytes(identity.getBytes(StandardCharsets.UTF_8))
@@ -54,13 +57,13 @@ final class LoopDetector {
                 .substring(0, DIGITS);
     }
 
-    /** Tells messages that have left the cluster by one of these bridges. */
+    /** Returns a predicate for messages that have left the cluster through one of these bridges. */
     static Predicate<Properties> left(List<BridgeSettings> all) {
         Set<String> marks = all.stream().map(bridge -> mark(bridge, true)).collect(Collectors.toUnmodifiableSet());
         return marks.isEmpty() ? properties -> false : properties -> hasPassed(properties, marks);
     }
 
-    /** Whether the message has left this cluster by a bridge before, or has come into it by one. */
+    /** Returns whether the message has already passed one of this cluster's bridges, in either direction. */
     boolean returns(Properties properties) {
         return hasPassed(properties, ownMarks);
     }
@@ -81,17 +84,20 @@ final class LoopDetector {
         return null;
     }
 
-    /** The properties of a message that leaves this cluster. */
+    /** Adds this bridge's outgoing mark to a message's properties. */
     Properties leaving(Properties properties) {
         return extended(properties, out);
     }
 
-    /** The properties of a message that comes into this cluster. */
+    /** Adds this bridge's incoming mark to a message's properties. */
     Properties arriving(Properties properties) {
         return extended(properties, in);
     }
 
-    /** The properties of a retained message that this cluster has lost. Its trail begins anew, since it may have come from here. */
+    /**
+     * Returns the properties for restoring a retained message that this cluster has lost. The trail is reset, because
+     * the message may have originated here.
+     */
     Properties restoredHere(Properties properties) {
         return extended(withoutTrail(properties), in);
     }

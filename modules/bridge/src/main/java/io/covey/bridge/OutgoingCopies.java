@@ -6,11 +6,11 @@ import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
 import org.jspecify.annotations.Nullable;
 
-/** Turns a message of this cluster into the one that the remote broker gets, within that broker's limits. */
+/** Converts a local message into the one sent to the remote broker, within that broker's limits. */
 final class OutgoingCopies {
     private static final int HEADER_BYTES_MAX = 16;
 
-    /** The largest packet that MQTT can express, less room for the fields that {@link #packetBytes} estimates. */
+    /** The maximum packet size that MQTT can encode. */
     private static final long ENCODABLE_BYTES_MAX = 268_435_455;
 
     private final BridgeContext context;
@@ -24,7 +24,7 @@ final class OutgoingCopies {
         this.terms = terms;
     }
 
-    /** @param topic the name at the remote broker */
+    /** @param topic the topic name at the remote broker */
     Delivery copy(Delivery delivery, String topic) {
         Message message = delivery.message();
         Properties properties = terms.isV5()

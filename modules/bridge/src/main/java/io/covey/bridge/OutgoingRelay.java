@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
  * remote broker has accepted it or when it is in the dead-letter queue. Owned by the event loop.
  */
 final class OutgoingRelay {
-    /** Bytes of QoS 0 messages that may wait for a remote broker that reads slowly. */
+    /** The maximum bytes of QoS 0 messages buffered for a slow remote broker. */
     private static final long HELD_BYTES_MAX = 16L << 20;
 
-    /** How often a message is sent that the remote broker rejects without naming a cause: for about 25 seconds. */
+    /** The maximum attempts for a message that the remote broker rejects with an unspecific error: about 25 seconds. */
     private static final int UNSPECIFIED_ERRORS_MAX = 13;
 
     private static final int PACKET_IDS = 65_535;
@@ -52,19 +52,19 @@ final class OutgoingRelay {
      */
     private final ArrayDeque<Transfer> held = new ArrayDeque<>();
 
-    /** Rejected messages. They are sent before those that are held. */
+    /** Rejected messages awaiting a retry. They are sent before any unsent message. */
     private final PriorityQueue<Transfer> retries = new PriorityQueue<>(Comparator.comparingLong(each -> each.number));
 
-    /** By Packet Identifier, oldest first. */
+    /** Unacknowledged messages by Packet Identifier, oldest first. */
     private final Map<Integer, Transfer> inFlight = new LinkedHashMap<>();
 
     /** Identifiers whose PUBREL was sent on behalf of an earlier connection. They count towards the window. */
     private final Set<Integer> resumedReleases = new LinkedHashSet<>();
 
-    /** QoS 2 messages that were sent at a lower level. The bridge itself responds to their PUBREL. */
+    /** QoS 2 messages that were downgraded to a lower QoS. The bridge itself responds to their PUBREL. */
     private final BitSet lowered = new BitSet();
 
-    /** The suspect that is in flight alone. */
+    /** The suspected poison message that is currently the only message in flight. */
     private @Nullable Transfer isolated;
 
     private @Nullable Runnable afterRepairs;
@@ -79,7 +79,7 @@ final class OutgoingRelay {
     private long newestSentMillis = Long.MIN_VALUE;
     private @Nullable ReasonCode rejection;
 
-    /** @param echoFilter null where the remote broker does not send the bridge's own messages back */
+    /** @param echoFilter null if the remote broker does not echo the bridge's own messages */
     OutgoingRelay(
             BridgeContext context,
             RemoteLink link,
@@ -99,13 +99,16 @@ final class OutgoingRelay {
 
     // From this cluster.
 
-    /** Begins to send; until then messages are held. */
+    /** Starts sending. Until then, messages are buffered. */
     void start() {
         started = true;
         sendHeld();
     }
 
-    /** Takes a message from the session. This cluster is sending, so it must not be called back. */
+    /**
+     * Accepts a message from the local session. Must not call back into this cluster, which is in the middle of
+     * sending.
+     */
     void publish(Delivery delivery, int packetId, boolean dup) {
         if (packetId != 0) {
             newestPacketId = packetId; // the session's Receive Maximum bounds how many are held
@@ -126,7 +129,7 @@ final class OutgoingRelay {
         sendHeld();
     }
 
-    /** Takes a PUBREL from the session. */
+    /** Handles a PUBREL from the local session. */
     void release(PubRel packet) {
         int packetId = packet.packetId();
         if (lowered.get(packetId) || link.terms.qosMax() != QoS.EXACTLY_ONCE) {
@@ -158,7 +161,7 @@ final class OutgoingRelay {
 
     // Sending.
 
-    /** Sends as many waiting messages as the window, the pace and the socket allow. */
+    /** Sends as many waiting messages as the in-flight window, the rate limit and the socket allow. */
     void sendHeld() {
         while (!link.hasEnded()) {
             Queue<Transfer> from = retries.isEmpty() ? held : retries;
@@ -290,7 +293,10 @@ final class OutgoingRelay {
         link.output.sendPublish(transfer.copy(), 0, false); // [MQTT-3.3.1-2]
     }
 
-    /** The session uses consecutive identifiers, so a repair takes one half the range away from the newest. */
+    /**
+     * Returns a Packet Identifier for a repair. The session uses consecutive identifiers, so this one is half the range
+     * away from the newest.
+     */
     private int freePacketId() {
         while (true) {
             repairIds = repairIds % (PACKET_IDS / 4) + 1;
@@ -305,9 +311,9 @@ final class OutgoingRelay {
     // From the remote broker.
 
     /**
-     * Takes a PUBACK, PUBREC or PUBCOMP. One for an unknown Packet Identifier is ignored.
+     * Handles a PUBACK, PUBREC or PUBCOMP. Unknown Packet Identifiers are ignored.
      *
-     * @return false if the packet's type does not fit the QoS of its message
+     * @return false if the packet type does not match the QoS of its message
      */
     boolean acknowledged(ControlPacket packet) {
         boolean valid = true;
@@ -334,7 +340,7 @@ final class OutgoingRelay {
             context.suspects.clear(isolated.message());
             isolated = null;
         }
-        // Some brokers respond to a resent QoS 2 message that they have with "Packet Identifier in use".
+        // Some brokers respond with "Packet Identifier in use" to a resent QoS 2 message that they already have.
         boolean known = qos == QoS.EXACTLY_ONCE && transfer.dup && reason == ReasonCode.PACKET_IDENTIFIER_IN_USE;
         if (reason.isError() && !known) {
             inFlight.remove(packetId);
@@ -497,7 +503,7 @@ final class OutgoingRelay {
         return false;
     }
 
-    /** Returns an object that stays equal while the oldest outstanding acknowledgement does not come; null if none is. */
+    /** Returns a token that identifies the oldest outstanding acknowledgement, or null if there is none. */
     @Nullable
     Object oldestOutstanding() {
         if (!resumedReleases.isEmpty()) {
@@ -515,12 +521,12 @@ final class OutgoingRelay {
         return progressed;
     }
 
-    /** Returns a number that grows with every message. */
+    /** Returns the number of messages accepted for sending so far. */
     long messages() {
         return transfers;
     }
 
-    /** Returns whether nothing that was published before this time is known to wait. */
+    /** Returns whether all known messages published before this time have been sent. */
     boolean hasCaughtUp(long publishedAtMillis) {
         return started
                 && (newestSentMillis >= publishedAtMillis

@@ -8,14 +8,16 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Finds a poison message: one at which the remote broker closes the connection or that it never acknowledges. Before
+ * Finds a poison message: one that makes the remote broker close the connection, or that it never acknowledges. Before
  * MQTT 5.0 that is the only way to reject a message.
  *
  * <p>The oldest messages that were unacknowledged when a connection ended are suspects. The next connection sends each
  * suspect alone, so that another failure can be attributed to it. Owned by the event loop.
  */
 final class PoisonMessageDetector {
-    /** A poison message further back becomes a suspect when the next connection fails. */
+    /**
+     * The maximum number of suspects. A poison message further back in the queue is suspected after the next failure.
+     */
     static final int SUSPECTS_MAX = 16;
 
     /** How often a message that is sent alone may fail. */
@@ -47,7 +49,9 @@ final class PoisonMessageDetector {
         }
     }
 
-    /** @param certain whether the remote broker has named a fault of the message, so that no further attempt is needed */
+    /**
+     * @param certain whether the remote broker's reason code blames the message, so that no further attempt is needed
+     */
     void failedAlone(Message message, boolean certain) {
         put(message, certain ? FAILURES_MAX : failures(message) + 1);
         if (message.retain() && failures(message) >= FAILURES_MAX && retainedPoison.size() < POISON_MAX) {

@@ -30,19 +30,23 @@ final class ReconnectPolicy {
         return greetings.get(0);
     }
 
-    /** Notes that the remote broker has accepted the current greeting. */
+    /** Records that the remote broker accepted the current {@link ConnectVariant}. */
     void accepted() {
         accepted = greeting();
     }
 
-    /** Returns whether the remote broker has preferred a later greeting before, so that this one is expected to fail. */
+    /**
+     * Returns whether the current variant is expected to fail, because the remote broker previously accepted only a
+     * later one.
+     */
     boolean isKnownToFail() {
         return accepted != null && greetings.indexOf(accepted) > 0;
     }
 
     /**
-     * Selects the next greeting if the remote broker may not have understood this one. A greeting that it has accepted
-     * before must be refused explicitly: a mere network fault would otherwise cost reason codes or the RETAIN flag.
+     * Falls back to the next variant if the remote broker may not support the current one. A previously accepted
+     * variant must be refused explicitly: otherwise a network fault could downgrade the protocol and lose reason codes
+     * or the RETAIN flag.
      */
     boolean fallBack(RemoteSession.End end) {
         boolean next = greetings.size() > 1
@@ -66,7 +70,7 @@ final class ReconnectPolicy {
         return address != 0 && !connected ? 0 : backoffMicros(failures); // the other addresses are tried immediately
     }
 
-    /** Grows with each failure and has jitter, so that a remote broker that restarts gets no reconnect storm. */
+    /** Returns an exponential backoff with jitter, which spares a restarting remote broker a reconnect storm. */
     long backoffMicros(int failed) {
         long min = remote.retrySecondsMin() * MICROS_PER_SECOND;
         long max = remote.retrySecondsMax() * MICROS_PER_SECOND;

@@ -14,7 +14,7 @@ final class Rejections {
             ReasonCode.RETAIN_NOT_SUPPORTED,
             ReasonCode.QOS_NOT_SUPPORTED);
 
-    /** What has ended a connection. */
+    /** The cause of a disconnect. */
     enum Blame {
         /** A packet that the bridge has sent. */
         A_MESSAGE,

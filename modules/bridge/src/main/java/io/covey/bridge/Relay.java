@@ -9,8 +9,8 @@ import io.covey.wire.RemoteAddress;
 import java.util.function.BiConsumer;
 
 /**
- * Copies messages in both directions over one accepted connection. It subscribes before it publishes, so that a remote
- * broker that closes the connection does so for one known packet. Owned by the event loop.
+ * Forwards messages in both directions over one accepted connection. It subscribes before it publishes, so that a
+ * disconnect can be attributed to one known packet. Owned by the event loop.
  */
 final class Relay {
     private final BridgeContext context;
@@ -70,7 +70,8 @@ final class Relay {
         if (context.suspects.isEmpty()) {
             outgoing.start();
         } else {
-            link.ping(outgoing::start); // a connection that fails by itself must not count against a message
+            link.ping(
+                    outgoing::start); // ping first, so that an unrelated connection failure is not blamed on a message
         }
     }
 
@@ -86,7 +87,7 @@ final class Relay {
             default -> valid = false;
         }
         if (!valid) {
-            close.accept("it has sent a " + packet.type() + " that fits no request", Rejections.Blame.UNKNOWN);
+            close.accept("the remote broker sent an unexpected " + packet.type(), Rejections.Blame.UNKNOWN);
         }
     }
 
@@ -117,7 +118,7 @@ final class Relay {
 
     private void timedOut(String what) {
         close.accept(
-                "it has not acknowledged " + what + " within "
+                "the remote broker did not acknowledge " + what + " within "
                         + context.settings.limits().ackTimeoutSeconds() + " s (" + context.key("ack-timeout") + ")",
                 Rejections.Blame.UNKNOWN);
     }
@@ -130,7 +131,7 @@ final class Relay {
         }
     }
 
-    /** Returns why the connection copies less than it should, or the empty string. */
+    /** Returns why the connection is not forwarding all messages, or the empty string. */
     String problem() {
         ReasonCode rejection = outgoing.rejection();
         if (overdue) {

@@ -7,14 +7,14 @@ import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.QoS;
 
 /**
- * The limits of one connection: the lower of what the remote broker has announced in CONNACK and what is configured.
+ * The limits of one connection: the lower of what the remote broker announced in CONNACK and what is configured.
  *
- * @param receiveMaximum how many messages of QoS 1 and 2 it takes before it acknowledges the first
- * @param qosMax the highest level that it takes
- * @param retainAvailable whether it stores retained messages
+ * @param receiveMaximum the maximum number of unacknowledged QoS 1 and 2 messages
+ * @param qosMax the maximum QoS
+ * @param retainAvailable whether the remote broker stores retained messages
  * @param retainSent whether the bridge sends the RETAIN flag
- * @param packetBytesMax the largest packet that it takes
- * @param keepAliveSeconds how long the bridge may be silent; 0 for no limit
+ * @param packetBytesMax the maximum packet size
+ * @param keepAliveSeconds the Keep Alive; 0 for none
  */
 record RemoteLimits(
         ProtocolVersion version,
@@ -28,7 +28,7 @@ record RemoteLimits(
         int keepAliveSeconds) {
 
     static RemoteLimits of(ConnAck answer, ProtocolVersion version, BridgeSettings settings) {
-        Properties properties = answer.properties(); // without any before MQTT 5.0
+        Properties properties = answer.properties(); // empty before MQTT 5.0
         BridgeSettings.Session session = settings.session();
         BridgeSettings.Limits limits = settings.limits();
         int ownMaximum = version.isV5() ? session.receiveMaximum() : session.unackedMax();

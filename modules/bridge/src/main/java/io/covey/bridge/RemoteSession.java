@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class RemoteSession implements RemoteInput {
     private static final long MILLIS_PER_SECOND = 1_000;
 
-    /** How long CONNACK may take. */
+    /** The CONNACK timeout. */
     private static final long CONNACK_MILLIS_MAX = 20 * MILLIS_PER_SECOND;
 
     private static final int PACKET_BYTES_MAX_BEFORE_V5 = 268_435_455;
@@ -38,13 +38,13 @@ final class RemoteSession implements RemoteInput {
     private long pingedMillis;
     private boolean over;
 
-    /** How far the connection had come when it ended. */
+    /** The stage that the connection had reached when it closed. */
     enum End {
         /** No CONNECT was sent. */
         NOT_REACHED,
         /** The remote broker closed the connection instead of sending CONNACK. It may understand another {@link ConnectVariant}. */
         CLOSED,
-        /** No CONNACK came in time, or something else came. */
+        /** CONNACK timed out, or another packet arrived first. */
         NO_CONNACK,
         /** The remote broker refused the protocol version. */
         NOT_UNDERSTOOD,
@@ -60,9 +60,9 @@ final class RemoteSession implements RemoteInput {
      */
     record Outcome(End end, String why, boolean progressed, boolean poisonFound) {}
 
-    /** What the session reports to its bridge. */
+    /** Callbacks to the bridge that owns the connection. */
     interface Owner {
-        /** The remote broker has accepted the bridge; no message has been copied yet. */
+        /** Called when the remote broker has accepted the connection, before any message is forwarded. */
         void greeted(RemoteSession session, ConnAck answer);
 
         void lost(RemoteSession session, Outcome outcome);
@@ -82,12 +82,12 @@ final class RemoteSession implements RemoteInput {
         return greeting;
     }
 
-    /** Returns why the connection copies less than it should, or the empty string. */
+    /** Returns why the connection is not forwarding all messages, or the empty string. */
     String problem() {
         return relay == null ? "" : relay.problem();
     }
 
-    /** The largest packet that this side decodes. Only MQTT 5.0 lets a client announce a limit. */
+    /** Returns the maximum size of an incoming packet. Only MQTT 5.0 lets a client announce a limit. */
     static int packetBytesMax(ConnectVariant greeting, int ownMaximum) {
         return greeting.version().isV5() ? ownMaximum : PACKET_BYTES_MAX_BEFORE_V5;
     }
@@ -124,9 +124,10 @@ final class RemoteSession implements RemoteInput {
         } else if (packet instanceof Disconnect disconnect) {
             takenOver = disconnect.reason() == ReasonCode.SESSION_TAKEN_OVER;
             close(
-                    "it has sent DISCONNECT: " + BridgeLog.code(disconnect.reason())
+                    "the remote broker sent DISCONNECT: " + BridgeLog.code(disconnect.reason())
                             + (takenOver
-                                    ? ", so another client has connected with the same client id; each bridge needs one of its own"
+                                    ? ", so another client has connected with the same client id; give each"
+                                            + " bridge a unique client id"
                                     : ""),
                     Rejections.ofDisconnect(disconnect.reason()));
         } else {
@@ -137,7 +138,7 @@ final class RemoteSession implements RemoteInput {
     private void first(ControlPacket packet) {
         if (!(packet instanceof ConnAck answer) || end != End.CLOSED) {
             end = End.NO_CONNACK;
-            close("it has sent a packet before CONNACK", Rejections.Blame.NOT_A_MESSAGE); // [MQTT-3.2.0-1]
+            close("the remote broker sent a packet before CONNACK", Rejections.Blame.NOT_A_MESSAGE); // [MQTT-3.2.0-1]
             return;
         }
         if (answer.reason().isError()) {
@@ -157,13 +158,15 @@ final class RemoteSession implements RemoteInput {
     private String refusal(ReasonCode reason) {
         return switch (reason) {
             case BAD_USER_NAME_OR_PASSWORD ->
-                "it refuses the user name or password: look at bridges." + settings.name() + ".user-name and .password";
+                "the remote broker rejected the user name or password (0x86): check bridges." + settings.name()
+                        + ".user-name and .password";
             case NOT_AUTHORIZED ->
-                "it does not let this client in: look at the user name, the password and its access rules";
+                "the remote broker refused the connection as not authorized (0x87): check the user name, the"
+                        + " password and its ACL";
             case CLIENT_IDENTIFIER_NOT_VALID ->
-                "it refuses the client id '" + settings.session().clientId() + "': set bridges." + settings.name()
-                        + ".client-id";
-            default -> "it refuses the connection: " + reason;
+                "the remote broker rejected the client id '"
+                        + settings.session().clientId() + "': set bridges." + settings.name() + ".client-id";
+            default -> "the remote broker refused the connection: " + BridgeLog.code(reason);
         };
     }
 
@@ -177,13 +180,17 @@ final class RemoteSession implements RemoteInput {
         if (link == null || relay == null) {
             if (nowMillis - heardMillis >= CONNACK_MILLIS_MAX) {
                 end = End.NO_CONNACK;
-                close("it does not answer CONNECT", Rejections.Blame.NOT_A_MESSAGE);
+                close(
+                        "no CONNACK within " + CONNACK_MILLIS_MAX / MILLIS_PER_SECOND + " s",
+                        Rejections.Blame.NOT_A_MESSAGE);
             }
             return;
         }
         long keepAliveMillis = link.terms.keepAliveSeconds() * MILLIS_PER_SECOND;
         if (keepAliveMillis > 0 && nowMillis - heardMillis >= keepAliveMillis * 3 / 2) {
-            close("it has not answered for the Keep Alive and half of that again", Rejections.Blame.NOT_A_MESSAGE);
+            close(
+                    "Keep Alive timeout: no packet from the remote broker for " + keepAliveMillis * 3 / 2 + " ms",
+                    Rejections.Blame.NOT_A_MESSAGE);
             return;
         }
         if (keepAliveMillis > 0 && nowMillis - pingedMillis >= keepAliveMillis / 2) {
@@ -216,7 +223,7 @@ final class RemoteSession implements RemoteInput {
         });
     }
 
-    /** Leaves the remote broker in order; the session there stays. */
+    /** Disconnects gracefully and keeps the remote session. */
     void leave() {
         over = true;
         if (link != null && relay != null) {

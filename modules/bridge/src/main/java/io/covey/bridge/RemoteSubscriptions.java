@@ -20,10 +20,10 @@ import java.util.Set;
  * closes the connection is reported, and the other rules work. Owned by the event loop.
  */
 final class RemoteSubscriptions {
-    /** Retained messages come when the subscription is new, so not with each connection. */
+    /** The Retain Handling option that sends retained messages only for a new subscription, not on every reconnect. */
     static final int RETAINED_IF_NEW = 1;
 
-    /** How often a filter is requested that the remote broker rejects with a reason that may pass. */
+    /** The maximum attempts for a filter that the remote broker rejects with a transient error. */
     private static final int ATTEMPTS_MAX = 3;
 
     private static final long RETRY_MICROS = 1_000_000;
@@ -81,7 +81,7 @@ final class RemoteSubscriptions {
         } else if (!together.isEmpty()) {
             request(together);
         } else if (history.isSuspect(missing.get(0).filter())) {
-            link.ping(() -> request(missing.subList(0, 1))); // so that a failure is this filter's
+            link.ping(() -> request(missing.subList(0, 1))); // so a failure is attributable to this filter
         } else {
             request(missing.subList(0, 1));
         }
@@ -96,13 +96,14 @@ final class RemoteSubscriptions {
         SubscriptionPlan.Planned first = subscriptions.get(0);
         Properties properties = needsIdentifier(first)
                 ? Properties.builder()
-                        // From the filter, so that queued messages keep their meaning when the rules change.
+                        // Derived from the filter, so that identifiers in queued messages stay valid when the rules
+                        // change.
                         .add(
                                 Property.SUBSCRIPTION_IDENTIFIER,
                                 1 + Math.floorMod(first.filter().hashCode(), SUBSCRIPTION_ID_MAX))
                         .build()
                 : Properties.EMPTY;
-        // With the RETAIN flag as published, and without the bridge's own messages [MQTT 5.0, 3.8.3.1].
+        // Sets Retain As Published and No Local [MQTT 5.0, 3.8.3.1].
         link.output.send(new Subscribe(
                 ++packetId,
                 properties,
@@ -112,7 +113,7 @@ final class RemoteSubscriptions {
                         .toList()));
     }
 
-    /** Takes a SUBACK; returns false if it has the wrong number of reason codes [MQTT-3.8.4-6]. */
+    /** Handles a SUBACK; returns false if it has the wrong number of reason codes [MQTT-3.8.4-6]. */
     boolean acknowledged(SubAck response) {
         if (outstanding.isEmpty() || response.packetId() != packetId) {
             return true;

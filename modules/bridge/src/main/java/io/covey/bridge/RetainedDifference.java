@@ -1,19 +1,19 @@
 package io.covey.bridge;
 
 /**
- * The retained message of one topic on the two sides of a bridge, as digests.
+ * The digests of one topic's retained message on both sides of a bridge.
  *
- * @param direction of the rule that is about the topic
- * @param local {@link Digests#NONE} where this cluster has none
- * @param remote {@link Digests#NONE} where the bridge has found none at the remote broker
- * @param last what both sides had when they were last the same
+ * @param direction the direction of the rule that matches the topic
+ * @param local the local digest, or {@link Digests#NONE} if there is no message
+ * @param remote the remote digest, or {@link Digests#NONE} if no message was found
+ * @param last the digest when both sides were last in sync
  */
 record RetainedDifference(TopicRule.Direction direction, long local, long remote, long last) {
-    /** Whose message both sides are to have. */
+    /** The side whose retained message replaces the other's. */
     enum Winner {
         LOCAL,
         REMOTE,
-        /** Each side keeps its own. */
+        /** Each side keeps its own message. */
         NEITHER;
 
         Winner opposite() {
@@ -21,7 +21,7 @@ record RetainedDifference(TopicRule.Direction direction, long local, long remote
         }
     }
 
-    /** A side that has changed the message wins. Where both have, the operator decides. */
+    /** Returns the side that changed the message. If both did, the configured conflict policy decides. */
     Winner winner(boolean remoteWinsConflicts) {
         boolean localChanged = local != last && direction != TopicRule.Direction.IN;
         boolean remoteChanged = remote != last && direction != TopicRule.Direction.OUT;

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads retained messages at the remote broker over the {@link SecondConnection}. It never publishes. Owned by the event loop. */
 final class RetainedReader {
-    /** MQTT does not mark the last retained message. After this much silence and a PINGRESP, all are taken to have come. */
+    /**
+     * MQTT does not mark the last retained message, so a read counts as complete after this much silence and a
+     * PINGRESP.
+     */
     private static final long SILENCE_MICROS = 500_000;
 
     private static final int PACKET_IDS = 65_535;

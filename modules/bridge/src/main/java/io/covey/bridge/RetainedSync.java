@@ -27,12 +27,12 @@ final class RetainedSync {
     private static final Logger LOG = LoggerFactory.getLogger(RetainedSync.class);
     private static final long QUIET_MILLIS = 1_500;
 
-    /** On a bridge that is never quiet the comparison begins after this time, once the outgoing backlog is sent. */
+    /** On a bridge that is never idle, the comparison starts after this time, once the outgoing backlog is sent. */
     private static final long CATCH_UP_MILLIS_MAX = 15_000;
 
     private static final long RECHECK_MICROS = 2_000_000;
 
-    /** Beyond this many retained messages at the remote broker they are not compared, since their digests take memory. */
+    /** The maximum number of remote retained messages to compare, which bounds the memory for digests. */
     private static final int COMPARED_MAX = 2_000_000;
 
     private final BridgeContext context;
@@ -201,7 +201,7 @@ final class RetainedSync {
                     .winner(remoteWins)
                     .opposite();
         } else if (own != null && localDigest != last && own.publishedAtMillis() >= begunClusterMillis) {
-            winner = RetainedDifference.Winner.NEITHER; // still on its way through the session's queue
+            winner = RetainedDifference.Winner.NEITHER; // still in the session's queue
         } else {
             long common = found && state.isUnconfirmed(topic, remoteDigest) ? remoteDigest : last;
             RetainedDifference difference =
@@ -254,7 +254,7 @@ final class RetainedSync {
         if (traffic.isTouched(mapping.topic())
                 || Digests.of(own) != candidate.localDigest
                 || (remoteDigest != candidate.remoteDigest && !omitted)) {
-            return; // it is being changed, and the bridge copies that change
+            return; // the topic is being updated, and normal forwarding carries the update
         }
         switch (winner(mapping, own, remoteDigest)) {
             case LOCAL -> repairs.toRemote(mapping, own);

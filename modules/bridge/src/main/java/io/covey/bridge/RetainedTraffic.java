@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Follows the retained messages that one connection copies, and keeps the {@link SyncState} current. Owned by the event loop. */
+/**
+ * Tracks the retained messages that one connection forwards, and keeps the {@link SyncState} current. Owned by the
+ * event loop.
+ */
 final class RetainedTraffic {
     private static final int EXCHANGES_MAX = 100_000;
     private static final int UNFLAGGED_MAX = 100_000;
@@ -20,7 +23,7 @@ final class RetainedTraffic {
     private final boolean enabled;
     private final boolean flagCleared;
 
-    /** What was copied before the comparison began, by local topic. */
+    /** The retained messages forwarded before the comparison began, by local topic. */
     private final Map<String, Exchange> exchanges = new HashMap<>();
 
     /** Digests of the newest messages that came without RETAIN from a broker that clears the flag, by remote topic. */

@@ -57,7 +57,10 @@ final class RetainedWatch {
                 }));
     }
 
-    /** Stores the retained message only if it is the one that has just arrived; so a deletion needs an empty message. */
+    /**
+     * Stores the retained message only if it matches the message that just arrived. A deletion therefore requires an
+     * empty message.
+     */
     private void keep(String remoteTopic, long arrivedDigest, byte[] retained) {
         String topic = context.names.toLocal(remoteTopic);
         if (topic != null

@@ -198,7 +198,10 @@ final class SecondConnection {
                             })));
         }
 
-        /** A broken network ends both connections; a takeover only the bridge's own. */
+        /**
+         * Checks whether the probe caused a takeover. A network failure closes both connections; a takeover closes only
+         * the main one.
+         */
         private void checkTakeover() {
             if (link != null && main.hasEnded()) {
                 link.ping(mayHaveTakenOver ? this::tookOver : this::close);

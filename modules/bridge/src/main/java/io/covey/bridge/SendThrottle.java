@@ -12,7 +12,7 @@ final class SendThrottle {
     private static final long PAUSE_MICROS_MIN = 20_000;
     private static final long PAUSE_MICROS_MAX = 5 * MICROS_PER_SECOND;
 
-    /** A timer that fires late may make up for this much time, so that the configured rate is reached. */
+    /** The maximum credit for a timer that fires late, so that the configured rate is still reached. */
     private static final long CREDIT_MICROS = 5_000;
 
     /** How long after a rejection only one message per topic is in flight. */

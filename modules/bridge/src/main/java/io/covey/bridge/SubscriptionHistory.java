@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds a Topic Filter at which the remote broker closes the connection, as AWS IoT Core does if its policy denies the
- * subscription. Like {@link PoisonMessageDetector}, it has a filter sent alone after a failure. Owned by the event loop.
+ * Finds a Topic Filter that makes the remote broker close the connection, as AWS IoT Core does if its policy denies the
+ * subscription. Like {@link PoisonMessageDetector}, it isolates a suspect by sending it alone. Owned by the event loop.
  */
 final class SubscriptionHistory {
-    /** A connection that begins later tries a skipped filter again. */
+    /** How long a failing filter is skipped. The first connection after that retries it. */
     private static final long SKIP_MILLIS = 600_000;
 
     private final Map<String, Integer> failures = new HashMap<>();

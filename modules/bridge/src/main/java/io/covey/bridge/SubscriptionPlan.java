@@ -33,7 +33,7 @@ record SubscriptionPlan(List<Planned> subscriptions, List<String> covered) {
         List<String> needed = byCovered.getOrDefault(false, List.of());
         List<Planned> planned = new ArrayList<>();
         for (String filter : needed) {
-            // The same QoS for overlapping filters, since the first copy of a message is the one that is kept.
+            // Overlapping filters get equal QoS, because only the first copy of a message is kept.
             QoS qos = rules.stream()
                     .filter(rule -> !rejected.contains(rule.remoteFilter()) && overlap(filter, rule.remoteFilter()))
                     .map(TopicRule::qos)

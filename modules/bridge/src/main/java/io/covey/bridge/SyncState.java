@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * is tied to a random number for the remote session, so a new session invalidates all of it in one write.
  */
 final class SyncState {
-    /** How many parts are stored in one call of {@link #flush}. */
+    /** The maximum number of chunks written per call of {@link #flush}. */
     private static final int STORED_PARTS_MAX = 16;
 
     private static final int VERIFIED_MAX = 5_000;

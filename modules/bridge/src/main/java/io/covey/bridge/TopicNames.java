@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** What topics are called on the other side of a bridge: the first rule that is about a topic decides. */
+/** Maps topic names between the two sides of a bridge. The first matching rule applies. */
 final class TopicNames {
     private static final int TOPIC_BYTES_MAX = 65_535;
 
@@ -16,9 +16,9 @@ final class TopicNames {
     private final List<TopicRule> in;
 
     /**
-     * A topic with its one name on each side.
+     * A topic's local and remote name.
      *
-     * @param inRule the rule that receives it; null if it is only sent
+     * @param inRule the incoming rule that matches it; null if it is only sent
      */
     record Mapping(String topic, String remoteTopic, TopicRule.Direction direction, @Nullable TopicRule inRule) {}
 
@@ -27,17 +27,17 @@ final class TopicNames {
         in = rules.stream().filter(TopicRule::isIn).toList();
     }
 
-    /** The rules by which messages go to the remote broker. */
+    /** Returns the rules for outgoing messages. */
     List<TopicRule> out() {
         return out;
     }
 
-    /** The rules by which messages come from the remote broker. */
+    /** Returns the rules for incoming messages. */
     List<TopicRule> in() {
         return in;
     }
 
-    /** The name at the remote broker; null where no rule sends the topic there. */
+    /** Returns the remote name of a local topic, or null if no outgoing rule matches. */
     @Nullable
     String toRemote(String topic) {
         for (int i = 0; i < out.size(); i++) {
@@ -49,7 +49,7 @@ final class TopicNames {
         return null;
     }
 
-    /** The name in this cluster; null where no rule takes the topic from the remote broker. */
+    /** Returns the local name of a remote topic, or null if no incoming rule matches. */
     @Nullable
     String toLocal(String topic) {
         for (int i = 0; i < in.size(); i++) {
@@ -101,16 +101,15 @@ final class TopicNames {
     }
 
     /**
-     * Properties for the other side. Their Response Topic is one of the side that sends the request, and the answer comes back through the same rules, so it is
-     * renamed the way of the message; a topic that no rule is about stays as it is.
+     * Maps the Response Topic in a message's properties to the other side, so that the response is routed back through
+     * the bridge. A topic that matches no rule is unchanged.
      */
     Properties renamed(Properties properties, boolean toRemote) {
         String response = properties.isEmpty() ? null : properties.string(Property.RESPONSE_TOPIC);
         if (response == null) {
             return properties;
         }
-        // The answer is published on the other side and has to come back here: it takes the rules of the other
-        // direction.
+        // The response travels in the opposite direction, so that direction's rules apply.
         String renamed =
                 toRemote ? first(in, rule -> rule.toRemote(response)) : first(out, rule -> rule.toLocal(response));
         return renamed == null || !isValid(renamed)

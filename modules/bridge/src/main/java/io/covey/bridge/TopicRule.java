@@ -5,14 +5,14 @@ import io.covey.protocol.TopicFilters;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which topics a bridge copies, and what they are called on either side. A topic is called {@code localPrefix + rest} here and {@code remotePrefix + rest}
- * at the remote broker, where the filter matches the rest.
+ * A rule that selects the topics which a bridge forwards, and maps their names. A topic is {@code localPrefix + rest}
+ * in this cluster and {@code remotePrefix + rest} at the remote broker; the filter matches {@code rest}.
  *
- * @param filter a Topic Filter, or empty for one topic whose two names are the prefixes
- * @param qos the highest level at which messages are copied
+ * @param filter a Topic Filter, or empty for a single topic whose two names are the prefixes
+ * @param qos the maximum QoS of forwarded messages
  */
 public record TopicRule(String filter, Direction direction, QoS qos, String localPrefix, String remotePrefix) {
-    /** Where messages go. */
+    /** The direction in which messages are forwarded. */
     public enum Direction {
         /** To the remote broker. */
         OUT,
@@ -21,33 +21,33 @@ public record TopicRule(String filter, Direction direction, QoS qos, String loca
         BOTH
     }
 
-    /** Whether messages go to the remote broker. */
+    /** Returns whether the rule forwards messages to the remote broker. */
     boolean isOut() {
         return direction != Direction.IN;
     }
 
-    /** Whether messages come from the remote broker. */
+    /** Returns whether the rule forwards messages from the remote broker. */
     boolean isIn() {
         return direction != Direction.OUT;
     }
 
-    /** The Topic Filter of the topics in this cluster. */
+    /** Returns the Topic Filter in this cluster. */
     String localFilter() {
         return localPrefix + filter;
     }
 
-    /** The Topic Filter of the topics at the remote broker. */
+    /** Returns the Topic Filter at the remote broker. */
     String remoteFilter() {
         return remotePrefix + filter;
     }
 
-    /** What a topic of this cluster is called at the remote broker; null if this rule is not about it. */
+    /** Returns the remote name of a local topic, or null if this rule does not match. */
     @Nullable
     String toRemote(String topic) {
         return renamed(topic, localPrefix, localFilter(), remotePrefix);
     }
 
-    /** What a topic of the remote broker is called in this cluster; null if this rule is not about it. */
+    /** Returns the local name of a remote topic, or null if this rule does not match. */
     @Nullable
     String toLocal(String topic) {
         return renamed(topic, remotePrefix, remoteFilter(), localPrefix);

@@ -5,25 +5,25 @@ import io.covey.protocol.Message;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** One message on its way from the bridge's session to the remote broker. Owned by the event loop. */
+/** One outgoing message, from the bridge's session to the remote broker. Owned by the event loop. */
 final class Transfer {
-    /** The message as this cluster has it. */
+    /** The message as this cluster delivered it. */
     final Delivery original;
 
     /** The position among the messages of one connection. */
     final long number;
 
-    /** Whether reconciliation sends it, so that it is not in the session's queue. */
+    /** Whether the message comes from retained-message reconciliation instead of the session's queue. */
     final boolean repair;
 
-    /** The message as the remote broker gets it; null until it is next in line. */
+    /** The message as sent to the remote broker; null until it is next in line. */
     @Nullable
     Delivery copy;
 
-    /** 0 for QoS 0, and for a repair until it is sent. */
+    /** The Packet Identifier; 0 for QoS 0, and for a repair that has not been sent yet. */
     int packetId;
 
-    /** Whether an earlier connection may have sent it. */
+    /** Whether an earlier connection may have sent the message. */
     boolean dup;
 
     /** Whether the remote broker has sent a positive PUBREC. */
@@ -32,7 +32,7 @@ final class Transfer {
     /** Whether the remote broker has accepted a later retained message of the same topic. */
     boolean superseded;
 
-    /** How often the remote broker has rejected it without naming a cause. */
+    /** How often the remote broker has rejected the message with an unspecific error. */
     int unspecifiedErrors;
 
     Transfer(Delivery original, int packetId, boolean dup, long number, boolean repair) {

@@ -174,7 +174,7 @@ class RejectedMessagesTest {
 
         remote.onPublish = packet -> ReasonCode.SUCCESS;
         model.time.pass(10);
-        assertThat(model.log()).contains("has not acknowledged a message within 30 s (bridges.hub.ack-timeout)");
+        assertThat(model.log()).contains("did not acknowledge a message within 30 s (bridges.hub.ack-timeout)");
         assertThat(remote.payloads()).isEqualTo(numbers);
     }
 
@@ -250,7 +250,7 @@ class RejectedMessagesTest {
         remote.onPublish = packet -> ReasonCode.SUCCESS;
         model.time.pass(5);
 
-        assertThat(model.log()).contains("PUBACK that fits no request");
+        assertThat(model.log()).contains("sent an unexpected PUBACK");
         assertThat(remote.payloads()).isEqualTo(numbers);
     }
 
