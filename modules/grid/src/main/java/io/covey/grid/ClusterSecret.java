@@ -9,12 +9,14 @@ import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/** What all nodes of a cluster know and nobody else. It never leaves the process: nodes prove by MACs that they know it. Any thread may use it. */
+/**
+ * The shared secret of a cluster. It never leaves the process: nodes authenticate each other with MACs. Thread-safe.
+ */
 public final class ClusterSecret {
     /** The length of a MAC in bytes. */
     public static final int MAC_BYTES = 32;
 
-    /** Makes each guess slow for somebody who has seen a MAC. */
+    /** The PBKDF2 iteration count, which slows down offline guessing by an attacker who has captured a MAC. */
     private static final int ITERATIONS = 100_000;
 
     private static final String HMAC = "HmacSHA256";
@@ -30,9 +32,9 @@ public final class ClusterSecret {
     }
 
     /**
-     * Derives the key, which takes some 50 ms.
+     * Derives the key, which takes about 50 ms.
      *
-     * @param isRequired whether this node refuses nodes that do not prove the secret. While a cluster changes over to a secret, some nodes do not have it yet
+     * @param isRequired whether unauthenticated nodes are rejected; false while a rolling restart introduces the secret
      */
     public static ClusterSecret of(String text, String clusterName, boolean isRequired) {
         byte[] salt = ("covey cluster " + clusterName).getBytes(StandardCharsets.UTF_8);
@@ -46,26 +48,29 @@ public final class ClusterSecret {
         }
     }
 
-    /** The same secret in a cluster that changes over to it. Nodes that know only the former one are accepted, and get proofs by that, too. */
+    /**
+     * Returns this secret with its predecessor, for a secret rotation. Nodes that know only the previous secret are
+     * accepted, and this node authenticates to them with it.
+     */
     public ClusterSecret replacing(ClusterSecret replaced) {
         return new ClusterSecret(key, isRequired, replaced);
     }
 
-    /** The secret that this one replaces, or null. */
+    /** Returns the previous secret during a rotation, or null. */
     public @Nullable ClusterSecret former() {
         return former;
     }
 
-    /** Whether nodes that do not prove the secret are refused. */
+    /** Returns whether unauthenticated nodes are rejected. */
     public boolean isRequired() {
         return isRequired;
     }
 
     /**
-     * The MAC of some texts.
+     * Computes the MAC of the concatenated parts.
      *
-     * @param purpose differs for each kind of text, so that a MAC for one is none for another
-     * @param parts each of a length that its purpose or the parts before it tell
+     * @param purpose a domain separator, so that a MAC for one message type is not valid for another
+     * @param parts the length of each must be determined by the purpose or by the preceding parts
      */
     public byte[] mac(byte purpose, byte[]... parts) {
         try {
@@ -81,7 +86,9 @@ public final class ClusterSecret {
         }
     }
 
-    /** By which secret this is the MAC of these texts: this one or the former one; null for another MAC. */
+    /**
+     * Verifies a MAC. Returns the secret that produced it (the current or the previous one), or null if it is invalid.
+     */
     public @Nullable ClusterSecret provedBy(byte[] mac, byte purpose, byte[]... parts) {
         if (MessageDigest.isEqual(mac, mac(purpose, parts))) {
             return this;

@@ -6,8 +6,9 @@ import com.hazelcast.instance.impl.Node;
 import com.hazelcast.internal.hotrestart.NoopInternalHotRestartService;
 
 /**
- * Has the partitions of a leading member that died find owners at once. Whoever leads next pauses all moves until the members are agreed on, and takes the dead one
- * off the table of partitions a moment before it ends that pause. The thread that assigns partitions would see the pause then, and sleep for a quarter of a second.
+ * Speeds up the reassignment of partitions after Hazelcast's master has died. The new master pauses migrations until
+ * the member list is agreed, and removes the dead member from the partition table just before it resumes them. Without
+ * this class, the thread that assigns partitions would see the pause and sleep for 250 ms.
  */
 final class FastLeaderFailover extends NoopInternalHotRestartService {
     private final Node node;
@@ -19,7 +20,7 @@ final class FastLeaderFailover extends NoopInternalHotRestartService {
     @Override
     public void onMemberLeft(Member member, ClusterState clusterState) {
         if (node.isMaster()) {
-            node.getPartitionService().resumeMigration(); // the members are agreed on
+            node.getPartitionService().resumeMigration(); // the member list is already agreed
         }
     }
 }

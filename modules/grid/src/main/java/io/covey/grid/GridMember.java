@@ -33,17 +33,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/** What a member knows and does beyond Hazelcast's public interface. From any thread, except where a method says otherwise. */
+/** Provides access to the internals of the local Hazelcast member. Thread-safe unless a method says otherwise. */
 public final class GridMember {
-    /** The release whose inner workings were checked; see this package's list. */
+    /** The Hazelcast release whose internals were verified; see the checklist in the package documentation. */
     public static final String TESTED = "5.7.0";
 
-    /** {@link #lastReadMillis} returns this where there is no connection. */
+    /** The result of {@link #lastReadMillis} if there is no connection. */
     public static final long NOT_CONNECTED = -1;
 
     private static final String CONTEXT_KEY = GridMember.class.getName();
 
-    /** Hazelcast tells nobody whom a member that does not lead, or not yet, has missed. */
+    /** Called by reflection: Hazelcast does not expose which members a non-master or a master candidate suspects. */
     private static final Method SUSPECTED = suspected();
 
     private final Node node;
@@ -58,7 +58,7 @@ public final class GridMember {
         this.operations = node.getNodeEngine().getOperationService();
     }
 
-    /** This member. */
+    /** Returns the wrapper of a Hazelcast instance, creating it on first use. */
     public static GridMember of(HazelcastInstance hazelcast) {
         Object known = hazelcast.getUserContext().get(CONTEXT_KEY);
         return known instanceof GridMember member ? member : first(hazelcast);
@@ -74,12 +74,12 @@ public final class GridMember {
         return member;
     }
 
-    /** Ends the start in words where another release might do otherwise in silence. */
+    /** Fails startup with a clear error on an untested Hazelcast release, which could otherwise misbehave silently. */
     static void requireTested(String release) {
         if (!release.equals(TESTED)) {
-            throw new IllegalStateException("this is Hazelcast " + release + ", and Covey was tested with " + TESTED
-                    + ": it uses more than Hazelcast's public interface. The package io.covey.grid lists what to check"
-                    + " before GridMember.TESTED takes another release");
+            throw new IllegalStateException("found Hazelcast " + release + ", but Covey was tested with " + TESTED
+                    + ": it depends on Hazelcast internals. The package io.covey.grid lists what to check"
+                    + " before changing GridMember.TESTED");
         }
     }
 
@@ -94,8 +94,8 @@ public final class GridMember {
     }
 
     /**
-     * Ends a task that wakes two threads ten times a second, also where nothing is to be done. It serves tools that manage Hazelcast, and a member has no port for
-     * these.
+     * Cancels a Hazelcast task that wakes two threads ten times a second, even when idle. The task only serves
+     * Hazelcast's management tools, for which Covey opens no port.
      */
     void endPolling() {
         ExecutionServiceImpl executions = (ExecutionServiceImpl) engine().getExecutionService();
@@ -106,7 +106,9 @@ public final class GridMember {
         }
     }
 
-    /** The member itself, as its partitions' threads know it; it answers also while the member ends. */
+    /**
+     * Returns the Hazelcast instance behind the proxy, as partition threads see it. It remains usable during shutdown.
+     */
     public HazelcastInstance original() {
         return node.hazelcastInstance;
     }
@@ -115,22 +117,25 @@ public final class GridMember {
         return node.getNodeEngine();
     }
 
-    /** The version of the list of members: it grows with each change. */
+    /** Returns the version of the member list, which increases with every membership change. */
     public int memberListVersion() {
         return cluster.getMemberListVersion();
     }
 
-    /** Whether this is one of the members at the moment. */
+    /** Returns whether the member with this id is currently in the cluster. */
     public boolean isMember(UUID id) {
         return cluster.getMember(id) != null;
     }
 
-    /** The time that the oldest member tells all others. */
+    /** Returns the cluster time, which the oldest member distributes. */
     public long clusterMillis() {
         return cluster.getClusterClock().getClusterTime();
     }
 
-    /** When the last bytes of another member came, by the wall clock; {@link #NOT_CONNECTED} where its connections have ended. */
+    /**
+     * Returns the wall-clock time of the last read from a member, or {@link #NOT_CONNECTED} if all its connections are
+     * closed.
+     */
     public long lastReadMillis(Member member) {
         long newest = NOT_CONNECTED;
         for (ServerConnection connection : node.getServer()
@@ -141,7 +146,7 @@ public final class GridMember {
         return newest;
     }
 
-    /** Runs a task each time a connection to a member has ended, on any thread. */
+    /** Registers a task that runs, on any thread, whenever a connection to a member closes. */
     public void whenDisconnected(Runnable task) {
         node.getServer()
                 .getConnectionManager(EndpointQualifier.MEMBER)
@@ -156,25 +161,26 @@ public final class GridMember {
                 });
     }
 
-    /** Treats a member as one whose heartbeats are missing. */
+    /** Marks a member as suspected, as if its heartbeats had timed out. */
     public void suspect(Member member, String reason) {
         cluster.suspectMember(member, reason, true);
     }
 
     /**
-     * Takes back the question whether this member may lead from those that it has missed since it asked: they never answer, and Hazelcast itself looks
-     * after that every five seconds only. Does nothing where this member does not lead. On the cluster's thread.
+     * Cancels this member's pending mastership claims to members that it now suspects. They will never respond, and
+     * Hazelcast checks for that only every five seconds. Does nothing unless this member is the master. Call on the
+     * cluster thread.
      */
     public void giveUpMissed() {
         if (!cluster.isMaster()) {
-            return; // whoever leads removes members at once, so who leads and suspects somebody has only begun
+            return; // a master removes suspects immediately, so it has some only while it claims mastership
         }
         for (Member missed : suspected(cluster.getMembershipManager())) {
             operations.onEndpointLeft(missed.getAddress());
         }
     }
 
-    @SuppressWarnings("unchecked") // by its declaration
+    @SuppressWarnings("unchecked") // matches the declared return type of the reflected method
     private static Collection<? extends Member> suspected(MembershipManager manager) {
         try {
             return (Collection<? extends Member>) SUSPECTED.invoke(manager);
@@ -187,39 +193,41 @@ public final class GridMember {
         return partitions.getPartition(partition, false);
     }
 
-    /** The version of a partition's assignment: it grows with each change of its replicas. */
+    /** Returns the version of a partition's assignment, which increases whenever its replicas change. */
     public int assignmentVersion(int partition) {
         return partitions.getPartition(partition).version();
     }
 
-    /** Who has a replica of a partition, the owner's being that of index 0; null where it is assigned to nobody who is there. */
+    /**
+     * Returns the member that holds a partition's replica (index 0 is the owner), or null if no current member does.
+     */
     public @Nullable Member replica(int partition, int index) {
         PartitionReplica replica = partition(partition).getReplica(index);
         return replica == null ? null : cluster.getMember(replica.address(), replica.uuid());
     }
 
-    /** Which replica of a partition this member has: 0 as its owner, -1 where it has none. */
+    /** Returns this member's replica index for a partition: 0 for the owner, -1 if it holds no replica. */
     public int replicaHere(int partition) {
         return partition(partition).getReplicaIndex(PartitionReplica.from(node.getLocalMember()));
     }
 
-    /** Whether this member is the partition's owner. */
+    /** Returns whether this member owns the partition. */
     public boolean isOwner(int partition) {
         return partition(partition).isLocal();
     }
 
-    /** Whether a replica of the partition moves at the moment. */
+    /** Returns whether a replica of the partition is being migrated. */
     public boolean isMoving(int partition) {
         return partition(partition).isMigrating();
     }
 
-    /** Whether one thread serves both partitions here. */
+    /** Returns whether both partitions use the same partition thread on this member. */
     public boolean isSameThread(int partition, int other) {
         var executor = operations.getOperationExecutor();
         return executor.toPartitionThreadIndex(partition) == executor.toPartitionThreadIndex(other);
     }
 
-    /** Runs a task on the thread that serves a partition here. */
+    /** Runs a task on the local thread of a partition. */
     public void onPartitionThread(int partition, Runnable task) {
         operations.execute(new PartitionSpecificRunnable() {
             @Override
@@ -234,14 +242,17 @@ public final class GridMember {
         });
     }
 
-    /** Tells all others the table of partitions, as Hazelcast does every 15 s by itself. Does nothing where this member does not lead. */
+    /**
+     * Publishes the partition table to all members now, instead of at Hazelcast's 15 s interval. Does nothing unless
+     * this member is the master.
+     */
     public void tellPartitions() {
         if (!partitions.isLocalMemberMaster()) {
             return;
         }
         PartitionRuntimeState state = partitions.createPartitionStateInternal();
         if (state == null) {
-            return; // nothing is assigned yet
+            return; // no partitions are assigned yet
         }
         for (Member member : cluster.getMembers()) {
             if (!member.localMember()) {
@@ -251,8 +262,8 @@ public final class GridMember {
     }
 
     /**
-     * Has this member copy a map's entries of a partition anew from the partition's owner. Does nothing where this member has no backup of it, where the
-     * partition moves, or while such a copy is on its way. On the partition's thread.
+     * Triggers a full resync of this member's backup of a map partition from its owner. Does nothing if this member
+     * holds no backup, the partition is migrating, or a resync is already running. Call on the partition thread.
      */
     public void copyAnew(String map, int partition) {
         int replica = replicaHere(partition);
@@ -263,14 +274,14 @@ public final class GridMember {
         }
     }
 
-    /** Ends the pause that Hazelcast makes after a replica could not be moved. Does nothing where this member does not lead. */
+    /** Resumes migrations, which Hazelcast pauses after a failed one. Does nothing unless this member is the master. */
     public void resumeMoves() {
         if (partitions.isLocalMemberMaster()) {
             partitions.resumeMigration();
         }
     }
 
-    /** Has somebody hear of each replica that moves while this member leads the moves. */
+    /** Registers a listener for the replica migrations that this member coordinates as the master. */
     public void watchMoves(ReplicaMoveListener moves) {
         partitions.setMigrationInterceptor(new MigrationInterceptor() {
             @Override
@@ -296,12 +307,12 @@ public final class GridMember {
         });
     }
 
-    /** Asks a member. The answer is an object, or its bytes in Hazelcast's form ({@link #toObject}). */
+    /** Sends a request to a member. The response is an object or its serialized form (see {@link #toObject}). */
     public CompletableFuture<Object> ask(Address member, MemberOperation question) {
         return builder(member, question).invoke();
     }
 
-    /** The same, but gives up where the member cannot answer at the first time. */
+    /** Like {@link #ask}, but does not retry if the first attempt fails. */
     public CompletableFuture<Object> askOnce(Address member, MemberOperation question) {
         return builder(member, question).setTryCount(1).setAsync().invoke();
     }
@@ -312,7 +323,7 @@ public final class GridMember {
                 .setResultDeserialized(false);
     }
 
-    /** An answer as an object. */
+    /** Deserializes a response if it is in serialized form. */
     public Object toObject(Object answer) {
         return node.getNodeEngine().toObject(answer);
     }

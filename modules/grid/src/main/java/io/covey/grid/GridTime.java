@@ -3,17 +3,17 @@ package io.covey.grid;
 import com.hazelcast.internal.util.Clock;
 import java.util.function.LongSupplier;
 
-/** The clock that Hazelcast goes by in this process. */
+/** The clock that Hazelcast uses in this process. */
 public final class GridTime extends Clock.ClockImpl {
-    /** Where Hazelcast looks for the name of its clock, once in the life of a JVM. */
+    /** The system property with the class name of Hazelcast's clock. Hazelcast reads it once per JVM. */
     private static final String PROPERTY = "com.hazelcast.clock.impl";
 
     private static volatile LongSupplier millis = System::currentTimeMillis;
 
-    /** For Hazelcast. */
+    /** Called by Hazelcast through reflection. */
     public GridTime() {}
 
-    /** Has Hazelcast use this clock; to be called before anything of Hazelcast looks at its own. */
+    /** Installs this clock. Must be called before Hazelcast first reads the time. */
     public static void install(LongSupplier clockMillis) {
         millis = clockMillis;
         System.setProperty(PROPERTY, GridTime.class.getName());

@@ -30,9 +30,9 @@ public final class GuardedMember {
     /**
      * Starts a member.
      *
-     * @param secret null for a cluster without one
-     * @param refused counts the members that this one refuses
-     * @throws IllegalStateException where it cannot start, or the cluster refuses it; the message says why
+     * @param secret the cluster secret, or null for none
+     * @param refused counts the members that this member rejects
+     * @throws IllegalStateException with the reason, if the member cannot start or the cluster rejects it
      */
     public static HazelcastInstance start(Config config, @Nullable ClusterSecret secret, RefusedMembers refused) {
         JoinRefusal refusal = new JoinRefusal();
@@ -74,7 +74,10 @@ public final class GuardedMember {
             return RestrictedSerialization.create(node, allowed, /* compatibility= */ true);
         }
 
-        /** Hazelcast tells its service for restarts when a member is taken off the table of partitions. */
+        /**
+         * Hooks into the hot restart service, which Hazelcast notifies when a member is removed from the partition
+         * table.
+         */
         @Override
         public InternalHotRestartService getInternalHotRestartService() {
             return new FastLeaderFailover(node);
@@ -90,7 +93,7 @@ public final class GuardedMember {
         }
 
         @Override
-        @SuppressWarnings("rawtypes") // by its declaration
+        @SuppressWarnings("rawtypes") // the overridden method uses raw types
         public InboundHandler[] createInboundHandlers(
                 EndpointQualifier qualifier, ServerConnection connection, ServerContext context) {
             boolean hasAccepted = connection instanceof TcpServerConnection tcp && tcp.isAcceptorSide();
@@ -101,7 +104,7 @@ public final class GuardedMember {
         }
 
         @Override
-        @SuppressWarnings("rawtypes") // by its declaration
+        @SuppressWarnings("rawtypes") // the overridden method uses raw types
         public OutboundHandler[] createOutboundHandlers(
                 EndpointQualifier qualifier, ServerConnection connection, ServerContext context) {
             return new OutboundHandler[] {new MemberEncoder()};

@@ -8,21 +8,26 @@ import com.hazelcast.version.Version;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Why a cluster refuses a member that has just started. Hazelcast writes the reason to its log only, and then says that the member failed to start. */
+/**
+ * Captures why the cluster rejected a joining member. Hazelcast only logs the reason, and throws a generic startup
+ * failure.
+ */
 final class JoinRefusal implements LogListener {
     private static final String LOGGER = "com.hazelcast.security";
     private static final String BEFORE_REASON = "Reason of failure for node join: ";
 
-    /** In the words of the members that refuse; those of earlier releases say it in Hazelcast's. */
+    /**
+     * Identifies a version mismatch. The phrase occurs in Covey's message and in Hazelcast's own, which earlier
+     * releases send.
+     */
     private static final String OTHER_VERSION = "is not compatible with cluster version";
 
-    private static final String REMEDY =
-            ". Hazelcast lets only nodes of one minor version work together: stop all nodes,"
-                    + " then start all of them with the same release of Covey (docs/upgrading.md)";
+    private static final String REMEDY = ". All nodes must run the same minor version of Hazelcast: stop all nodes,"
+            + " then start all of them with the same release of Covey (docs/upgrading.md)";
 
     private volatile @Nullable String reason;
 
-    /** What a member says that refuses another one for its version. */
+    /** Returns the exception with which a member rejects a joining member of another Hazelcast version. */
     static VersionMismatchException otherVersion(MemberVersion joining, Version cluster) {
         return new VersionMismatchException(
                 "the node's Hazelcast " + joining + " " + OTHER_VERSION + " " + cluster + REMEDY);
@@ -36,15 +41,16 @@ final class JoinRefusal implements LogListener {
         }
     }
 
-    /** The same failure with the reason, where the cluster gave one. */
+    /** Adds the cluster's reason for the rejection to a startup failure, if there is one. */
     IllegalStateException explain(IllegalStateException failure) {
         String told = reason;
         if (told == null) {
             return failure;
         }
         if (told.contains(OTHER_VERSION) && !told.endsWith(REMEDY)) {
-            told = told.replaceFirst(" \\(.*", "") + REMEDY; // in brackets it advertises another edition of Hazelcast
+            told = told.replaceFirst(" \\(.*", "")
+                    + REMEDY; // drops Hazelcast's advertisement for its enterprise edition
         }
-        return new IllegalStateException("the cluster refuses this node: " + told, failure);
+        return new IllegalStateException("the cluster rejected this node: " + told, failure);
     }
 }

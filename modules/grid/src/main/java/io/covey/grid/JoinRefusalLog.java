@@ -5,7 +5,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Logs members that are refused, or that refuse this one: the same once a minute, since members try again each second. Any thread may use it. */
+/**
+ * Logs rejections of other members and of this one. Each distinct line is logged at most once a minute, because members
+ * retry every second. Thread-safe.
+ */
 final class JoinRefusalLog {
     private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int KNOWN_MAX = 100;

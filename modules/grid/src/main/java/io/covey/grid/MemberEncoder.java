@@ -10,9 +10,10 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Encodes the packets for a member. Whoever sends a packet also writes it to the socket, which saves the waking of the connection's output thread. That thread writes
- * what the socket does not take at once. Hazelcast wakes it for that, except where the sender is an input thread, which sends answers. Such a thread calls {@link
- * #wakeOutputs} after it has read.
+ * Encodes the packets for a member. The sending thread writes directly to the socket, which avoids waking the
+ * connection's output thread. The output thread writes only what the socket did not accept immediately. Hazelcast wakes
+ * it for that unless the sender is an input thread (which sends responses), so input threads call {@link #wakeOutputs}
+ * after each read.
  */
 final class MemberEncoder extends PacketEncoder {
     /** The connections to which an input thread has written since it last called {@link #wakeOutputs}. */
@@ -28,7 +29,7 @@ final class MemberEncoder extends PacketEncoder {
         return super.onWrite();
     }
 
-    /** Wakes the output threads of those connections to which this input thread has written without finishing. */
+    /** Wakes the output threads of the connections on which this input thread left a write incomplete. */
     static void wakeOutputs() {
         Set<NioChannel> written = WRITTEN.get();
         written.forEach(MemberEncoder::wakeOutput);
@@ -37,7 +38,7 @@ final class MemberEncoder extends PacketEncoder {
 
     private static void wakeOutput(NioChannel written) {
         NioThread output = written.outboundPipeline().owner();
-        // A connection without an output thread is being given to another one, which begins by writing.
+        // A connection without an output thread is migrating to another thread, which starts with a write.
         if (output != null && isUnfinished(written, output)) {
             output.getSelector().wakeup();
         }
@@ -46,7 +47,7 @@ final class MemberEncoder extends PacketEncoder {
     private static boolean isUnfinished(NioChannel channel, NioThread output) {
         if (!channel.outboundPipeline().writeQueue.isEmpty()
                 || !channel.outboundPipeline().priorityWriteQueue.isEmpty()) {
-            return true; // another thread has sent a packet meanwhile, and left it to this one
+            return true; // another thread queued a packet meanwhile and relies on this thread to write it
         }
         SelectionKey key = channel.socketChannel().keyFor(output.getSelector());
         try {

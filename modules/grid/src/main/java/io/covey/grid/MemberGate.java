@@ -16,11 +16,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a member's packets reach Hazelcast once the member has proved that it knows the cluster's secret. Until then it keeps them, and deserializes nothing. The
- * member that accepted the connection sends a challenge, the other one proves the secret and challenges in turn, and the first one proves it, too. Where the secret is
- * not required yet, packets pass at once.
+ * Authenticates a member connection with the cluster secret before its packets reach Hazelcast. Until then, packets are
+ * buffered and nothing is deserialized. Authentication is a mutual challenge-response: the accepting member sends a
+ * challenge, the connecting member responds with a MAC and its own challenge, and the accepting member confirms with a
+ * MAC. If the secret is optional, packets pass immediately.
  *
- * <p>Only the connection's input thread uses this, except for the timeout.
+ * <p>Used only by the connection's input thread, except for the timeout.
  */
 final class MemberGate extends PacketDecoder {
     private static final byte OF_CONNECTING = 1;
@@ -29,7 +30,7 @@ final class MemberGate extends PacketDecoder {
     private static final int KEPT_BYTES_MAX = 8 << 20;
     private static final long PROOF_SECONDS_MAX = 5;
 
-    /** How long a refused member has to read why. */
+    /** How long the connection stays open so that a rejected member can read the rejection. */
     private static final long FAREWELL_SECONDS = 1;
 
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -47,7 +48,7 @@ final class MemberGate extends PacketDecoder {
     private volatile boolean heard;
     private volatile boolean refused;
 
-    /** @param secret null for a member without one, which lets all pass */
+    /** @param secret the cluster secret, or null to accept all members */
     MemberGate(
             ServerConnection connection,
             boolean hasAccepted,
@@ -94,7 +95,8 @@ final class MemberGate extends PacketDecoder {
         } else if (refused) {
             return;
         } else if (secret == null) {
-            open = packet.getPacketType() != Packet.Type.SERVER_CONTROL; // a challenge would have come before
+            open = packet.getPacketType()
+                    != Packet.Type.SERVER_CONTROL; // a challenge would have arrived before this packet
             super.onPacketComplete(packet);
         } else if (secret.isRequired()) {
             keep(packet);
@@ -108,7 +110,9 @@ final class MemberGate extends PacketDecoder {
     private void keep(Packet packet) {
         keptBytes += packet.getFrameLength();
         if (keptBytes > KEPT_BYTES_MAX) {
-            refuse(RefusedMembers.Reason.TOO_MUCH, "it has sent too much before it proved cluster.secret");
+            refuse(
+                    RefusedMembers.Reason.TOO_MUCH,
+                    "it sent more than " + KEPT_BYTES_MAX + " bytes before authenticating with cluster.secret");
         } else {
             kept.add(packet);
         }
@@ -130,7 +134,10 @@ final class MemberGate extends PacketDecoder {
         connection.write(new SecretMessage(kind, isRequired, own, proof, newerProof).packet(context));
     }
 
-    /** Proves the secret. While the cluster changes over, the other member may know only the former one, or only the new one. */
+    /**
+     * Responds to a challenge. During a secret rotation it sends MACs for both secrets, because the peer may know only
+     * one.
+     */
     private void respond(ClusterSecret known, byte[] challenge) {
         byte[] proof = known.mac(OF_CONNECTING, challenge, own);
         ClusterSecret former = known.former();
@@ -144,10 +151,10 @@ final class MemberGate extends PacketDecoder {
     private void take(SecretMessage message) {
         if (message.kind() == Kind.REFUSAL) {
             refused = true;
-            refusals.tell(address(), "refuses this node, since cluster.secret differs between the two");
+            refusals.tell(address(), "rejected this node: cluster.secret does not match");
         } else if (secret == null) {
             if (message.isRequired()) {
-                refusals.tell(address(), "takes only nodes that know its cluster.secret, and this node has none");
+                refusals.tell(address(), "requires cluster.secret, which is not set on this node");
             }
         } else if (message.kind() == Kind.CHALLENGE && !hasAccepted && others == null) {
             others = message.nonce();
@@ -171,9 +178,9 @@ final class MemberGate extends PacketDecoder {
         }
     }
 
-    /** A member with another secret may not pass, even where members without any still may. */
+    /** Rejects a member with a different secret. This applies even while members without any secret are accepted. */
     private void refuseOtherSecret() {
-        refuse(RefusedMembers.Reason.OTHER_SECRET, "its cluster.secret is another than this node's");
+        refuse(RefusedMembers.Reason.OTHER_SECRET, "its cluster.secret does not match this node's");
     }
 
     private void open() {
@@ -188,23 +195,23 @@ final class MemberGate extends PacketDecoder {
             refused = true;
             refusals.count(reason);
             kept.clear();
-            refusals.tell(address(), "is refused: " + why);
+            refusals.tell(address(), "was rejected: " + why);
             send(Kind.REFUSAL, NOTHING);
-            later(FAREWELL_SECONDS, () -> connection.close("refused: " + why, null));
+            later(FAREWELL_SECONDS, () -> connection.close("rejected: " + why, null));
         }
     }
 
-    /** Ends a connection over which nobody has proved the secret in time. */
+    /** Closes the connection if the peer has not authenticated within the timeout. */
     private void giveUp() {
         if (!open) {
             if (heard && !refused) {
                 refusals.count(RefusedMembers.Reason.NO_SECRET);
                 refusals.tell(
                         address(),
-                        "is refused: it does not prove that it knows cluster.secret."
-                                + " While nodes change over, cluster.secret-required=false lets both work together");
+                        "was rejected: it did not authenticate with cluster.secret. To introduce the secret"
+                                + " in a rolling restart, set cluster.secret-required=false");
             }
-            connection.close("cluster.secret was not proved in time", null);
+            connection.close("timed out waiting for authentication with cluster.secret", null);
         }
     }
 

@@ -6,31 +6,31 @@ import com.hazelcast.spi.exception.RetryableException;
 import com.hazelcast.spi.impl.operationservice.CallStatus;
 import com.hazelcast.spi.impl.operationservice.Operation;
 
-/** Something that one member asks of another; the answer may come later, and from any thread. */
+/** A request from one member to another. The response may be sent asynchronously, from any thread. */
 public abstract class MemberOperation extends Operation implements IdentifiedDataSerializable {
-    /** For reading, and for what runs on no partition's thread. */
+    /** Creates an operation for deserialization, or one that does not run on a partition thread. */
     protected MemberOperation() {}
 
-    /** To be run on the thread that serves this partition, whoever owns it. */
+    /** Makes this operation run on the thread of a partition, whether or not the target member owns it. */
     protected final void onThreadOf(int partition) {
         setPartitionId(partition);
         setValidateTarget(false);
     }
 
-    /** Does what is asked, at the member that is asked; {@link #answer} tells the outcome. */
+    /** Executes the request on the target member. Must eventually call {@link #answer}. */
     protected abstract void begin();
 
-    /** Answers, once. From any thread. */
+    /** Sends the response. Call exactly once, from any thread. */
     public final void answer(Object value) {
         sendResponse(value);
     }
 
-    /** Whether the one who asked is this member: then the answer reaches it as the object that it is. */
+    /** Returns whether the caller is the local member, in which case the response is not serialized. */
     public final boolean isAskedHere() {
         return executedLocally();
     }
 
-    /** The member that is asked. */
+    /** Returns the member on which this operation runs. */
     public final HazelcastInstance here() {
         return getNodeEngine().getHazelcastInstance();
     }
@@ -46,7 +46,7 @@ public abstract class MemberOperation extends Operation implements IdentifiedDat
         return false;
     }
 
-    /** What could not be done yet is asked for again: that is no event for a log. */
+    /** Logs retryable failures at the lowest level only, because the caller retries them. */
     @Override
     public final void logError(Throwable failure) {
         if (failure instanceof RetryableException) {

@@ -2,7 +2,7 @@ package io.covey.grid;
 
 import com.hazelcast.spi.impl.AllowedDuringPassiveState;
 
-/** A request that changes nothing. A member answers it even while it shuts down and migrates its partitions away. */
+/** A read-only request. A member responds even while it shuts down and migrates its partitions away. */
 public abstract class MemberQuery extends MemberOperation implements AllowedDuringPassiveState {
     protected MemberQuery() {}
 }

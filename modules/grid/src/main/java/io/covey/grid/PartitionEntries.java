@@ -17,7 +17,7 @@ public final class PartitionEntries {
     private final List<Integer> keys;
     private final List<Data> keyData;
 
-    /** @param name of the map */
+    /** @param name the name of the map */
     public PartitionEntries(HazelcastInstance hazelcast, String name, int partitionCount) {
         this.name = name;
         this.engine = GridMember.of(hazelcast).engine();
@@ -25,7 +25,10 @@ public final class PartitionEntries {
         this.keyData = keys.stream().<Data>map(engine::toData).toList();
     }
 
-    /** One key per partition: the lowest number that Hazelcast puts there. The same on every member and after every restart. */
+    /**
+     * Returns one key per partition: the lowest integer that Hazelcast hashes to it. The keys are identical on all
+     * members and across restarts.
+     */
     private static List<Integer> keys(PartitionService partitions, int partitionCount) {
         Integer[] found = new Integer[partitionCount];
         int missing = partitionCount;
@@ -39,17 +42,20 @@ public final class PartitionEntries {
         return List.of(found);
     }
 
-    /** The key of a partition's entry. */
+    /** Returns the key of a partition's entry. */
     public int key(int partition) {
         return keys.get(partition);
     }
 
-    /** How many there are. */
+    /** Returns the number of partitions. */
     public int count() {
         return keys.size();
     }
 
-    /** What this member itself holds of a partition, as owner or backup; null where it holds nothing. On the partition's thread only. */
+    /**
+     * Returns this member's local value for a partition, as owner or backup, or null if it has none. Call on the
+     * partition thread only.
+     */
     public @Nullable Object value(int partition) {
         MapService service = engine.getService(MapService.SERVICE_NAME);
         RecordStore<?> store = service.getMapServiceContext().getExistingRecordStore(partition, name);

@@ -2,19 +2,25 @@ package io.covey.grid;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** How often this member has refused connections of others, by reason. Members that are refused try again each second. Any thread may use it. */
+/**
+ * Counts the member connections that this member has rejected, by reason. Rejected members retry every second.
+ * Thread-safe.
+ */
 public final class RefusedMembers {
     private final LongAdder[] counts = new LongAdder[Reason.values().length];
 
-    /** A closed set: the label of a metric. */
+    /** The reason for a rejection, used as a metric label. */
     public enum Reason {
-        /** It does not prove that it knows a secret. */
+        /** The member did not authenticate. */
         NO_SECRET,
-        /** It knows another secret. */
+        /** The member has a different secret. */
         OTHER_SECRET,
-        /** It has sent too much before it proved the secret. */
+        /** The member sent too much data before authenticating. */
         TOO_MUCH,
-        /** Its data names a class that is not on the allow-list. The data is rejected; the connection stays open. */
+        /**
+         * The member's data names a class that is not on the allow-list. The data is rejected; the connection stays
+         * open.
+         */
         FORBIDDEN_CLASS
     }
 

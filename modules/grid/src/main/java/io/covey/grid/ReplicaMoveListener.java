@@ -1,10 +1,10 @@
 package io.covey.grid;
 
-/** Hears of each replica that moves, at the member that leads the moves and on the thread that does. */
+/** Receives replica migration events on the master's migration thread. */
 public interface ReplicaMoveListener {
-    /** One is about to move; it does when this returns. */
+    /** Called before a migration, which starts when this method returns. */
     void begins();
 
-    /** It has moved, or could not. */
+    /** Called after a migration has been committed or rolled back. */
     void ended();
 }

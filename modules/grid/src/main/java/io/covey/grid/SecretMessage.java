@@ -11,13 +11,15 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What two members say to each other to prove that they know the cluster's secret. It follows the bytes of a {@link MemberHandshake}. Members of earlier releases
- * ignore a second handshake on a connection, and so this message. They close the connection if it comes first, since the handshake names no planes.
+ * A message of the challenge-response authentication between two members. It is appended to the bytes of a
+ * {@link MemberHandshake}. Members of earlier releases ignore a second handshake on a connection, and therefore this
+ * message. They close the connection if it arrives first, because that handshake declares no planes.
  *
- * @param isRequired whether the sender refuses members without the secret
- * @param nonce drawn anew for each connection
+ * @param isRequired whether the sender rejects members without the secret
+ * @param nonce a random value, new for each connection
  * @param proof a MAC, or zeros
- * @param newerProof a MAC by the secret that replaces the one of {@code proof}, or zeros. Members without such a secret do not look at it
+ * @param newerProof during a rotation, the MAC made with the new secret; otherwise zeros. Members without a new secret
+ *     ignore it
  */
 record SecretMessage(Kind kind, boolean isRequired, byte[] nonce, byte[] proof, byte[] newerProof) {
     static final int NONCE_BYTES = 32;
@@ -27,7 +29,7 @@ record SecretMessage(Kind kind, boolean isRequired, byte[] nonce, byte[] proof, 
     private static final int NEWER_BYTES = ClusterSecret.MAC_BYTES + Long.BYTES;
     private static final int BYTES = 2 + NONCE_BYTES + ClusterSecret.MAC_BYTES + Long.BYTES;
 
-    /** In the order in which they are sent. The member that accepted the connection begins. */
+    /** The message types in protocol order. The member that accepted the connection sends the first. */
     enum Kind {
         CHALLENGE,
         RESPONSE,
@@ -35,7 +37,10 @@ record SecretMessage(Kind kind, boolean isRequired, byte[] nonce, byte[] proof, 
         REFUSAL
     }
 
-    /** The message in a packet, or null if that has none. Does not deserialize anything, since anybody may have sent the packet. */
+    /**
+     * Parses the message in a packet, or returns null if there is none. Deserializes no objects, because the sender is
+     * not authenticated yet.
+     */
     static @Nullable SecretMessage in(Packet packet) {
         byte[] all = packet.toByteArray();
         if (packet.getPacketType() != Packet.Type.SERVER_CONTROL || all == null || all.length < BYTES) {
