@@ -7,7 +7,7 @@ import io.covey.bucket.BatchResult;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** What a gateway answers to a batch, as a value. */
+/** A gateway's response to a batch, as a value. */
 public sealed interface Answers {
     record Confirmed(BatchResult result) implements Answers {}
 
@@ -15,14 +15,17 @@ public sealed interface Answers {
 
     record Unknown(String cause) implements Answers {}
 
-    /** Submits from the loop and waits for the answer; an answer off the loop, or a second one, fails. */
+    /**
+     * Submits a batch from the loop and waits for the response. Fails on a duplicate response or one from another
+     * thread.
+     */
     static Answers of(BucketGateway gateway, TestLoop loop, int partition, Batch batch) {
         return submit(gateway, loop, partition, batch)
                 .orTimeout(TestLoop.WAIT_SECONDS, TimeUnit.SECONDS)
                 .join();
     }
 
-    /** Submits from the loop. An answer off the loop fails the future. */
+    /** Submits a batch from the loop. A response on another thread fails the future. */
     static CompletableFuture<Answers> submit(BucketGateway gateway, TestLoop loop, int partition, Batch batch) {
         CompletableFuture<Answers> answered = new CompletableFuture<>();
         loop.submit(() -> {
@@ -44,15 +47,15 @@ public sealed interface Answers {
 
                 private void take(Answers answer) {
                     if (!loop.isCurrent()) {
-                        answered.completeExceptionally(new AssertionError("answered off the loop"));
+                        answered.completeExceptionally(new AssertionError("response delivered outside the event loop"));
                     }
                     if (!answered.complete(answer)) {
-                        throw new AssertionError("answered twice: " + answer);
+                        throw new AssertionError("duplicate response: " + answer);
                     }
                 }
             });
             if (answered.isDone()) {
-                throw new AssertionError("answered from inside the call");
+                throw new AssertionError("response delivered synchronously from submit");
             }
         });
         return answered;

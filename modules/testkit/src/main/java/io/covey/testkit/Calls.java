@@ -3,12 +3,12 @@ package io.covey.testkit;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** All batches that are on their way to buckets. They show whether buckets answer at once, or clients wait. */
+/** Tracks all batches in flight to buckets, to determine whether buckets respond promptly or clients are waiting. */
 final class Calls {
-    /** The longest time that an answer takes without a fault. */
+    /** The maximum response time without a fault. */
     private static final long PROMPT_MICROS = 100_000;
 
-    /** The longest time that a lane waits after a failure before it repeats its batch. */
+    /** The maximum backoff of a lane before it retries a failed batch. */
     private static final long REPEAT_MICROS_MAX = 1_000_000;
 
     private final EventQueue events;
@@ -30,7 +30,7 @@ final class Calls {
         failedMicros = confirmed ? failedMicros : events.nowMicros();
     }
 
-    /** Whether no batch has waited for long, and none waits to be repeated. */
+    /** Returns whether no batch is overdue or waiting for a retry. */
     boolean areAnsweredAtOnce() {
         waiting.values().removeIf(begun -> !begun.by.isAlive());
         long now = events.nowMicros();

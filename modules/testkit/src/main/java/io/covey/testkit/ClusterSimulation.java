@@ -6,8 +6,9 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
- * Simulates a whole cluster in one thread and virtual time. The nodes run the real core; the data grid, the network and the clients are models. One seed draws
- * all of it, and the faults. The simulation checks the rules of the architecture at each step and at the end.
+ * A deterministic simulation of a whole cluster, on one thread and in virtual time. The nodes run the real core;
+ * Hazelcast, the network and the clients are models. One seed determines the scenario and the faults. The invariants of
+ * ARCHITECTURE.md are checked after each step and at the end.
  */
 public final class ClusterSimulation {
     private static final long ACTIVE_MICROS = 45_000_000;
@@ -16,10 +17,10 @@ public final class ClusterSimulation {
      * The result of a run.
      *
      * @param scenario the features and limits of the run
-     * @param acknowledged publishes that were acknowledged
-     * @param deliveries messages that subscribers received
-     * @param faults all that happened to the hosts
-     * @param events how many events there were
+     * @param acknowledged the number of acknowledged publishes
+     * @param deliveries the number of messages that subscribers received
+     * @param faults the log of injected faults and host events
+     * @param events the number of executed events
      * @param digest a digest of all packets between clients and nodes, with their times
      */
     public record Report(
@@ -42,7 +43,7 @@ public final class ClusterSimulation {
     private final List<String> faults = new ArrayList<>();
     private Consumer<String> trace = line -> {};
 
-    /** @param tampering the deliberate fault of this run, or NONE */
+    /** @param tampering the bug to inject into this run, or NONE */
     public ClusterSimulation(long seed, Tampering tampering) {
         this.seed = seed;
         this.tampering = tampering;
@@ -56,16 +57,16 @@ public final class ClusterSimulation {
         population = new Population(events, scenario, new SimulatedClient.World(events, history, hosts));
     }
 
-    /** Sends a trace of all packets, and of all that happens to the hosts, to this consumer. */
+    /** Sends a trace of all packets and host events to this consumer. */
     public void trace(Consumer<String> lines) {
         trace = lines;
         hosts.trace(lines);
     }
 
     /**
-     * Runs to the end.
+     * Runs the simulation to its end.
      *
-     * @throws AssertionError where a rule does not hold. The message names the seed and the faults before
+     * @throws AssertionError if an invariant is violated; the message names the seed and the preceding faults
      */
     public Report run() {
         try {

@@ -24,15 +24,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells how the messages between the nodes of a cluster grow with the number of nodes. The nodes run the real core, without faults; each device has a persistent
- * session with filters of its own, and says so little that nothing can be put together.
+ * Measures how inter-node traffic grows with the number of nodes. The nodes run the real core without faults. Each
+ * device has a persistent session with unique filters, and sends so rarely that nothing can be batched.
  */
 final class ClusterTraffic {
     private static final long SECOND = 1_000_000;
     private static final int DEVICES = 90;
     private static final int FILTERS_EACH = 10;
 
-    /** So many that it hardly counts which of them save a node a regular message to the same bucket. */
+    /**
+     * Large enough that the few publishes which replace a node's periodic message to the same bucket do not skew the
+     * result.
+     */
     private static final int MESSAGES_EACH = 30;
 
     private static final int SPREAD_SECONDS = 10;
@@ -48,11 +51,11 @@ final class ClusterTraffic {
     private int done;
 
     /**
-     * How many messages go between nodes.
+     * Counts of inter-node messages.
      *
-     * @param idle in a second for each node, without clients
-     * @param subscription for a subscription to a filter that nobody had
-     * @param publish for a message of QoS 1 to one device, until the publisher and the receiver are served
+     * @param idle per node and second, without clients
+     * @param subscription per subscription to a new filter
+     * @param publish per QoS 1 message to one device, including both acknowledgements
      */
     record Figures(double idle, double subscription, double publish) {}
 
@@ -67,7 +70,7 @@ final class ClusterTraffic {
     /** Prints a table for 3, 10 and 30 nodes. */
     static void tell(int partitions, PrintStream out) {
         out.printf("messages between nodes, %d partitions%n", partitions);
-        out.printf("%8s %22s %22s %22s%n", "nodes", "idle, a second each", "for a subscription", "for a publish");
+        out.printf("%8s %22s %22s %22s%n", "nodes", "idle, per node and s", "per subscription", "per publish");
         for (int nodes : new int[] {3, 10, 30}) {
             Figures figures = new ClusterTraffic(nodes, partitions).run();
             out.printf(
@@ -80,7 +83,7 @@ final class ClusterTraffic {
         }
     }
 
-    /** Forms the cluster. Returns after how many seconds all nodes serve clients. */
+    /** Forms the cluster. Returns the number of seconds until all nodes serve clients. */
     int form() {
         hosts.form(nodes);
         for (int seconds = 0; seconds < FORMING_SECONDS_MAX; seconds++) {
@@ -89,7 +92,7 @@ final class ClusterTraffic {
             }
             pass(1);
         }
-        throw new IllegalStateException(nodes + " nodes do not serve after " + FORMING_SECONDS_MAX + " s");
+        throw new IllegalStateException(nodes + " nodes are not ready after " + FORMING_SECONDS_MAX + " s");
     }
 
     Figures run() {
@@ -100,11 +103,11 @@ final class ClusterTraffic {
             devices.add(new Device(i));
         }
         each(1, Device::connect);
-        idle = messagesOf(SPREAD_SECONDS) / SPREAD_SECONDS; // with the devices
+        idle = messagesOf(SPREAD_SECONDS) / SPREAD_SECONDS; // now including the devices
         return new Figures(alone, each(FILTERS_EACH, Device::subscribe), each(MESSAGES_EACH, Device::publish));
     }
 
-    /** Has each device do something so many times, one after the other. Returns the messages between nodes for one time. */
+    /** Runs an action the given number of times on each device. Returns the inter-node messages per action. */
     private double each(int times, Consumer<Device> action) {
         done = 0;
         long all = (long) times * devices.size();
@@ -114,7 +117,7 @@ final class ClusterTraffic {
         }
         double messages = messagesOf(SPREAD_SECONDS + SETTLE_SECONDS) - idle * (SPREAD_SECONDS + SETTLE_SECONDS);
         if (done != all) {
-            throw new IllegalStateException("of " + all + " requests " + done + " were answered");
+            throw new IllegalStateException("only " + done + " of " + all + " requests got a response");
         }
         return messages / all;
     }

@@ -5,11 +5,12 @@ import java.util.Objects;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Virtual time, with the future events in their order. One thread runs all events, so a seed replays a run exactly.
- */
+/** The virtual clock and its queue of future events. One thread runs all events, so a seed replays a run exactly. */
 final class EventQueue {
-    /** The upper bits of a key are the event's time. These lower bits number the events, so that events of one microsecond keep their order. */
+    /**
+     * The number of low bits in a key that hold a sequence number, which orders events within a microsecond. The high
+     * bits hold the time.
+     */
     private static final int NUMBER_BITS = 32;
 
     private static final long NUMBERS_MAX = 1L << NUMBER_BITS;
@@ -17,7 +18,7 @@ final class EventQueue {
 
     private record Event(@Nullable SimulatedProcess process, Runnable action) {}
 
-    // A binary heap. The keys have an array of their own, since a run spends much of its time on comparing them.
+    // A binary heap. The keys are in a separate array, because comparing them dominates the run time.
     private long[] keys = new long[1 << 10];
     private @Nullable Event[] events = new Event[1 << 10];
     private int size;
@@ -47,7 +48,7 @@ final class EventQueue {
         return executed;
     }
 
-    /** Draws a number between the bounds, both included. */
+    /** Returns a random number between the bounds, inclusive. */
     long between(long low, long high) {
         return low + random.nextLong(high - low + 1);
     }
@@ -56,12 +57,14 @@ final class EventQueue {
         return random.nextDouble() < probability;
     }
 
-    /** Schedules an event outside of all processes: of the network, a client, or the scenario. */
+    /** Schedules an event that belongs to no process, such as one of the network, a client or the scenario. */
     void after(long delayMicros, Runnable action) {
         add(nowMicros + delayMicros, null, action);
     }
 
-    /** Schedules an event in a process. It waits while the process is frozen, and does not happen once the process has ended. */
+    /**
+     * Schedules an event in a process. The event is deferred while the process is frozen, and dropped if it has exited.
+     */
     void after(long delayMicros, SimulatedProcess process, Runnable action) {
         add(nowMicros + delayMicros, process, action);
     }
@@ -120,7 +123,7 @@ final class EventQueue {
         events[to] = events[from];
     }
 
-    /** Runs the next event. Returns false where there is none before this time. */
+    /** Runs the next event. Returns false if none is due by the given time. */
     boolean step(long untilMicros) {
         if (size == 0 || keys[0] >>> NUMBER_BITS > untilMicros) {
             nowMicros = Math.max(nowMicros, untilMicros);

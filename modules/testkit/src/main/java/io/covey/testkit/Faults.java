@@ -3,11 +3,11 @@ package io.covey.testkit;
 import java.util.Arrays;
 import java.util.function.Consumer;
 
-/** Disturbs hosts and the network. Never disturbs more hosts at a time than each bucket has backups. */
+/** Injects host and network faults. Never affects more hosts concurrently than a bucket has backups. */
 final class Faults {
     private static final long STOP_MICROS_MAX = 30_000_000;
     private static final long LOOK_MICROS = 20_000;
-    /** The longest time that a backup is slow. Owners wait less for backups, so the fate of some batches is unknown. */
+    /** The maximum delay of a slow backup. It exceeds the owner's timeout, so some batches have an unknown outcome. */
     private static final long SLOW_MILLIS_MAX = 1_300;
 
     private final EventQueue events;
@@ -19,7 +19,9 @@ final class Faults {
     private long quietFromMicros;
     private long cutUntilMicros;
     private boolean stopping;
-    /** Whether an owner was cut off since the last fault was mended. Then the second half of that fault must not follow. */
+    /**
+     * Whether an owner was isolated since the last recovery. If so, the second phase of a two-phase fault is skipped.
+     */
     private boolean ownerCutOff;
 
     Faults(
@@ -35,7 +37,7 @@ final class Faults {
         this.note = note;
     }
 
-    /** Begins. Each fault comes only after the one before it was mended. */
+    /** Starts injecting faults. Each fault is injected only after the cluster has recovered from the previous one. */
     void start() {
         if (scenario.has(Scenario.Feature.SLOW_BACKUPS)) {
             slowBackups();
@@ -55,12 +57,12 @@ final class Faults {
         });
     }
 
-    /** Ends; no more faults come. */
+    /** Stops injecting faults. */
     void end() {
         over = true;
     }
 
-    /** A host has at this moment changed a bucket as its new owner, or given it to the next owner. */
+    /** May isolate a host that has just changed a bucket as its new owner, or migrated it to the next owner. */
     void ownerChanges(int host) {
         boolean due = scenario.has(Scenario.Feature.OWNERS_CUT_OFF) && !over && !ownerCutOff && !stopping;
         if (due && events.nowMicros() >= cutUntilMicros && hosts.canSpare(host) && events.chance(0.3)) {
@@ -115,7 +117,10 @@ final class Faults {
         events.after(events.between(500_000, 4_000_000), () -> hosts.join(host));
     }
 
-    /** Kills an owner while its backups are slow. Batches that only the owner had applied are lost, so nobody may have seen anything of them. */
+    /**
+     * Kills an owner while its backups are slow. Batches that only the owner applied are lost, so no client may have
+     * observed them.
+     */
     private void killWhileBackupsAreSlow(int host) {
         long millis = events.between(50, SLOW_MILLIS_MAX);
         for (int other = 0; other < hosts.count(); other++) {
@@ -131,7 +136,7 @@ final class Faults {
         });
     }
 
-    /** Makes backups slow now and then, without another fault. */
+    /** Slows down backups at random times, independently of other faults. */
     private void slowBackups() {
         events.after(events.between(500_000, 4_000_000), () -> {
             if (!over) {
@@ -142,8 +147,9 @@ final class Faults {
     }
 
     /**
-     * Kills a second host right after it has expelled the frozen one, and lost its backups there. It must not acknowledge anything alone, so the frozen host still has
-     * all that was acknowledged. Once the second host has new backups it is spared: the frozen host lacks what these hold.
+     * Kills a second host right after it has expelled the frozen host and thereby lost its backups. Without backups it
+     * must not acknowledge anything, so the frozen host still has all acknowledged data. The second host is spared once
+     * it has new backups, because the frozen host lacks their data.
      */
     private void killOnceExpelled(int frozen, int other) {
         events.after(LOOK_MICROS, () -> {
@@ -166,7 +172,7 @@ final class Faults {
     }
 
     private void isolate(int host, long millis) {
-        note.accept(events.nowMillis() + " ms: host " + host + " is cut off for " + millis + " ms");
+        note.accept(events.nowMillis() + " ms: host " + host + " is isolated for " + millis + " ms");
         network.isolate(host);
         healAfter(millis);
     }
@@ -178,10 +184,11 @@ final class Faults {
             sides[host] = (int) events.between(0, count - 1);
         }
         if (events.chance(0.4)) {
-            Arrays.setAll(sides, host -> host); // each alone
+            Arrays.setAll(sides, host -> host); // every host is isolated
         }
         long millis = events.between(1000, 20_000);
-        note.accept(events.nowMillis() + " ms: split into " + Arrays.toString(sides) + " for " + millis + " ms");
+        note.accept(events.nowMillis() + " ms: network partition into " + Arrays.toString(sides) + " for " + millis
+                + " ms");
         network.split(sides);
         healAfter(millis);
     }
@@ -200,7 +207,7 @@ final class Faults {
         quietFromMicros = Math.max(quietFromMicros, events.nowMicros() + millis * 1000);
     }
 
-    /** Stops a host in order, or kills it where that takes too long. Then the host comes back. */
+    /** Stops a host gracefully, or kills it after a timeout. Then restarts it. */
     private void stop(int host) {
         stopping = true;
         boolean[] ended = new boolean[1];

@@ -10,31 +10,31 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Gives a parser mutated samples and noise. The parser must accept or refuse each input, within bounded processor time and memory. Inputs have successive seeds:
- * {@code covey.fuzz.seed} with one mutant tries one input again.
+ * A mutation fuzzer for parsers. The parser must accept or reject each input within bounded CPU time and memory. Inputs
+ * have consecutive seeds: set {@code covey.fuzz.seed} and {@code covey.fuzz.mutants=1} to replay one input.
  */
 public final class Fuzz {
     private static final long SEED = Long.getLong("covey.fuzz.seed", 4_217_660_913L);
     private static final int MUTANTS = Integer.getInteger("covey.fuzz.mutants", 3_000);
 
-    /** Far more than the slowest input takes, also while the parser's code is not compiled yet. */
+    /** The CPU limit per input. It is far above what the slowest input needs, even before JIT compilation. */
     private static final long CPU_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
-    /** Spreads successive seeds, for which Random's first numbers would be nearly equal. */
+    /** A multiplier that scrambles consecutive seeds, for which Random's first values would be nearly equal. */
     private static final long SPREAD = 0x9E3779B97F4A7C15L;
 
     private static final int NOISE_BYTES_MAX = 200;
     private static final int PIECE_BYTES_MAX = 40;
 
-    /** One input in this many is noise. Another one repeats a piece of the sample many times. */
+    /** One input in this many is random bytes, and one in this many repeats a piece of the sample many times. */
     private static final int SELDOM = 50;
 
-    /** With fewer inputs the share of accepted ones says nothing. */
+    /** The minimum number of inputs for which the acceptance rate is meaningful. */
     private static final int TELLING_MUTANTS = 1_000;
 
     /** The parser under test. */
     public interface Parser {
-        /** Returns whether the parser accepts the input. An exception is a defect. */
+        /** Returns whether the parser accepts the input. An exception counts as a bug. */
         boolean takes(byte[] input) throws Exception;
     }
 
@@ -45,10 +45,10 @@ public final class Fuzz {
     private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
     /**
-     * @param samples inputs that the parser accepts
-     * @param telling texts with a meaning to the parser
-     * @param bytesMax the longest input
-     * @param allocatedMax how many bytes of memory the parser may allocate for an input
+     * @param samples valid inputs
+     * @param telling a dictionary of tokens that are meaningful to the parser
+     * @param bytesMax the maximum input length
+     * @param allocatedMax the maximum bytes that the parser may allocate per input
      */
     public Fuzz(List<byte[]> samples, List<String> telling, int bytesMax, long allocatedMax) {
         this.samples = List.copyOf(samples);
@@ -60,8 +60,8 @@ public final class Fuzz {
     }
 
     /**
-     * Tries all inputs. Throws an error with the seed of the first input at which the parser fails. Also throws where the parser accepts, or refuses, nearly all inputs: then
-     * the mutations do not reach all of its code.
+     * Runs all inputs, and throws an error with the seed of the first that fails. Also throws if the parser accepts or
+     * rejects nearly all inputs, because the mutations then do not cover its code.
      */
     public void run(Parser parser) {
         int taken = 0;
@@ -77,7 +77,8 @@ public final class Fuzz {
             }
         }
         if (MUTANTS >= TELLING_MUTANTS && (taken < MUTANTS / SELDOM || taken > MUTANTS - MUTANTS / SELDOM)) {
-            throw new AssertionError("of " + MUTANTS + " inputs " + taken + " were taken");
+            throw new AssertionError("the parser accepted " + taken + " of " + MUTANTS
+                    + " inputs; expected a mix of accepted and rejected");
         }
     }
 
@@ -89,8 +90,8 @@ public final class Fuzz {
         cpuNanos = threads.getCurrentThreadCpuTime() - cpuNanos;
         allocated = threads.getThreadAllocatedBytes(thread) - allocated;
         if (cpuNanos > CPU_NANOS_MAX || allocated > allocatedMax) {
-            throw new AssertionError(
-                    "it took " + TimeUnit.NANOSECONDS.toMillis(cpuNanos) + " ms and " + allocated + " bytes");
+            throw new AssertionError("the parser exceeded its CPU or allocation limit: "
+                    + TimeUnit.NANOSECONDS.toMillis(cpuNanos) + " ms and " + allocated + " bytes");
         }
         return taken;
     }

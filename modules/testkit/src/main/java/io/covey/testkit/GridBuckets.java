@@ -10,8 +10,9 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Moves and copies the buckets of the simulated grid. A newly assigned backup gets its copy some time later. Partitions move to members that join, and away from
- * members that leave. After a split the newest copy of a bucket wins whole.
+ * Replicates and migrates the buckets of the simulated grid. A newly assigned backup receives its replica after a
+ * delay. Partitions migrate to joining members and away from leaving ones. After a split brain, the newest replica of a
+ * bucket replaces the others.
  */
 final class GridBuckets {
     private static final long OFFER_AGAIN_MICROS = 500_000;
@@ -34,7 +35,7 @@ final class GridBuckets {
         member.replicas.keySet().removeIf(p -> !table.of(p).contains(member.id()) && !member.migrating.contains(p));
     }
 
-    /** Copies an owner's buckets to its backups after a delay. Keeps a replica that an unfinished migration has brought. */
+    /** Copies an owner's buckets to its backups after a delay. Keeps a replica received in an unfinished migration. */
     private void copyToBackups(GridMember owner) {
         PartitionTable table = owner.table();
         for (int p = 0; p < grid.partitions(); p++) {
@@ -64,12 +65,15 @@ final class GridBuckets {
         });
     }
 
-    /** Lets the master assign partitions anew, some time later. */
+    /** Schedules a rebalancing on the master. */
     void rebalanceLater(GridMember master) {
         events.after(events.between(50_000, grid.rebalanceMicrosMax), master.process, () -> rebalance(master));
     }
 
-    /** Assigns missing backups. Where none is missing, moves one partition to the member with the fewest. A member that leaves must lose all its partitions. */
+    /**
+     * Assigns missing backups. If none is missing, migrates one partition to the least loaded member. A leaving member
+     * must give up all its partitions.
+     */
     private void rebalance(GridMember master) {
         if (!grid.isMaster(master)) {
             return;
@@ -81,13 +85,14 @@ final class GridBuckets {
             List<Long> before = table.of(p);
             List<Long> holders = new ArrayList<>();
             for (long holder : before) {
-                // An owner that leaves stays the owner until another member has the bucket.
+                // A leaving owner remains the owner until another member has the bucket.
                 if (holder == before.get(0) || staying.contains(holder)) {
                     holders.add(holder);
                 }
             }
             while (holders.size() < wanted) {
-                // Where all copies are lost the owner has no bucket, and waits for a copy from another side of a split.
+                // If all replicas are lost, the owner has no bucket and waits for a replica from the other side of a
+                // split brain.
                 holders.add(leastLoaded(staying, table, holders));
             }
             if (!holders.equals(before)) {
@@ -149,8 +154,8 @@ final class GridBuckets {
         GridMember source = grid.known(from);
         GridMember target = grid.known(to);
         long version = master.viewNumber;
-        // Only the master ends a move, by another number. A source that has not heard the outcome must wait, since the
-        // partition may have another owner by now.
+        // Only the master ends a migration, by publishing a new view number. A source that does not know the outcome
+        // must wait, because the partition may already have another owner.
         events.after(MIGRATION_MICROS_MAX, master.process, () -> {
             if (grid.isMaster(master) && master.viewNumber == version) {
                 grid.publish(master, master.view, master.table());
@@ -173,8 +178,8 @@ final class GridBuckets {
                 target.replicas.put(partition, grid.restore(snapshot));
                 grid.ownerChanges(source);
                 network.stream(target.process.host(), master.process.host(), master.process, () -> {
-                    // Another master may have told the source to go on as the owner. Then its bucket is newer than the
-                    // copy.
+                    // Another master may have let the source resume as the owner. Its bucket would then be newer than
+                    // the migrated copy.
                     boolean sourceWaits = source.process.isAlive() && source.migrating.contains(partition);
                     if (grid.isMaster(master) && master.viewNumber == version && sourceWaits) {
                         List<Long> holders = new ArrayList<>(master.table().of(partition));
@@ -195,14 +200,14 @@ final class GridBuckets {
     }
 
     /**
-     * Whether a member takes part in a move that this master has begun. As in Hazelcast, it does so only for the one that it takes for the master. The views of two
-     * masters may have the same number.
+     * Returns whether a member participates in this master's migration. As in Hazelcast, it obeys only the member that
+     * it considers the master, since two masters' views can have equal numbers.
      */
     private boolean follows(GridMember member, GridMember master, long version) {
         return member.viewNumber == version && grid.isLedBy(member, master);
     }
 
-    /** The copies that a member holds. */
+    /** Returns snapshots of the replicas that a member holds. */
     Map<Integer, byte[]> held(GridMember member) {
         Map<Integer, byte[]> held = new HashMap<>();
         member.replicas.forEach((partition, bucket) -> {
@@ -213,7 +218,7 @@ final class GridBuckets {
         return held;
     }
 
-    /** Offers the owners the copies that a member brings from another side of a split. */
+    /** Offers the partition owners the replicas that a member has kept from the other side of a split brain. */
     void offer(GridMember newcomer) {
         newcomer.offers.keySet().forEach(partition -> offerLater(newcomer, partition));
     }
@@ -243,7 +248,7 @@ final class GridBuckets {
         Bucket present = owner.replicas.get(partition);
         Bucket merging = grid.restore(offered);
         if (present == null && !isNewest(owner, partition, merging)) {
-            seen(from, owner, partition, () -> {}); // the owner does not take the copy
+            seen(from, owner, partition, () -> {}); // the owner does not accept the replica
             return;
         }
         if (present == null || merging.version().compareTo(present.version()) > 0) {
@@ -262,7 +267,7 @@ final class GridBuckets {
         });
     }
 
-    /** Whether this copy of a lost bucket is the newest of all, and not only the newest that members have brought so far. */
+    /** Returns whether this replica of a lost bucket is the newest overall, not just the newest offered so far. */
     private boolean isNewest(GridMember owner, int partition, Bucket merging) {
         if (owner.view.size() < grid.machines() - grid.backups()) {
             return false;
@@ -273,13 +278,13 @@ final class GridBuckets {
                         other -> other == null || grid.restore(other).version().compareTo(merging.version()) <= 0);
     }
 
-    /** Whether a member has no bucket any more that the others lack. */
+    /** Returns whether a member holds no more partitions and all replicas are in sync. */
     boolean isWithout(GridMember master, GridMember member) {
         return isInSync(master.table())
                 && master.table().replicas().stream().noneMatch(holders -> holders.contains(member.id()));
     }
 
-    /** Whether all replicas of every partition are there, at the same version. */
+    /** Returns whether all replicas of every partition exist and have equal versions. */
     boolean isInSync(PartitionTable table) {
         for (int p = 0; p < grid.partitions(); p++) {
             List<Long> holders = table.of(p);
@@ -297,7 +302,7 @@ final class GridBuckets {
         return true;
     }
 
-    /** Whether the other members with replicas run, can be reached, and have all confirmed batches. */
+    /** Returns whether all other replicas are on running, reachable members and have all confirmed batches. */
     boolean canSpare(GridMember member) {
         for (int p = 0; p < grid.partitions(); p++) {
             boolean held = false;

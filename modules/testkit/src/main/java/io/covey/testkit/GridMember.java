@@ -12,9 +12,12 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A member of the simulated grid: the members, partitions and buckets that one process knows. It stays through all incarnations of the node in the process. */
+/**
+ * A member of the simulated grid: one process's view of members, partitions and buckets. It outlives the node's
+ * incarnations in that process.
+ */
 final class GridMember {
-    /** Who has said nothing for so long may have been cut off. The others notice sooner that a process has ended. */
+    /** A member that has been silent this long may be isolated rather than dead. A process exit is detected sooner. */
     private static final long SILENT_MILLIS = 2_000;
 
     final SimulatedProcess process;
@@ -30,24 +33,24 @@ final class GridMember {
     @Nullable
     PartitionTable table;
 
-    /** Until when this member is slow as a backup. */
+    /** The time until which this member is a slow backup. */
     long slowUntilMicros;
 
     boolean merging;
-    /** Whether this member is about to leave in order. */
+    /** Whether this member is leaving gracefully. */
     boolean leaving;
-    /** The copies of buckets that this member brings from another side of a split. */
+    /** The bucket replicas that this member has kept from the other side of a split brain. */
     final Map<Integer, byte[]> offers;
 
-    /** Partitions whose owner has not looked at this member's copy yet. The node begins only when there are none. */
+    /** Partitions whose owner has not yet examined this member's replica. The node starts only when this is empty. */
     private final Set<Integer> unseenOffers;
 
-    /** The members' incarnations that this member knows. */
+    /** The incarnation of each member, as known to this member. */
     private final Map<Long, Long> incarnations = new HashMap<>();
 
     private List<Long> departed = List.of();
 
-    /** Until when incarnations that left without a word may hold their leases. */
+    /** The lease expiry of each incarnation that left without notice. */
     private final Map<Long, Long> servingUntilMillis = new HashMap<>();
 
     private List<Long> told = List.of();
@@ -65,15 +68,18 @@ final class GridMember {
         this.unseenOffers = new HashSet<>(offers.keySet());
     }
 
-    /** Whether owners have looked at all copies that this member brings, so that its node counts. */
+    /**
+     * Returns whether the owners have examined all of this member's offered replicas, so that its node counts as a
+     * member.
+     */
     boolean hasMerged() {
         return unseenOffers.isEmpty();
     }
 
     /**
-     * An owner has looked at this member's copy of a partition.
+     * Records that an owner has examined this member's replica of a partition.
      *
-     * @return whether it was the last copy
+     * @return whether it was the last such replica
      */
     boolean offerSeen(int partition) {
         boolean last = unseenOffers.remove(partition) && unseenOffers.isEmpty();
@@ -87,7 +93,7 @@ final class GridMember {
         return process.id();
     }
 
-    /** The present incarnation of the node, as a part of the process. Its id is the incarnation's number. */
+    /** Returns the node's current incarnation, modelled as a child process whose id is the incarnation number. */
     SimulatedProcess incarnation() {
         return Objects.requireNonNull(incarnation);
     }
@@ -96,12 +102,12 @@ final class GridMember {
         return Objects.requireNonNull(node);
     }
 
-    /** The number of the view with the newest departure. */
+    /** Returns the number of the view in which a member last left. */
     long departureView() {
         return departureView;
     }
 
-    /** The incarnations that this member's node takes for members. */
+    /** Returns the incarnations that this member's node considers members. */
     List<Long> seen() {
         return told;
     }
@@ -118,7 +124,7 @@ final class GridMember {
         return Objects.requireNonNull(table, "not joined");
     }
 
-    /** Begins another incarnation in this process. */
+    /** Starts a new incarnation in this process. */
     void begin(SimulatedProcess part, Node fresh) {
         incarnation = part;
         node = fresh;
@@ -129,7 +135,7 @@ final class GridMember {
         }
     }
 
-    /** Takes another member's new incarnation. */
+    /** Records another member's new incarnation. */
     void learn(long member, long number) {
         Long before = incarnations.put(member, number);
         if (isJoined() && view.contains(member) && !Objects.equals(before, number)) {
@@ -137,12 +143,12 @@ final class GridMember {
         }
     }
 
-    /** Whether this member takes this incarnation for the present one of some member. */
+    /** Returns whether this member considers the incarnation a current member. */
     boolean isCurrent(long number) {
         return told.contains(number);
     }
 
-    /** Whether this member takes itself for a backup of the partition, and this one for its owner. */
+    /** Returns whether, in this member's view, it is a backup of the partition and the given member is the owner. */
     boolean isBackupOf(GridMember owner, int partition) {
         return isJoined()
                 && view.contains(owner.id())
@@ -150,7 +156,7 @@ final class GridMember {
                 && table().of(partition).contains(id());
     }
 
-    /** Takes newer members and partitions. */
+    /** Adopts a newer member list and partition table. */
     void adopt(long number, List<Long> members, PartitionTable newest, long nowMillis) {
         if (number <= viewNumber) {
             return;
@@ -180,7 +186,7 @@ final class GridMember {
         }
     }
 
-    /** Tells the node of departed members whose leases have ended. */
+    /** Notifies the node of departed members whose leases have expired. */
     void look(long nowMillis) {
         if (servingUntilMillis.values().removeIf(until -> until <= nowMillis) && isJoined()) {
             tellNode();

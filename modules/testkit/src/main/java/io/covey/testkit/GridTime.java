@@ -4,7 +4,8 @@ import io.covey.control.SteadyClock;
 import java.util.function.LongSupplier;
 
 /**
- * A member's time in the simulated grid. As in Hazelcast, each member has a clock of its own, and the oldest member tells the others its time with each heartbeat.
+ * A member's clock in the simulated grid. As in Hazelcast, each member has its own clock, and the oldest member
+ * distributes its time with each heartbeat.
  */
 final class GridTime {
     private final SteadyClock own;
@@ -21,24 +22,27 @@ final class GridTime {
         agreed = new SteadyClock(this::millis, nanos);
     }
 
-    /** The cluster's time at this member. The oldest member tells it the others. */
+    /** Returns the cluster time at this member. */
     long millis() {
         return own.millis() + apartMillis;
     }
 
-    /** The oldest member tells its time. */
+    /** Synchronizes with the oldest member's time. */
     void told(long millis) {
         apartMillis = millis - own.millis();
     }
 
-    /** Takes the time from a heartbeat of the oldest member. Like Hazelcast, ignores one older than half the heartbeat timeout. */
+    /**
+     * Synchronizes with a heartbeat of the oldest member. Like Hazelcast, ignores heartbeats older than half the
+     * timeout.
+     */
     void heartbeat(long sentMillis, long timeoutMillis) {
         if (millis() - sentMillis <= timeoutMillis / 2) {
             told(sentMillis);
         }
     }
 
-    /** The clock of the node in this member. */
+    /** Returns the clock of this member's node. */
     SteadyClock clock() {
         return agreed;
     }

@@ -14,27 +14,27 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers what clients sent and received. {@link Listening} checks subscriptions, {@link Testaments} wills, {@link RetainedHistory} retained messages and
- * {@link Ownership} connections.
+ * Records what clients sent and received. {@link Listening} checks subscriptions, {@link Testaments} wills,
+ * {@link RetainedHistory} retained messages and {@link Ownership} connections.
  */
 final class History {
-    /** A time that never comes. */
+    /** The timestamp of an event that has not happened. */
     static final long NEVER = Long.MAX_VALUE;
 
     private static final long EXPIRY_SLACK_SECONDS = 2;
-    /** The longest time that a PUBLISH waits in the socket of a node that stands still. */
+    /** The maximum time that a PUBLISH waits in the socket of a frozen node. */
     private static final long UNREAD_SECONDS_MAX = 30;
 
-    /** A rule of the architecture does not hold. The message says which. */
+    /** Thrown when an invariant is violated. The message names the invariant. */
     static final class InvariantViolated extends AssertionError {
         InvariantViolated(String message) {
             super(message);
         }
     }
 
-    /** A publish: its publisher, its topic, and its number among those of this publisher and topic. */
+    /** Identifies a publish by its publisher, its topic, and its sequence number for that publisher and topic. */
     record PublishKey(String publisher, String topic, long number) {
-        /** Cheaper than the hash of all components; runs look keys up all the time. */
+        /** Returns a hash that is cheaper than the generated one, because key lookups are frequent. */
         @Override
         public int hashCode() {
             return (publisher.hashCode() * 31 + topic.hashCode()) * 31 + Long.hashCode(number);
@@ -44,7 +44,7 @@ final class History {
             return publisher + " " + topic + " " + number;
         }
 
-        /** Publishes of one line must keep their order. */
+        /** Returns the ordering key. Publishes with equal ordering keys must be delivered in order. */
         String line() {
             return publisher + " " + topic;
         }
@@ -59,18 +59,18 @@ final class History {
         }
     }
 
-    /** A publish and what became of it. */
+    /** A publish and its outcome. */
     static final class Published {
         final PublishKey key;
         final QoS qos;
         final boolean expires;
-        /** Whether the publisher learns that the broker has refused this publish. */
+        /** Whether the publisher's protocol version lets the broker report a rejection. */
         final boolean tellsRefusals;
 
         final long firstSentMicros;
         long lastSentMicros;
         int transmissions;
-        /** Whether a node may work on this publish's connection after a later one. */
+        /** Whether a node may process this publish after those of the client's next connection. */
         boolean strays;
 
         long acknowledgedMicros = NEVER;
@@ -113,14 +113,17 @@ final class History {
         this.retained = new RetainedHistory(events);
     }
 
-    /** Whether a full queue may have kept the first copy of a message out, so that another comes behind later ones. */
+    /**
+     * Returns whether a full queue may have rejected the first transmission, so that a resend arrives after later
+     * messages.
+     */
     boolean mayHaveMetFullQueue(Published message) {
         return overflows && message.transmissions > 1;
     }
 
     /**
-     * Whether the cluster may take a repeated publish for another one. So with QoS 1. Also where the broker has refused the publish and forgotten its Packet Identifier,
-     * and the client has not heard that.
+     * Returns whether the cluster may treat a resent publish as a new one. That is allowed at QoS 1, and when the
+     * broker rejected the publish and released its Packet Identifier but the client missed the rejection.
      */
     boolean mayBePublishedTwice(Published message) {
         boolean mayHaveBeenRefused = refuses && message.tellsRefusals;
@@ -135,7 +138,7 @@ final class History {
         return retained;
     }
 
-    /** A PUBLISH leaves its client, for the first time or again. */
+    /** Records that a client sent or resent a PUBLISH. */
     void sent(PublishKey key, QoS qos, boolean expires, boolean tellsRefusals) {
         Published message =
                 published.computeIfAbsent(key, k -> new Published(k, qos, expires, tellsRefusals, events.nowMicros()));
@@ -143,16 +146,19 @@ final class History {
         message.transmissions++;
     }
 
-    /** The client has given up a CONNECT without an answer. This publish came with it, so its place in the client's order is unknown. */
+    /**
+     * Marks a publish as unordered, because it was pipelined behind a CONNECT that the client abandoned without a
+     * response.
+     */
     void straying(PublishKey key) {
         find(key).strays = true;
     }
 
-    /** PUBACK or the first PUBREC came from this incarnation of a node. */
+    /** Records a PUBACK or the first PUBREC from the given node incarnation. */
     void acknowledged(PublishKey key, SimulatedProcess by) {
         Published message = published.get(key);
         if (message == null) {
-            throw new InvariantViolated("an acknowledgement for what was never published: " + key);
+            throw new InvariantViolated("acknowledgement for a message that was never published: " + key);
         }
         if (!message.isAcknowledged()) {
             message.acknowledgedMicros = events.nowMicros();
@@ -162,9 +168,9 @@ final class History {
     }
 
     /**
-     * An incarnation of a node has ended; one that stands still for longer than its lease ends too.
+     * Records the end of a node's incarnation, which includes being frozen for longer than the lease.
      *
-     * @param atMicros when the incarnation did anything last
+     * @param atMicros when the incarnation last ran
      */
     void ended(SimulatedProcess incarnation, long atMicros) {
         if (endedMicros.putIfAbsent(incarnation, atMicros) == null) {
@@ -172,22 +178,22 @@ final class History {
         }
     }
 
-    /** Whether this incarnation ended within a time after this moment. */
+    /** Returns whether the incarnation ended no later than the given duration after the given time. */
     boolean endedSoonAfter(SimulatedProcess incarnation, long sinceMicros, long withinMicros) {
         Long ended = endedMicros.get(incarnation);
         return ended != null && ended <= sinceMicros + withinMicros;
     }
 
-    /** Whether any incarnation of a node ended in this time. One that stands still ends when it wakes. */
+    /** Returns whether any incarnation ended in this interval. A frozen incarnation ends when it resumes. */
     boolean anyEndedBetween(long fromMicros, long untilMicros) {
         return endsMicros.stream().anyMatch(end -> end >= fromMicros && end <= untilMicros);
     }
 
     /**
-     * Announces a client that will have one Shared Subscription, and no other subscription.
+     * Registers a client whose only subscription will be a Shared Subscription.
      *
      * @param keepsItsSession whether the client's session never expires
-     * @param isOver whether a node may take this connection for ended, or other nodes may take that node for ended
+     * @param isOver whether a node may consider a connection closed, or other nodes may consider its node dead
      */
     void share(String client, String filter, boolean keepsItsSession, Predicate<SimulatedSocket> isOver) {
         Sharing sharing = sharings.computeIfAbsent(filter, f -> new Sharing(this, f, isOver));
@@ -195,7 +201,7 @@ final class History {
         sharingByClient.put(client, sharing);
     }
 
-    /** Begins to check a new session, in which the client will subscribe to this filter. */
+    /** Starts checking a new session in which the client will subscribe to this filter. */
     Listening listen(String client, String filter, QoS qos, boolean persistent) {
         Sharing sharing = sharingByClient.get(client);
         Listening listening = new Listening(events, this, client, filter, qos, persistent, sharing);
@@ -206,7 +212,7 @@ final class History {
         return listening;
     }
 
-    /** A node sends a PUBLISH to a client. */
+    /** Checks a PUBLISH that a node sends to a client. */
     void sentToClient(SimulatedSocket socket, Publish publish) {
         checkExpiry(publish);
         Sharing sharing = sharingByClient.get(socket.clientId());
@@ -216,7 +222,7 @@ final class History {
         }
     }
 
-    /** The Message Expiry Interval must be smaller by the time that the message has waited [MQTT-3.3.2-6]. */
+    /** Checks that the Message Expiry Interval is reduced by the time that the message has waited [MQTT-3.3.2-6]. */
     private void checkExpiry(Publish publish) {
         long left = publish.properties().number(Property.MESSAGE_EXPIRY_INTERVAL, -1);
         if (left < 0 || publish.payload().length == 0) {
@@ -238,7 +244,7 @@ final class History {
     Published find(PublishKey key) {
         Published message = published.get(key);
         if (message == null) {
-            throw new InvariantViolated("what was never published: " + key);
+            throw new InvariantViolated("message was never published: " + key);
         }
         return message;
     }
@@ -247,17 +253,17 @@ final class History {
         return listenings;
     }
 
-    /** Finds a publish that a client has received; fails where nobody has sent it. */
+    /** Looks up a publish that a client has received, and fails if it was never sent. */
     Published arrived(String client, PublishKey key) {
         deliveries++;
         Published message = published.get(key);
         if (message == null) {
-            throw new InvariantViolated(client + " received what was never published: " + key);
+            throw new InvariantViolated(client + " received a message that was never published: " + key);
         }
         return message;
     }
 
-    /** The acknowledged messages that a client or a group should have by now and has not. */
+    /** Returns the acknowledged messages that a client or group should have received by now but has not. */
     List<Missing> missing() {
         List<Missing> missing = new ArrayList<>();
         for (Listening listening : listenings) {
@@ -271,16 +277,16 @@ final class History {
     }
 
     /**
-     * Checks, at the end of a run, what only the whole history shows.
+     * Runs the checks that need the complete history, at the end of a run.
      *
-     * @param dropped whether these messages may be missing because queues were full
+     * @param dropped whether full queues explain the missing messages
      */
     void verify(Predicate<List<Missing>> dropped) {
         List<Missing> missing = new ArrayList<>();
         listenings.forEach(listening -> listening.missing(acknowledged, missing));
         sharings.values().forEach(sharing -> sharing.missing(acknowledged, missing));
         if (!missing.isEmpty() && !dropped.test(missing)) {
-            throw new InvariantViolated("[acknowledged means kept, SUBACK means live] " + missing.size()
+            throw new InvariantViolated("[durable before ack, routes active before SUBACK] " + missing.size()
                     + " lost, such as " + missing.subList(0, Math.min(3, missing.size())));
         }
         testaments.verify();

@@ -14,23 +14,24 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers for each bucket which version came from which, at every member that took itself for the owner. After a split the copy with the highest version wins
- * whole. So each copy that counts as newer than a confirmed batch must have that batch [acknowledged means kept] (ADR 0014). Clients would see a fault only when a
- * wrong copy wins, which takes many accidents; this class sees that it could win.
+ * Records the version history of each bucket, across all members that considered themselves its owner. After a split
+ * brain the replica with the highest version replaces the others, so every version newer than a confirmed batch must
+ * contain that batch [durable before ack] (ADR 0014). Clients would notice a violation only if the wrong replica
+ * actually won, which is rare; this class detects that it could win.
  */
 final class Lineage {
     private final List<NavigableMap<BucketVersion, Made>> made = new ArrayList<>();
     private final @Nullable BucketVersion[] confirmed;
     private final boolean checked;
 
-    /** The version before this one, and the batch between them. */
+    /** A version's predecessor and the batch that produced it. */
     private record Made(BucketVersion before, ShardAddress sender, long sequence, boolean byOneOnly) {
         boolean isBy(Batch batch) {
             return sender.equals(batch.sender()) && sequence == batch.sequence();
         }
     }
 
-    /** @param checked whether a wrong version fails the run */
+    /** @param checked whether a violation fails the run */
     Lineage(int partitions, boolean checked) {
         this.confirmed = new BucketVersion[partitions];
         this.checked = checked;
@@ -39,7 +40,7 @@ final class Lineage {
         }
     }
 
-    /** An owner applied a batch for the first time. */
+    /** Records that an owner applied a batch for the first time. */
     void applied(int partition, Batch batch, ReplicationStep step) {
         made.get(partition)
                 .merge(
@@ -50,11 +51,11 @@ final class Lineage {
                                 : new Made(before.before, before.sender, before.sequence, false));
     }
 
-    /** The sender has all confirmations of the batch that made this version. */
+    /** Records that all replicas have confirmed the batch that produced this version. */
     void confirmed(int partition, BucketVersion version) {
         BucketVersion last = confirmed[partition];
         if (last != null && descends(partition, last, version)) {
-            return; // what was confirmed last has this batch, and is newer than all copies without it
+            return; // the last confirmed version contains this batch, and is newer than all replicas without it
         }
         if (checked) {
             checkIsNewest(partition, version);
@@ -62,8 +63,8 @@ final class Lineage {
         if (last == null || descends(partition, version, last)) {
             confirmed[partition] = version;
         } else if (checked) {
-            throw new InvariantViolated("[acknowledged means kept] partition " + partition + " lacks at " + version
-                    + ", which is confirmed, what was confirmed at " + last);
+            throw new InvariantViolated("[durable before ack] partition " + partition + " at confirmed version "
+                    + version + " lacks the batch confirmed at " + last);
         }
     }
 
@@ -73,14 +74,14 @@ final class Lineage {
         made.get(partition).tailMap(version, true).forEach((newer, step) -> {
             boolean holds = newer.equals(version) || holding.contains(step.before);
             if (!holds || !step.byOneOnly) {
-                throw new InvariantViolated("[acknowledged means kept] partition " + partition + " is confirmed at "
-                        + version + ", and without that batch another owner came to " + newer);
+                throw new InvariantViolated("[durable before ack] partition " + partition + " is confirmed at "
+                        + version + ", but without that batch another owner reached " + newer);
             }
             holding.add(newer);
         });
     }
 
-    /** Whether a copy at this version has all confirmed batches. */
+    /** Returns whether a replica at this version contains all confirmed batches. */
     boolean holdsAllConfirmed(int partition, BucketVersion version) {
         BucketVersion last = confirmed[partition];
         return last == null || descends(partition, version, last);
@@ -98,11 +99,11 @@ final class Lineage {
         return at.equals(ancestor);
     }
 
-    /** Checks, at the end of a run, the version that the cluster uses. */
+    /** Checks at the end of a run that the cluster's version contains all confirmed batches. */
     void verify(int partition, BucketVersion version) {
         if (checked && !holdsAllConfirmed(partition, version)) {
-            throw new InvariantViolated("[acknowledged means kept] partition " + partition + " ends at " + version
-                    + " without what was confirmed at " + confirmed[partition]);
+            throw new InvariantViolated("[durable before ack] partition " + partition + " ends at " + version
+                    + " without the batch confirmed at " + confirmed[partition]);
         }
     }
 }

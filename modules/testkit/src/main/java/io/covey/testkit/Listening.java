@@ -12,15 +12,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the messages of one subscription in one session of a client. From SUBACK [SUBACK means live] until UNSUBSCRIBE no acknowledged message may be lost
- * [acknowledged means kept]. A message of QoS 2 comes once [exactly once]. Messages of one publisher and topic keep their order [order is kept]. No new message
- * comes after UNSUBACK.
+ * Checks the messages of one subscription in one client session. From SUBACK [routes active before SUBACK] until
+ * UNSUBSCRIBE, no acknowledged message may be lost [durable before ack]. A QoS 2 message arrives once [exactly once].
+ * Messages of one publisher and topic arrive in order [message ordering]. No new message arrives after UNSUBACK.
  *
- * <p>A transient session may lose messages when its connection ends. Before that one may be missing only where the node that acknowledged it ended right after, and
- * had no time to send it again.
+ * <p>A transient session may lose messages when its connection closes. Before that, a message may be missing only if
+ * the node that acknowledged it died before it could resend it.
  */
 final class Listening {
-    /** The longest time until a node has repeated a message that was lost on the way, also where the receiving node was frozen. */
+    /** The maximum time until a node resends a message lost between nodes, even if the receiving node was frozen. */
     private static final long REPEAT_MICROS_MAX = 6_000_000;
 
     private final EventQueue events;
@@ -29,7 +29,7 @@ final class Listening {
     private final String filter;
     private final QoS qos;
     private final boolean persistent;
-    /** The group of a Shared Subscription, which has rules of its own; otherwise null. */
+    /** The checker of the Shared Subscription's group, which has different rules; null for an ordinary subscription. */
     private final @Nullable Sharing sharing;
 
     private final Map<String, Boolean> matching = new HashMap<>();
@@ -38,14 +38,14 @@ final class Listening {
     private final List<Span> live = new ArrayList<>();
     private final List<Span> off = new ArrayList<>();
     private boolean ended;
-    /** The first acknowledged messages, this many, have come or are not for this subscription. They need no second look. */
+    /** The number of leading acknowledged messages that have arrived or do not match, and need not be checked again. */
     private int arrived;
 
-    /** The time from one packet to another; the end is {@link History#NEVER} until the second packet is sent. */
+    /** The interval between two packets. Its end is {@link History#NEVER} until the second packet is sent. */
     private static final class Span {
         final long fromMicros;
         long untilMicros = History.NEVER;
-        /** By publisher and topic: the highest number that came in this time. */
+        /** The highest sequence number received in this interval, by publisher and topic. */
         final Map<String, Long> newest = new HashMap<>();
 
         Span(long fromMicros) {
@@ -92,34 +92,34 @@ final class Listening {
         return ended;
     }
 
-    /** Whether SUBACK came before this time and UNSUBSCRIBE has not been sent. */
+    /** Returns whether SUBACK arrived before this time and UNSUBSCRIBE has not been sent. */
     boolean isLiveSince(long micros) {
         return !live.isEmpty() && last(live).untilMicros == History.NEVER && last(live).fromMicros <= micros;
     }
 
-    /** SUBSCRIBE leaves. Messages that are published from now on may come. */
+    /** Records a SUBSCRIBE. Messages published from now on may be delivered. */
     void subscribing() {
         close(off);
     }
 
-    /** SUBACK came. Messages that are published from now on must come. */
+    /** Records a SUBACK. Messages published from now on must be delivered. */
     void subscribed() {
         if (live.isEmpty() || last(live).untilMicros != History.NEVER) {
             live.add(new Span(events.nowMicros()));
         }
     }
 
-    /** UNSUBSCRIBE leaves. */
+    /** Records an UNSUBSCRIBE. */
     void unsubscribing() {
         close(live);
     }
 
-    /** UNSUBACK came. Messages that are published from now on must not come. */
+    /** Records an UNSUBACK. Messages published from now on must not be delivered. */
     void unsubscribed() {
         off.add(new Span(events.nowMicros()));
     }
 
-    /** The session is over. */
+    /** Records the end of the session. */
     void end() {
         ended = true;
     }
@@ -164,9 +164,9 @@ final class Listening {
         boolean mayHavePassed = !isLive || message.firstSentMicros < last(live).fromMicros;
         boolean again = mayHavePassed && message.transmissions > 1 || history.mayHaveMetFullQueue(message);
         if (message.expires || message.strays || again) {
-            // Two messages may come late. One was published before the subscription was live, and its publisher has
-            // repeated it since. The other one expires: a connection may have skipped it, and the next connection
-            // cannot know that and sends it.
+            // Two kinds of message may arrive out of order: one that was first published before the subscription was
+            // active and resent later, and an expiring one that an earlier connection skipped, which the next
+            // connection cannot know.
             return;
         }
         if (isLive) {
@@ -174,15 +174,15 @@ final class Listening {
         }
         long highest = newest.merge(key.line(), key.number(), Math::max);
         if (highest > key.number()) {
-            throw new InvariantViolated("[order is kept] " + client + " received " + key + " after number " + highest);
+            throw new InvariantViolated(
+                    "[message ordering] " + client + " received " + key + " after number " + highest);
         }
     }
 
-    /** [MQTT-3.10.4-2]. */
+    /** Checks that the message was not published while the client was unsubscribed [MQTT-3.10.4-2]. */
     private void checkNotOff(Published message) {
         for (Span span : off) {
-            // The message may have been on its way to the node of a transient session, which has subscribed again
-            // meanwhile.
+            // The message may have been in flight to the node of a transient session that has since resubscribed.
             long madeMicros = persistent ? message.acknowledgedMicros : History.NEVER;
             boolean published = message.firstSentMicros > span.fromMicros
                     && Math.min(madeMicros, events.nowMicros()) < span.untilMicros;
@@ -192,7 +192,10 @@ final class Listening {
         }
     }
 
-    /** A group may give a member that comes back older messages. It must give a member that has gone none [MQTT-3.10.4-2]. */
+    /**
+     * Checks that a group sends no new message to an unsubscribed member [MQTT-3.10.4-2]. A member that resubscribes
+     * may receive older messages.
+     */
     private void checkStillOn(Published message) {
         boolean isOff = !off.isEmpty() && last(off).untilMicros == History.NEVER;
         if (isOff && message.firstSentMicros > last(off).fromMicros) {
@@ -200,7 +203,9 @@ final class Listening {
         }
     }
 
-    /** Adds the messages that should have come and have not. {@code acknowledged} must only grow from call to call. */
+    /**
+     * Adds the messages that should have arrived but have not. {@code acknowledged} must be append-only between calls.
+     */
     void missing(List<Published> acknowledged, List<Missing> missing) {
         if (live.isEmpty() || sharing != null) {
             return;

@@ -13,11 +13,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 
 /**
- * Ports of the loopback interface for the nodes that tests start. A node opens its ports seconds after the test has chosen them, and a node that was killed opens them
- * again later. Nobody else may take them meanwhile. So each JVM has its own block of ports while it lives, and marks the block by a lock on a file. Other builds on the
- * machine keep to these locks too. All ports are below those that the system gives to outgoing connections.
+ * Allocates loopback ports for the nodes that tests start. A node binds its ports seconds after the test chose them,
+ * and again after a restart, so no other process may take them in between. Each JVM therefore reserves a block of ports
+ * with a file lock, which other builds on the machine respect. All ports are below the ephemeral port range.
  *
- * <p>May be called by any thread.
+ * <p>Thread-safe.
  */
 public final class LoopbackPorts {
     private static final int BLOCKS_BEGIN = 20_800;
@@ -29,7 +29,7 @@ public final class LoopbackPorts {
     private final int begin;
     private int next;
 
-    /** The lock on this JVM's block. The system releases it when the JVM ends. */
+    /** The lock on this JVM's block. The operating system releases it when the JVM exits. */
     @SuppressWarnings({"unused", "FieldCanBeLocal"})
     private final FileLock lock;
 
@@ -37,7 +37,7 @@ public final class LoopbackPorts {
         try {
             Path directory = Files.createDirectories(Path.of(
                     System.getProperty("java.io.tmpdir"), "covey-test-ports-" + System.getProperty("user.name")));
-            // The search begins anywhere, since a node of an ended JVM may still use the first block.
+            // Start at an arbitrary block, because a node left over from an exited JVM may still use the first one.
             int first = (int) (ProcessHandle.current().pid() % BLOCKS);
             int block = first;
             FileLock taken = null;
@@ -67,16 +67,16 @@ public final class LoopbackPorts {
     }
 
     /**
-     * Chooses ports at which nobody listens. The ports of a block come in turn, so a port that a test has used comes again as late as possible.
+     * Returns unused ports. The block is used round-robin, so a port is reused as late as possible.
      *
-     * @param count how many, at most as many as a block has (200)
-     * @throws IllegalStateException if fewer ports of this JVM's block are free
+     * @param count the number of ports, at most the block size (200)
+     * @throws IllegalStateException if this JVM's block has too few free ports
      */
     public static int[] free(int count) {
         return OF_THIS_JVM.take(count);
     }
 
-    /** Chooses ports for several nodes; one row for each node. */
+    /** Returns unused ports for several nodes, one row per node. */
     public static int[][] free(int nodes, int portsEach) {
         int[] all = free(nodes * portsEach);
         int[][] ports = new int[nodes][];
@@ -103,7 +103,7 @@ public final class LoopbackPorts {
         return ports;
     }
 
-    /** Whether nobody listens at a port now. The port may be of any block. */
+    /** Returns whether nothing is listening on a port, which may belong to any block. */
     public static boolean isFree(int port) {
         try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             return socket.isBound();

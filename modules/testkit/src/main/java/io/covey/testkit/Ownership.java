@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.function.BiPredicate;
 
 /**
- * Checks that each client id has one connection at most [one owner]. Once a later connection has its CONNACK, an earlier one may get nothing but a DISCONNECT. A
- * node that the others have expelled may not know of the later connection until its lease has ended.
+ * Checks that each client id has at most one connection [single session owner]. After a newer connection's CONNACK, an
+ * older connection may receive only DISCONNECT. An expelled node may be unaware of the newer connection until its lease
+ * expires.
  */
 final class Ownership {
     private final Map<String, SimulatedSocket> owners = new HashMap<>();
@@ -21,7 +22,7 @@ final class Ownership {
         this.mayNotKnow = mayNotKnow;
     }
 
-    /** A node sends a packet to a client. */
+    /** Checks a packet that a node sends to a client. */
     void sent(SimulatedSocket socket, ControlPacket packet) {
         if (packet instanceof ConnAck connAck) {
             if (connAck.reason() == ReasonCode.SUCCESS) {
@@ -32,7 +33,7 @@ final class Ownership {
         SimulatedSocket owner = owners.get(socket.clientId());
         if (owner != null && owner != socket && !(packet instanceof Disconnect) && !mayNotKnow.test(socket, owner)) {
             throw new History.InvariantViolated(
-                    "[one owner] host " + socket.process().host() + " sent " + packet.type() + " to "
+                    "[single session owner] host " + socket.process().host() + " sent " + packet.type() + " to "
                             + socket.clientId() + " after another connection of it was accepted");
         }
     }

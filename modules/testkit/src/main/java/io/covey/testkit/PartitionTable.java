@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Names the members with each partition's replicas: the owner first, then its backups. Immutable.
+ * Lists the members that hold each partition's replicas: the owner first, then the backups. Immutable.
  *
- * @param version grows with each change by a master
- * @param replicas for each partition the members' ids; fewer than configured where members are missing
+ * @param version increases with every change by a master
+ * @param replicas the member ids for each partition; fewer than configured if members are missing
  */
 record PartitionTable(long version, List<List<Long>> replicas) {
 
@@ -15,7 +15,7 @@ record PartitionTable(long version, List<List<Long>> replicas) {
         return replicas.get(partition);
     }
 
-    /** The owner, or 0 where every replica is lost. */
+    /** Returns the owner, or 0 if all replicas are lost. */
     long owner(int partition) {
         List<Long> holders = replicas.get(partition);
         return holders.isEmpty() ? 0 : holders.get(0);

@@ -7,7 +7,7 @@ import io.covey.testkit.SimulatedPublisher.Style;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The clients of a run. Also makes them lose their connections. */
+/** Creates the clients of a run and randomly disconnects them. */
 final class Population {
     private static final String[] TOPICS = {"a/1", "a/2", "b/1"};
     private static final String[] FILTERS = {"a/+", "#", "b/1", "a/1"};
@@ -29,7 +29,7 @@ final class Population {
         this.world = world;
     }
 
-    /** Lets all clients connect within the next seconds. */
+    /** Schedules all clients to connect within the next few seconds. */
     void start() {
         subscribers();
         groups();
@@ -90,7 +90,7 @@ final class Population {
         }
     }
 
-    /** Adds the groups of Shared Subscriptions. The first member of each group stays to the end. */
+    /** Adds the Shared Subscription groups. The first member of each group stays until the end of the run. */
     private void groups() {
         if (scenario.has(Feature.SHARED_BY_SESSIONS)) {
             String filter = "$share/sessions/a/+";
@@ -192,13 +192,13 @@ final class Population {
         });
     }
 
-    /** Lets all clients finish what they have begun, and begin nothing new. */
+    /** Makes all clients finish their pending work and start nothing new. */
     void calmDown() {
         calm = true;
         all.forEach(SimulatedClient::stop);
     }
 
-    /** Whether all clients have finished, and all subscribers are connected and subscribed. */
+    /** Returns whether all clients have finished, and all subscribers are connected and subscribed. */
     boolean isSettled() {
         boolean published = publishers.stream().allMatch(SimulatedClient::isIdle);
         if (published) {
@@ -210,7 +210,7 @@ final class Population {
                 && subscribers.stream().allMatch(s -> s.isConnected() && s.isSubscribed());
     }
 
-    /** The clients that have not finished, for the message of a failure. */
+    /** Returns the clients that have not finished, for a failure message. */
     List<String> unsettled() {
         return all.stream()
                 .filter(client -> !client.isIdle() || !client.isConnected())

@@ -10,15 +10,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks reads of retained messages. A read must see every write that was acknowledged before it [SUBACK means live], so it must not see a value that such a write
- * replaced. Writes at the same time may take effect in either order, but all final reads must see the same value.
+ * Checks reads of retained messages. A read must reflect every write acknowledged before it
+ * [routes active before SUBACK], so it must not return an overwritten value. Concurrent writes may take effect in
+ * either order, but all final reads must agree.
  */
 final class RetainedHistory {
     private final EventQueue events;
     private final Map<String, List<Write>> writes = new LinkedHashMap<>();
     private final Map<String, String> last = new LinkedHashMap<>();
 
-    /** A retained message, or the deletion of one. */
+    /** A write or deletion of a retained message. */
     private static final class Write {
         final PublishKey key;
         final boolean deletes;
@@ -41,12 +42,12 @@ final class RetainedHistory {
         this.events = events;
     }
 
-    /** A retained PUBLISH leaves its client for the first time. */
+    /** Records the first transmission of a retained PUBLISH. */
     void sent(PublishKey key, boolean deletes) {
         writes.computeIfAbsent(key.topic(), t -> new ArrayList<>()).add(new Write(key, deletes, events.nowMicros()));
     }
 
-    /** The PUBLISH is acknowledged. */
+    /** Records the acknowledgement of a retained PUBLISH. */
     void acknowledged(PublishKey key) {
         for (Write write : writes.getOrDefault(key.topic(), List.of())) {
             if (write.key.equals(key)) {
@@ -55,16 +56,16 @@ final class RetainedHistory {
         }
     }
 
-    /** The topics written so far. */
+    /** Returns the topics written so far. */
     List<String> topics() {
         return List.copyOf(writes.keySet());
     }
 
     /**
-     * A client has read a topic, with a SUBSCRIBE that was sent at this time.
+     * Checks a client's read of a topic, made by a SUBSCRIBE sent at the given time.
      *
-     * @param seen the values that came for the topic, retained or live
-     * @param absent whether no retained message came
+     * @param seen the retained or live values received for the topic
+     * @param absent whether no retained message was received
      */
     void read(String reader, String topic, long sentMicros, Set<PublishKey> seen, boolean absent) {
         List<Write> ofTopic = writes.getOrDefault(topic, List.of());
@@ -79,20 +80,23 @@ final class RetainedHistory {
             }
         }
         throw new InvariantViolated("retained: " + reader + " read " + (seen.isEmpty() ? "nothing" : seen) + " of "
-                + topic + " although " + replacing + " was acknowledged before, and nothing was written after it");
+                + topic + " although " + replacing + " was acknowledged earlier and never overwritten");
     }
 
-    /** A client has read a topic after all writes. All such reads must see the same value. */
+    /** Checks a read made after all writes. All such reads must return the same value. */
     void lastRead(String reader, String topic, @Nullable PublishKey value) {
         String text = value == null ? "nothing" : value.toString();
         String other = last.putIfAbsent(topic, text);
         if (other != null && !other.equals(text)) {
-            throw new InvariantViolated(
-                    "retained: in the end " + reader + " reads " + text + " of " + topic + ", another " + other);
+            throw new InvariantViolated("retained: final reads differ: " + reader + " read " + text + " from " + topic
+                    + ", another client read " + other);
         }
     }
 
-    /** A write that was acknowledged before this time and sent after the given one (null for the time before all) was acknowledged. */
+    /**
+     * Returns a write that overwrote the given one (or any write, for null) and was acknowledged before this time, or
+     * null.
+     */
     private static @Nullable Write newestReplacing(List<Write> ofTopic, @Nullable Write write, long beforeMicros) {
         for (Write other : ofTopic) {
             boolean after = write == null || write.acknowledgedMicros < other.firstSentMicros;

@@ -7,21 +7,25 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * The features and limits of one run, drawn from its seed. A run has only some of the features, so that it has many events of each.
+ * The features and limits of one run, derived from its seed. Each run enables only some features, so that each is
+ * exercised often (swarm testing).
  *
- * @param hosts machines of the cluster
- * @param backups copies of each bucket beside the owner's. Faults disturb no more hosts than that at a time
- * @param queueMessagesMax messages in the queue of a session or a group
- * @param overflow the rule for messages that find a queue full
+ * @param hosts the number of machines
+ * @param backups the backup replicas per bucket, and the maximum number of hosts with concurrent faults
+ * @param queueMessagesMax the capacity of a session's or group's queue
+ * @param overflow the policy for a full queue
  */
 record Scenario(int hosts, int backups, int queueMessagesMax, QueueOverflow overflow, Set<Scenario.Feature> features) {
-    /** What a run may have beside persistent subscribers, publishers and faults of single hosts. */
+    /** An optional feature of a run, in addition to persistent subscribers, publishers and single-host faults. */
     enum Feature {
         /** Subscribers whose sessions end with their connections. */
         TRANSIENT_SUBSCRIBERS,
         /** Subscribers that unsubscribe and subscribe again. */
         UNSUBSCRIBES,
-        /** Clients that come back while their connection is still open, and several connections of a client id at once. */
+        /**
+         * Clients that reconnect while their old connection is still open, and concurrent connections with one client
+         * id.
+         */
         TAKEOVERS,
         /** Clients with wills. */
         WILLS,
@@ -29,31 +33,34 @@ record Scenario(int hosts, int backups, int queueMessagesMax, QueueOverflow over
         RETAINED,
         /** Messages and sessions that expire. */
         EXPIRY,
-        /** Wall clocks that differ, drift and are set. */
+        /** Wall clocks with skew, drift and jumps. */
         CLOCKS,
-        /** Splits of the whole cluster; sometimes no side has a majority. */
+        /** Network partitions, sometimes without a majority on any side. */
         SPLITS,
-        /** Nodes that leave in order and come back. */
+        /** Nodes that stop gracefully and restart. */
         ROLLING_STOPS,
         /** A host that joins during the run. */
         GROWTH,
         /** Backups that are slow, sometimes while an owner is killed. */
         SLOW_BACKUPS,
-        /** Owners that are cut off right after they have taken a partition over, or given one away. */
+        /** Owners that are isolated right after a partition has migrated to or from them. */
         OWNERS_CUT_OFF,
         /** A Shared Subscription of sessions that never expire. */
         SHARED_BY_SESSIONS,
-        /** A Shared Subscription of one session that never expires and of others that end. */
+        /** A Shared Subscription of one session that never expires and others that do. */
         SHARED_BY_ALL,
-        /** A Shared Subscription of connections only. */
+        /** A Shared Subscription of transient sessions only. */
         SHARED_BY_CONNECTIONS,
-        /** Devices that publish and subscribe without waiting for any answer. */
+        /** Devices that pipeline SUBSCRIBE and PUBLISH without waiting for responses. */
         HASTE,
-        /** Queues of sessions and groups that are sometimes full. Such a run has no wills or retained messages, since nobody would hear that a queue refuses these. */
+        /**
+         * Small queues that sometimes overflow. Such a run has no wills or retained messages, because no client would
+         * learn of their rejection.
+         */
         SMALL_QUEUES
     }
 
-    /** The scenario of a seed. */
+    /** Returns the scenario of a seed. */
     static Scenario of(long seed) {
         return draw(new EventQueue(new SplittableRandom(seed)));
     }

@@ -12,7 +12,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Runs the simulation for a range of seeds, as many at a time as there are processors. With a deliberate fault, skips seeds whose scenario cannot show it.
+ * Runs the simulation for a range of seeds, one per CPU core in parallel. With an injected bug, skips seeds whose
+ * scenario cannot trigger it.
  */
 final class Seeds {
     private final long first;
@@ -29,10 +30,10 @@ final class Seeds {
     }
 
     /**
-     * Runs all seeds, or stops after a number of failures; runs that have begun still end.
+     * Runs all seeds, or stops after the given number of failures. Runs in progress still complete.
      *
-     * @param kept hears of each run without a failure, one at a time
-     * @param violated hears of each failure, one at a time
+     * @param kept receives each passing run; calls are serialized
+     * @param violated receives each failure; calls are serialized
      * @return the failures by seed
      */
     SortedMap<Long, AssertionError> run(

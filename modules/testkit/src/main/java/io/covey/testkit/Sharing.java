@@ -14,14 +14,15 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Checks the group of a Shared Subscription [MQTT 5.0, 4.8.2]. A message that was acknowledged while the group had members must come to one of them, and to only
- * one. Once a message of QoS 2 was sent to a session it must not go to another, even after that session's end. A message of QoS 1 may.
+ * Checks a Shared Subscription group [MQTT 5.0, 4.8.2]. A message acknowledged while the group had members must be
+ * delivered to exactly one of them. A QoS 2 message that was sent to one session must not go to another, even after
+ * that session has ended; a QoS 1 message may.
  */
 final class Sharing {
-    /** The longest time until the other nodes notice that a node has ended. */
+    /** The maximum time until other nodes detect a node's failure. */
     private static final long UNNOTICED_MICROS_MAX = 12_000_000;
 
-    /** The longest time that a message waits until a member has it. */
+    /** The maximum time until a message is delivered to a member. */
     private static final long WAIT_MICROS_MAX = 30_000_000;
 
     private final History history;
@@ -30,7 +31,7 @@ final class Sharing {
     private final Predicate<SimulatedSocket> isOver;
     private final Map<String, Boolean> matching = new HashMap<>();
 
-    /** By client id: whether the client's session never expires. */
+    /** Whether a client's session never expires, by client id. */
     private final Map<String, Boolean> keeps = new HashMap<>();
 
     private final List<Listening> members = new ArrayList<>();
@@ -40,9 +41,7 @@ final class Sharing {
     /** A PUBLISH that a node has sent to a member. */
     private record Sent(SimulatedSocket socket, QoS qos) {}
 
-    /**
-     * @param isOver whether a node may take this connection for ended, or other nodes may take that node for ended
-     */
+    /** @param isOver whether a node may consider a connection closed, or other nodes may consider its node dead */
     Sharing(History history, String filter, Predicate<SimulatedSocket> isOver) {
         this.history = history;
         this.group = filter;
@@ -50,7 +49,7 @@ final class Sharing {
         this.isOver = isOver;
     }
 
-    /** Announces a client that will be a member. */
+    /** Registers a future member. */
     void admit(String clientId, boolean keepsItsSession) {
         keeps.put(clientId, keepsItsSession);
     }
@@ -64,7 +63,7 @@ final class Sharing {
         members.add(member);
     }
 
-    /** A node sends a member a message of the group, or sends it again. */
+    /** Checks a message that a node sends or resends to a member. */
     void sent(SimulatedSocket socket, PublishKey key, QoS qos) {
         Published message = history.find(key);
         List<Sent> before = sent.computeIfAbsent(key, k -> new ArrayList<>(1));
@@ -77,7 +76,7 @@ final class Sharing {
         before.add(new Sent(socket, qos));
     }
 
-    /** Whether a message that a node has sent to one member may go to another. */
+    /** Returns whether a message already sent to one member may be redelivered to another. */
     private boolean mayGoOn(Published message, Sent earlier) {
         if (history.mayBePublishedTwice(message)) {
             return true;
@@ -86,11 +85,11 @@ final class Sharing {
         return earlier.qos == QoS.AT_LEAST_ONCE && !keeper && isOver.test(earlier.socket); // [MQTT-4.8.2-5]
     }
 
-    /** A member received a message: for the first time, or again at QoS 1. */
+    /** Checks a message that a member received, either for the first time or as a QoS 1 duplicate. */
     void received(Listening by, Published message) {
         Set<Listening> receivers = received.computeIfAbsent(message.key, k -> new HashSet<>());
         for (Listening earlier : receivers) {
-            // A client cannot tell whether a session that may have expired is the earlier one.
+            // A client cannot know whether a session that may have expired is still the earlier one.
             boolean sameClient =
                     earlier != by && !by.persistent() && earlier.client().equals(by.client());
             if (sameClient && message.qos == QoS.EXACTLY_ONCE && earlier.qos() == QoS.EXACTLY_ONCE) {
@@ -104,7 +103,7 @@ final class Sharing {
         }
     }
 
-    /** Adds the acknowledged messages that should have come to a member and have not. */
+    /** Adds the acknowledged messages that should have reached a member but have not. */
     void missing(List<Published> acknowledged, List<Missing> missing) {
         for (Published message : acknowledged) {
             if (matches(message.key.topic()) && !received.containsKey(message.key) && isOwed(message)) {
@@ -131,7 +130,10 @@ final class Sharing {
         return keeps.getOrDefault(member.client(), false);
     }
 
-    /** Whether the message may have ended with a session: a node sent it there at QoS 0 or 2, or may have done so before the node ended. */
+    /**
+     * Returns whether the message may have been lost with a session: a node sent it to that session at QoS 0 or 2, or
+     * may have before it died.
+     */
     private boolean mayBeLost(Published message) {
         for (Sent one : sent.getOrDefault(message.key, List.of())) {
             if (one.qos != QoS.AT_LEAST_ONCE && !keeps.getOrDefault(one.socket.clientId(), false)) {
@@ -147,7 +149,7 @@ final class Sharing {
         return false;
     }
 
-    /** Whether the message may have gone to a node that had ended, because the others had not noticed that. */
+    /** Returns whether the message may have been routed to a dead node before its failure was detected. */
     private boolean nodeEndedMeanwhile(Published message) {
         return history.anyEndedBetween(
                 message.firstSentMicros - UNNOTICED_MICROS_MAX, message.firstSentMicros + WAIT_MICROS_MAX);

@@ -16,8 +16,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that keeps to the specification. It connects to any node, comes back each time it loses its connection, and goes on with handshakes that were not
- * finished.
+ * A client that conforms to the MQTT specification. It connects to a random node, reconnects after every disconnect,
+ * and resumes incomplete handshakes.
  */
 abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
     /** The Session Expiry Interval of a session that never expires. */
@@ -29,27 +29,30 @@ abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
 
     /** The nodes that clients connect to. */
     interface Nodes {
-        /** Opens a socket to a node; null where that node does not listen. */
+        /** Opens a socket to a node, or returns null if that node is not listening. */
         @Nullable
         SimulatedSocket connect(String clientId, SimulatedSocket.ClientEnd client);
 
-        /** Whether all nodes serve clients and all buckets have their copies. */
+        /** Returns whether all nodes serve clients and all buckets are fully replicated. */
         boolean allServe();
 
-        /** Whether a connection is over, or a node may take it for over. */
+        /** Returns whether a connection is closed, or a node may consider it closed. */
         boolean mayBeOver(SimulatedSocket socket);
     }
 
-    /** The surroundings that all clients share. */
+    /** The environment that all clients share. */
     record World(EventQueue events, History history, Nodes nodes) {}
 
-    /** The session that a CONNECT asks for. CONNECT has no expiry before MQTT 5.0: a session without clean start never expires, others end with the connection. */
+    /**
+     * The session options of a CONNECT. Before MQTT 5.0 there is no expiry: a clean session ends with the connection,
+     * and any other never expires.
+     */
     record Wish(boolean cleanStart, long expirySeconds, Connect.@Nullable Will will) {
         static final Wish PERSISTENT = new Wish(false, NEVER_EXPIRES, null);
         static final Wish TRANSIENT = new Wish(true, 0, null);
     }
 
-    /** A connection that the client has forgotten, but that its node may take for alive. */
+    /** A half-open connection: abandoned by the client, but possibly still open for its node. */
     private static final class Ghost implements SimulatedSocket.ClientEnd {
         @Override
         public void arrived(SimulatedSocket socket, ControlPacket packet) {}
@@ -71,11 +74,11 @@ abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
     private boolean stopped;
     private boolean away;
     private boolean gone;
-    /** When the client sent the last packet that the node has answered. */
+    /** When the client sent the last packet to which the node responded. */
     private long knownAliveMicros;
 
     private long connectSentMicros;
-    /** When the client sent the PINGREQ that has no answer yet. */
+    /** When the client sent the outstanding PINGREQ. */
     private long pingSentMicros = History.NEVER;
 
     SimulatedClient(World world, String id, boolean needsV5) {
@@ -87,12 +90,12 @@ abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
         this.receiveMaximum = (int) events.between(1, 12);
     }
 
-    /** The client's Receive Maximum. */
+    /** Returns the client's Receive Maximum. */
     protected int receiveMaximum() {
         return receiveMaximum;
     }
 
-    /** The session that the next CONNECT asks for. */
+    /** Returns the session options for the next CONNECT. */
     protected Wish wish() {
         return Wish.PERSISTENT;
     }
@@ -101,7 +104,7 @@ abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
         return connected;
     }
 
-    /** Ends all that the client does by itself. */
+    /** Stops the client from starting new activity. */
     void stop() {
         stopped = true;
     }
@@ -118,7 +121,7 @@ abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
         return connectSentMicros;
     }
 
-    /** The node's incarnation at the other end of this connection, or of the last one. */
+    /** Returns the node incarnation of the current or most recent connection. */
     SimulatedProcess peer() {
         return Objects.requireNonNull(peer);
     }
@@ -154,7 +157,7 @@ abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
         return new Connect(version, false, wish.cleanStart(), 0, properties, id, wish.will(), null, null);
     }
 
-    /** Loses the connection, and connects again some time later. */
+    /** Aborts the connection and reconnects after a random delay. */
     void drop() {
         SimulatedSocket current = socket;
         if (current != null) {
@@ -163,7 +166,7 @@ abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
         }
     }
 
-    /** Connects again without closing the old connection, which its node still takes for alive. */
+    /** Reconnects without closing the old connection, which stays open for its node. */
     void roam() {
         SimulatedSocket current = socket;
         if (current != null && connected) {
@@ -172,7 +175,7 @@ abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
         }
     }
 
-    /** Opens another connection with the same client id, of which this client knows nothing. */
+    /** Opens a second connection with this client id and ignores it. */
     void haunt() {
         SimulatedSocket ghost = nodes.connect(id, new Ghost());
         if (ghost != null) {
@@ -180,7 +183,7 @@ abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
         }
     }
 
-    /** Loses the connection, and connects again after this time. */
+    /** Aborts the connection and reconnects after the given time. */
     void leaveFor(long micros) {
         away = true;
         drop();
@@ -190,12 +193,12 @@ abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
         });
     }
 
-    /** Loses the connection for good. */
+    /** Aborts the connection and never reconnects. */
     void leaveForGood() {
         gone = true;
         away = true;
         drop();
-        forgotten.forEach(SimulatedSocket::abort); // nodes notice the forgotten connections at last
+        forgotten.forEach(SimulatedSocket::abort); // the nodes now detect the half-open connections
     }
 
     /** Sends DISCONNECT and waits until the node closes the connection. */
@@ -217,7 +220,7 @@ abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
         }
     }
 
-    /** The connection is over, or the attempt to open one has failed. */
+    /** Called when the connection has closed or a connection attempt has failed. */
     protected void ended(boolean wasConnected) {}
 
     @Override
@@ -247,7 +250,7 @@ abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
         connected(connAck.sessionPresent());
     }
 
-    /** Sends PINGREQ, unless one has no answer yet. */
+    /** Sends PINGREQ, unless one is outstanding. */
     protected void ping() {
         if (pingSentMicros == History.NEVER) {
             pingSentMicros = events.nowMicros();
@@ -255,7 +258,7 @@ abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
         }
     }
 
-    /** Pings until the connection ends, to know until when the node was there. */
+    /** Pings until the connection closes, to establish when the node was last alive. */
     protected void keepAlive() {
         ping();
         SimulatedSocket on = socket;
@@ -273,7 +276,7 @@ abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
         }
     }
 
-    /** Sends a packet some time later, unless the connection is over then. */
+    /** Sends a packet after a delay, unless the connection has closed by then. */
     protected void sendAfter(long micros, ControlPacket packet) {
         SimulatedSocket on = socket;
         events.after(micros, () -> {
@@ -283,18 +286,18 @@ abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
         });
     }
 
-    /** CONNECT has left. The client may send further packets without waiting for CONNACK [MQTT-3.1.4-5]. */
+    /** Called after CONNECT is sent. The client may send further packets without waiting for CONNACK [MQTT-3.1.4-5]. */
     protected void connecting() {}
 
-    /** CONNACK came. */
+    /** Handles a successful CONNACK. */
     protected abstract void connected(boolean sessionPresent);
 
-    /** Any other packet came. */
+    /** Handles any packet other than CONNACK and PINGRESP. */
     protected abstract void packet(ControlPacket packet);
 
-    /** PINGRESP came. */
+    /** Handles PINGRESP. */
     protected void pong() {}
 
-    /** Whether the client has finished all that it has begun. */
+    /** Returns whether the client has no pending work. */
     abstract boolean isIdle();
 }

@@ -15,9 +15,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A device that waits for no answer. Right after CONNECT it subscribes to a topic of its own, publishes a message there, and publishes its state; its will sets
- * another state. The device connects again while its old connection still stands. The message must come back to the device. All its states, wills included, must
- * come in the order in which the device sent them [later takes effect later].
+ * A device that pipelines its packets. Right after CONNECT it subscribes to its own topic, publishes a message there,
+ * and publishes its state; its will sets another state. It reconnects while its old connection is still open. The
+ * device must receive its own message, and all its states, including wills, must arrive in the order sent
+ * [per-client ordering].
  */
 final class SimulatedDevice extends SimulatedReceiver {
     private static final int SUBSCRIBE_ID = 1;
@@ -25,7 +26,7 @@ final class SimulatedDevice extends SimulatedReceiver {
     private static final int STATE_ID = 3;
     private static final int PUBLISHES = 2;
 
-    /** How long the message may take to come back after it was acknowledged. */
+    /** The maximum time from the acknowledgement of the device's message to its delivery. */
     private static final long ECHO_MICROS_MAX = 10_000_000;
 
     private final String stateTopic;
@@ -103,7 +104,7 @@ final class SimulatedDevice extends SimulatedReceiver {
 
     @Override
     protected void ended(boolean wasConnected) {
-        if (!wasConnected) { // a node may still work on this CONNECT after the next one
+        if (!wasConnected) { // a node may still process this CONNECT after the next one
             history.straying(echo());
             history.straying(will());
         }
@@ -130,8 +131,8 @@ final class SimulatedDevice extends SimulatedReceiver {
         long current = attempt;
         events.after(ECHO_MICROS_MAX, () -> {
             if (isConnected() && current == attempt && !echoed && nodes.allServe()) {
-                throw new InvariantViolated("later takes effect later: " + id + " has subscribed, and did not receive "
-                        + echo() + " that it published then");
+                throw new InvariantViolated("[per-client ordering] " + id + " did not receive " + echo()
+                        + ", which it published after subscribing");
             }
         });
     }

@@ -20,13 +20,13 @@ import java.util.Set;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** One shard's way to the buckets over the simulated grid. Models Hazelcast's operations with synchronous backups. */
+/** A shard's gateway to the buckets in the simulated grid. Models Hazelcast operations with synchronous backups. */
 final class SimulatedGateway implements BucketGateway {
     private static final long BACKUP_LIMIT_MICROS = 1_000_000;
     private static final long CALL_LIMIT_MICROS = 3_000_000;
     private static final long NO_OWNER_MICROS = 50_000;
 
-    /** From this attempt of a batch on backups compare their versions with the owner's, and one that is behind copies its bucket. */
+    /** The attempt from which backups compare their version with the owner's, and resync if they are behind. */
     private static final int COMPARED_FROM_ATTEMPT = 3;
 
     private final EventQueue events;
@@ -38,14 +38,14 @@ final class SimulatedGateway implements BucketGateway {
     private final Tamperer tamperer;
     private final Calls calls;
 
-    /** The newest batch to each partition, and how often it was sent. */
+    /** The sequence number and attempt count of the newest batch for each partition. */
     private final long[] sequences;
 
     private final int[] attempts;
 
     /**
-     * @param process the part of the member's process that the shard belongs to
-     * @param clusterMillis the cluster's time at a member
+     * @param process the node incarnation that the shard belongs to
+     * @param clusterMillis returns the cluster time at a member
      */
     SimulatedGateway(
             EventQueue events,
@@ -68,7 +68,10 @@ final class SimulatedGateway implements BucketGateway {
         this.attempts = new int[grid.partitions()];
     }
 
-    /** One call with a batch. It ends with the owner's answer and all confirmations, with a refusal, or after a time. */
+    /**
+     * One attempt to apply a batch. It ends when the owner and all backups have responded, on a rejection, or on a
+     * timeout.
+     */
     private final class Call {
         private final Answer answer;
         private final int partition;
@@ -102,7 +105,7 @@ final class SimulatedGateway implements BucketGateway {
                 expected = List.of();
                 completeIfConfirmed();
             }
-            fail("a backup did not answer");
+            fail("backup timed out");
         }
 
         void backupConfirmed(long backup) {
@@ -158,7 +161,7 @@ final class SimulatedGateway implements BucketGateway {
             return;
         }
         byte[] bytes = encode(batch);
-        events.after(CALL_LIMIT_MICROS, process, () -> call.fail("no answer"));
+        events.after(CALL_LIMIT_MICROS, process, () -> call.fail("request timed out"));
         network.stream(process.host(), target.process.host(), target.process, () -> {
             if (target.id() == owner) {
                 execute(target, partition, bytes, compares, call);
@@ -265,7 +268,8 @@ final class SimulatedGateway implements BucketGateway {
         if (owners == null || (replica != null && replica.version().compareTo(owners.version()) >= 0)) {
             return false;
         }
-        target.replicas.put(partition, owners); // it is behind: the copy holds the batch, and all others that it lacks
+        target.replicas.put(
+                partition, owners); // the replica was behind; the snapshot includes this batch and all missed ones
         return true;
     }
 }

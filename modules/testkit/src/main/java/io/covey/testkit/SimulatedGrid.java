@@ -11,9 +11,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A model of Hazelcast as Covey uses it. It behaves as measurements of the real one have shown. The others notice a killed member within half a second, and a frozen
- * one only by missing heartbeats. A member that wakes may expel the others and go on alone. When an owner leaves, its backup becomes the owner, and another backup
- * gets a copy some time later. Partitions move to a member that joins.
+ * A model of Hazelcast as Covey uses it, based on measurements of the real one. A killed member is detected within half
+ * a second, and a frozen one only by heartbeat timeout. A member that resumes may expel the others and continue alone.
+ * When an owner leaves, its backup is promoted, and a new backup receives a replica after a delay. Partitions migrate
+ * to joining members.
  */
 final class SimulatedGrid {
     static final long CRASH_NOTICED_MILLIS = 400;
@@ -21,26 +22,29 @@ final class SimulatedGrid {
 
     private static final long HEARTBEAT_MILLIS = 1000;
 
-    /** A majority goes on without a member whose machine has not answered for so long. */
+    /** How long a host must be unreachable before a majority expels its member. */
     private static final long UNREACHABLE_MILLIS = 3_000;
 
-    /** Who hears no majority goes on when that member's lease has ended, which may have been renewed after its last heartbeat. */
+    /**
+     * How long a minority waits before it expels a silent member: until that member's lease, possibly renewed after its
+     * last heartbeat, has expired.
+     */
     static final long LEASE_OVER_MILLIS = SimulatedHosts.LEASE_MILLIS + HEARTBEAT_MILLIS;
 
     private static final long CHECK_MILLIS = 200;
     private static final long STABLE_MILLIS = 1500;
     private static final long LEAVE_LOOK_MICROS = 100_000;
 
-    /** Hears from the grid about its members. */
+    /** Receives member events from the grid. */
     interface Host {
-        /** The member has lost its membership. Its process restarts and joins again. */
+        /** Restarts the process of a member that has lost its membership, so that it rejoins. */
         void restart(GridMember member, String reason);
 
-        /** A member has at this moment changed a bucket as its new owner, or given it to the next owner. */
+        /** Called when a member has just changed a bucket as its new owner, or migrated it to the next owner. */
         void ownerChanges(GridMember member);
     }
 
-    /** The longest time between a change of the members and the new assignment of partitions. */
+    /** The maximum delay between a membership change and the rebalancing. */
     long rebalanceMicrosMax = 500_000;
 
     private final EventQueue events;
@@ -96,12 +100,12 @@ final class SimulatedGrid {
         return members.get(id);
     }
 
-    /** A member that a view or a table names. */
+    /** Returns a member that is listed in a view or partition table. */
     GridMember known(long id) {
         return Objects.requireNonNull(members.get(id));
     }
 
-    /** The member with this incarnation, or null. */
+    /** Returns the member with this incarnation, or null. */
     @Nullable
     GridMember memberOf(long incarnation) {
         for (GridMember member : alive()) {
@@ -112,7 +116,7 @@ final class SimulatedGrid {
         return null;
     }
 
-    /** Tells the others a member's new incarnation. Each heartbeat tells it again. */
+    /** Broadcasts a member's incarnation. Every heartbeat repeats the broadcast. */
     void announce(GridMember member) {
         if (!member.hasMerged()) {
             return;
@@ -129,7 +133,7 @@ final class SimulatedGrid {
         }
     }
 
-    /** On how many machines members have ever been. */
+    /** Returns the number of machines that have ever run a member. */
     int machines() {
         return (int) members.values().stream()
                 .mapToInt(member -> member.process.host())
@@ -137,7 +141,7 @@ final class SimulatedGrid {
                 .count();
     }
 
-    /** All processes that have not ended. */
+    /** Returns all members whose process is alive. */
     List<GridMember> alive() {
         return members.values().stream().filter(m -> m.process.isAlive()).toList();
     }
@@ -168,7 +172,7 @@ final class SimulatedGrid {
         }
     }
 
-    /** Lets a new process look for the cluster and join it. */
+    /** Makes a new process discover and join the cluster. */
     void join(GridMember newcomer) {
         members.put(newcomer.id(), newcomer);
         for (GridMember other : alive()) {
@@ -225,12 +229,12 @@ final class SimulatedGrid {
         return member.isJoined() && !member.merging && member.isRunning() && actingMaster(member) == member.id();
     }
 
-    /** Whether a member takes this one for the master. */
+    /** Returns whether {@code member} considers {@code master} the master. */
     boolean isLedBy(GridMember member, GridMember master) {
         return actingMaster(member) == master.id();
     }
 
-    /** The oldest member that this one still hears. */
+    /** Returns the oldest member that the given member does not consider lost. */
     private long actingMaster(GridMember member) {
         for (long node : member.view) {
             if (node == member.id() || !isLost(member, node)) {
@@ -265,7 +269,7 @@ final class SimulatedGrid {
         return one.process.host() == other.process.host() || !network.isCut(one.process.host(), other.process.host());
     }
 
-    /** Publishes new members and partitions, as the master. */
+    /** Publishes a new member list and partition table from the master. */
     void publish(GridMember master, List<Long> view, PartitionTable table) {
         long number = master.viewNumber + 1;
         master.adopt(number, view, table, events.nowMillis());
@@ -273,7 +277,10 @@ final class SimulatedGrid {
         tell(master);
     }
 
-    /** Tells the others the members and partitions, as the master. Each heartbeat tells them again, since a cut may have lost some. */
+    /**
+     * Sends the master's member list and partition table to all members. Every heartbeat resends them, because a
+     * network partition may have dropped them.
+     */
     private void tell(GridMember master) {
         long number = master.viewNumber;
         List<Long> view = master.view;
@@ -283,7 +290,7 @@ final class SimulatedGrid {
             GridMember member = known(node);
             if (member != master) {
                 network.stream(master.process.host(), member.process.host(), member.process, () -> {
-                    // A member follows only the one that it takes for the master. When it joins, it follows any.
+                    // A member obeys only the member that it considers the master. A joining member obeys any.
                     boolean accepted = !member.isJoined() || isLedBy(member, master);
                     if (!member.isJoined()) {
                         member.time.told(millis);
@@ -338,13 +345,13 @@ final class SimulatedGrid {
         events.after(HEARTBEAT_MILLIS * 1000, member.process, () -> heartbeat(member));
     }
 
-    /** Whether a member may compare its side of a split with another: nothing has changed there for a while. */
+    /** Returns whether a member's view has been unchanged long enough for a split-brain merge. */
     private boolean isStable(GridMember member) {
         boolean slept = events.nowMillis() - member.checkedAtMillis > HEARTBEAT_LIMIT_MILLIS;
         return !slept && events.nowMillis() - member.viewSinceMillis >= STABLE_MILLIS;
     }
 
-    /** Tells a member that it was expelled. */
+    /** Notifies a member that it was expelled. */
     private void suspectExplicitly(GridMember by, GridMember expelled) {
         network.stream(by.process.host(), expelled.process.host(), expelled.process, () -> {
             if (!by.view.contains(expelled.id())) {
@@ -353,7 +360,10 @@ final class SimulatedGrid {
         });
     }
 
-    /** Whether this member's side of a split gives up: the smaller side, or of equal ones that with the younger oldest member. */
+    /**
+     * Returns whether this member's side of a split brain loses the merge: the smaller side, or on a tie the side with
+     * the younger master.
+     */
     private static boolean isSmaller(GridMember member, List<Long> otherView) {
         if (member.view.size() != otherView.size()) {
             return member.view.size() < otherView.size();
@@ -366,12 +376,12 @@ final class SimulatedGrid {
         events.after(
                 events.between(200_000, 2_000_000),
                 member.process,
-                () -> host.restart(member, "split brain: this side gives up"));
+                () -> host.restart(member, "split brain: merging into the other side"));
     }
 
     private void check(GridMember member) {
-        // As measured on Hazelcast: a member that has slept for too long expels the others, although they have sent
-        // heartbeats meanwhile.
+        // As measured on Hazelcast: a member that was frozen too long expels the others, although they kept sending
+        // heartbeats.
         boolean slept = events.nowMillis() - member.checkedAtMillis > HEARTBEAT_LIMIT_MILLIS;
         member.checkedAtMillis = events.nowMillis();
         member.look(events.nowMillis());
@@ -387,12 +397,12 @@ final class SimulatedGrid {
         events.after(CHECK_MILLIS * 1000, member.process, () -> check(member));
     }
 
-    /** The copies of buckets that a member takes along to another side of a split. */
+    /** Returns snapshots of the replicas that a member keeps through a split-brain merge. */
     Map<Integer, byte[]> heldBuckets(GridMember member) {
         return buckets.held(member);
     }
 
-    /** Hands a member's buckets over to the others, and removes the member. Then {@code left} runs. */
+    /** Migrates a member's buckets to the others, removes the member, and then runs {@code left}. */
     void leave(GridMember member, Runnable left) {
         member.leaving = true;
         events.after(LEAVE_LOOK_MICROS, member.process, () -> leaveWhenHandedOver(member, left));
@@ -419,7 +429,10 @@ final class SimulatedGrid {
         }
     }
 
-    /** Whether every partition has all its replicas, at the same version, on running members that see each other. Then another fault may come. */
+    /**
+     * Returns whether every partition has all its replicas, at equal versions, on running members that see each other.
+     * Only then may the next fault be injected.
+     */
     boolean isInSync(int hosts) {
         List<GridMember> alive = alive();
         if (alive.size() != hosts) {
@@ -437,17 +450,17 @@ final class SimulatedGrid {
         return buckets.isInSync(alive.get(0).table());
     }
 
-    /** Whether a fault may cut this member off: the others have all confirmed batches. */
+    /** Returns whether this member may be isolated, because the others have all confirmed batches. */
     boolean canSpare(GridMember member) {
         return buckets.canSpare(member);
     }
 
-    /** Whether full queues have dropped as many messages as are missing, by the buckets' own counts. */
+    /** Returns whether the buckets' counts of messages dropped by full queues explain all missing messages. */
     boolean mayHaveDropped(List<Missing> missing) {
         return buckets.mayHaveDropped(missing);
     }
 
-    /** Whether all buckets are there, and no message waits for a client. */
+    /** Returns whether all buckets exist and no message is queued. */
     boolean areQueuesEmpty() {
         return buckets.areQueuesEmpty();
     }

@@ -26,8 +26,8 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The machines of the cluster. Each runs one process at a time, with a member of the grid and an incarnation of the node. Clients connect here, and this class
- * checks all packets to and from them.
+ * The machines of the cluster. Each runs one process at a time, with a grid member and a node incarnation. Clients
+ * connect through this class, which checks all their packets.
  */
 final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes, SimulatedSocket.Watch {
     static final int PARTITIONS = 5;
@@ -49,7 +49,7 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
     private final List<SimulatedSocket> sockets = new ArrayList<>();
     private long packetDigest;
 
-    /** @param note hears what happens to hosts */
+    /** @param note receives a line for each host event */
     SimulatedHosts(
             EventQueue events,
             SimulatedNetwork network,
@@ -84,7 +84,7 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
         }
     }
 
-    /** @param host hears, at that moment, which host has taken a bucket over as its owner, or has given one away */
+    /** @param host is called synchronously with each host that gains or gives up ownership of a bucket */
     void whenOwnerChanges(IntConsumer host) {
         ownerChanges = host;
     }
@@ -94,13 +94,13 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
         ownerChanges.accept(member.process.host());
     }
 
-    /** Whether a fault may cut this host off now: the other hosts have all confirmed batches. */
+    /** Returns whether this host may be isolated now, because the other hosts have all confirmed batches. */
     boolean canSpare(int host) {
         GridMember member = member(host);
         return member != null && grid.canSpare(member);
     }
 
-    /** Writes all packets and the nodes' reports to a trace. */
+    /** Writes all packets and node events to a trace. */
     void trace(Consumer<String> lines) {
         trace = lines;
     }
@@ -109,12 +109,12 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
         return grid;
     }
 
-    /** How many machines there are, with or without a process. */
+    /** Returns the number of machines, with or without a running process. */
     int count() {
         return processes.length;
     }
 
-    /** Forms the cluster of the first machines. */
+    /** Forms the cluster from the first {@code founding} machines. */
     void form(int founding) {
         List<GridMember> founders = new ArrayList<>();
         for (int host = 0; host < founding; host++) {
@@ -123,7 +123,7 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
         grid.form(founders);
     }
 
-    /** Starts a process on a machine, which joins the cluster. */
+    /** Starts a process on a machine and joins it to the cluster. */
     void join(int host) {
         grid.join(boot(host, Map.of()));
     }
@@ -137,12 +137,12 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
         return member;
     }
 
-    /** The cluster's time at a node. */
+    /** Returns the cluster time at a node. */
     long clusterMillis(GridMember member) {
         return tamperer.clusterMillis(member.time.clock(), wallClocks.millis(member.process.host()));
     }
 
-    /** Begins an incarnation of the node in a process. */
+    /** Starts a node incarnation in a process. */
     private void begin(GridMember member) {
         member.time.clock().release();
         SimulatedProcess process = member.process.part(events.random().nextLong() >>> 1);
@@ -202,7 +202,7 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
             @Override
             public void restart(String reason) {
                 if (incarnation.isAlive()) {
-                    note(incarnation.host(), "begins another incarnation: " + reason);
+                    note(incarnation.host(), "starts a new incarnation: " + reason);
                     end(incarnation);
                     events.after(events.between(50_000, 800_000), member.process, () -> {
                         begin(member);
@@ -224,7 +224,7 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
         }
     }
 
-    /** Whether a machine's process runs and has expelled that of another one. */
+    /** Returns whether a machine's process is running and has expelled the other machine's member. */
     boolean hasExpelled(int host, int other) {
         GridMember member = member(host);
         return member != null
@@ -232,7 +232,7 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
                 && !member.view.contains(process(other).id());
     }
 
-    /** Which table of partitions a machine's running process has. */
+    /** Returns the partition table version of a machine's member, or -1 if it is not running. */
     long tableVersion(int host) {
         GridMember member = member(host);
         return member == null ? -1 : member.table().version();
@@ -242,7 +242,7 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
         return process(host).isAlive() && process(host).isFrozen();
     }
 
-    /** Makes a machine slow as a backup for a while, as a busy disk or processor does. */
+    /** Makes a machine a slow backup for a while, as a busy disk or CPU would. */
     void slowBackups(int host, long millis) {
         GridMember member = member(host);
         if (member != null) {
@@ -251,13 +251,13 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
         }
     }
 
-    /** Ends a machine's process, as SIGKILL does. */
+    /** Kills a machine's process, like SIGKILL. */
     void kill(int host) {
         note(host, "is killed");
         end(process(host));
     }
 
-    /** Lets a machine's process stand still for a while, as SIGSTOP and SIGCONT do. */
+    /** Pauses a machine's process for a while, like SIGSTOP and SIGCONT. */
     void freeze(int host, long millis) {
         SimulatedProcess process = process(host);
         note(host, "is frozen for " + millis + " ms");
@@ -265,7 +265,7 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
         events.after(millis * 1000, () -> process.thaw(events));
     }
 
-    /** Stops a node in order: it hands all buckets over and leaves, and its process ends. */
+    /** Stops a node gracefully: it migrates all its buckets, leaves the cluster and exits. */
     void stop(int host, Runnable ended) {
         GridMember member = member(host);
         if (member == null) {
@@ -299,7 +299,7 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
         return process;
     }
 
-    /** The machine's member, or null where it does not run or has not joined. */
+    /** Returns the machine's member, or null if it is not running or has not joined. */
     @Nullable
     GridMember member(int host) {
         SimulatedProcess process = processes[host];
@@ -307,7 +307,10 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
         return member != null && member.isJoined() && member.incarnation().isAlive() ? member : null;
     }
 
-    /** Whether every machine that has joined serves clients, and all buckets have their copies. The cluster must survive a fault only then. */
+    /**
+     * Returns whether every started machine serves clients and all buckets are fully replicated. Only then must the
+     * cluster survive another fault.
+     */
     @Override
     public boolean allServe() {
         int started = 0;
@@ -377,7 +380,10 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
         }
     }
 
-    /** A node that a majority has expelled must not acknowledge anything after its leases have run out [serves while it belongs]. */
+    /**
+     * Checks that a node expelled by a majority acknowledges nothing after its lease has expired
+     * [lease required to serve].
+     */
     private void checkBelongs(int host, ControlPacket packet) {
         long member = process(host).id();
         int expelledBy = 0;
@@ -387,9 +393,9 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
                 expelledBy++;
             }
         }
-        // Each member counts for itself. The view of a member that is cut off may name others that do not see it.
+        // Count each member separately: the view of an isolated member may list members that no longer see it.
         if (expelledBy * 2 > processes.length) {
-            throw new History.InvariantViolated("[serves while it belongs] host " + host + " sent " + packet.type()
+            throw new History.InvariantViolated("[lease required to serve] host " + host + " sent " + packet.type()
                     + " after the majority had expelled it");
         }
     }
@@ -417,7 +423,7 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
         packetDigest ^= packetDigest >>> 29;
     }
 
-    /** A digest of all packets so far, with their times. */
+    /** Returns a digest of all packets so far, with their times. */
     long packetDigest() {
         return packetDigest;
     }

@@ -3,9 +3,9 @@ package io.covey.testkit;
 import io.covey.control.EventLoop;
 import java.util.function.LongSupplier;
 
-/** A shard's loop in virtual time. */
+/** A shard's event loop in virtual time. */
 final class SimulatedLoop implements EventLoop {
-    /** The true time at the beginning of a run. */
+    /** The true wall-clock time at the start of a run. */
     static final long EPOCH_MILLIS = 1_700_000_000_000L;
 
     private final EventQueue events;

@@ -12,9 +12,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Connects with another will each time, and ends its connections in every possible way. {@link Testaments} checks what becomes of the wills. */
+/**
+ * A client that connects with a new will each time, and ends its connections in every possible way. {@link Testaments}
+ * checks the wills.
+ */
 final class SimulatedMortal extends SimulatedClient {
-    /** For this long a node may still work on a CONNECT that had no answer, and so end a later connection. */
+    /** How long a node may still process an abandoned CONNECT, and thereby close a later connection. */
     private static final long STRAY_CONNECT_MICROS = 40_000_000;
 
     private static final int[] DELAYS_SECONDS = {0, 0, 1, 2, 4};
@@ -23,14 +26,14 @@ final class SimulatedMortal extends SimulatedClient {
     private final String topic;
     private long number;
     private Wish wish = Wish.TRANSIENT;
-    /** The will of the present connection, or of the attempt to open one. */
+    /** The will of the current connection or connection attempt. */
     private @Nullable Testament current;
-    /** The will of the last connection while its delay may run. */
+    /** The will of the previous connection, while its Will Delay Interval may be running. */
     private @Nullable Testament pending;
 
     private boolean orderly;
     private boolean renouncing;
-    /** The will of a connection that the client has ended with DISCONNECT, until the next connection. */
+    /** The will that the client discarded with DISCONNECT, until the next connection. */
     private @Nullable Testament renounced;
 
     private @Nullable SimulatedProcess renouncedTo;
@@ -79,7 +82,7 @@ final class SimulatedMortal extends SimulatedClient {
             if (wish.cleanStart()) {
                 history.testaments().decide(waiting, Fate.PUBLISHED, "its session ended by clean start");
             } else if (events.nowMicros() < waiting.notBeforeMicros()) {
-                history.testaments().decide(waiting, Fate.DISCARDED, "the session was taken up again in time");
+                history.testaments().decide(waiting, Fate.DISCARDED, "the session was resumed within the will delay");
             }
         }
         keepAlive();
@@ -124,7 +127,7 @@ final class SimulatedMortal extends SimulatedClient {
         leaveForGood();
         Testament waiting = pending;
         if (waiting != null && isUndisturbed()) {
-            history.testaments().decide(waiting, Fate.PUBLISHED, "its client stays away");
+            history.testaments().decide(waiting, Fate.PUBLISHED, "its client stayed offline");
         }
     }
 
@@ -135,7 +138,7 @@ final class SimulatedMortal extends SimulatedClient {
             return;
         }
         if (!wasConnected) {
-            // A node may have worked on this CONNECT, or may still do so.
+            // A node may have processed this CONNECT, or may still do so.
             strayUntilMicros = events.nowMicros() + STRAY_CONNECT_MICROS;
             current = null;
             return;
@@ -157,7 +160,7 @@ final class SimulatedMortal extends SimulatedClient {
 
     @Override
     protected void packet(ControlPacket packet) {
-        // A DISCONNECT: the connection is closed next.
+        // Only DISCONNECT can arrive, and the connection closes next.
     }
 
     @Override

@@ -3,8 +3,8 @@ package io.covey.testkit;
 import java.util.Arrays;
 
 /**
- * The network between hosts. It loses, repeats, delays and reorders datagrams (hints, routes, leases). Streams (the grid's TCP connections) keep their order, and
- * lose only what is on its way when a cut begins.
+ * The network between hosts. It drops, duplicates, delays and reorders datagrams (hints, routes, leases). Streams (the
+ * grid's TCP connections) are ordered, and lose only the data in flight when a network partition begins.
  */
 final class SimulatedNetwork {
     private final EventQueue events;
@@ -22,7 +22,7 @@ final class SimulatedNetwork {
         this.repetition = repetition;
     }
 
-    /** How many messages hosts have sent each other. */
+    /** Returns the number of messages sent between hosts. */
     long messages() {
         return messages;
     }
@@ -31,7 +31,7 @@ final class SimulatedNetwork {
         return cut[from][to];
     }
 
-    /** Cuts the traffic between hosts of different sides. */
+    /** Partitions the network, blocking traffic between hosts on different sides. */
     void split(int[] sideOfHost) {
         for (int from = 0; from < cut.length; from++) {
             for (int to = 0; to < cut.length; to++) {
@@ -40,7 +40,7 @@ final class SimulatedNetwork {
         }
     }
 
-    /** Cuts all traffic between this host and the others. */
+    /** Blocks all traffic between this host and the others. */
     void isolate(int host) {
         for (int other = 0; other < cut.length; other++) {
             cut[host][other] |= other != host;
@@ -48,7 +48,7 @@ final class SimulatedNetwork {
         }
     }
 
-    /** Ends all cuts. */
+    /** Heals all network partitions. */
     void heal() {
         for (boolean[] from : cut) {
             Arrays.fill(from, false);

@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process on a host. It runs, is frozen (all its events wait, as after SIGSTOP), or has ended. A process has parts, which may end before it: the incarnations of
- * the node.
+ * A process on a host. It is running, frozen (its events are deferred, as after SIGSTOP) or dead. Node incarnations are
+ * modelled as child processes, which may end before their parent.
  */
 final class SimulatedProcess {
     private static final long WAKING_MILLIS = 100;
@@ -26,7 +26,7 @@ final class SimulatedProcess {
     private long frozenMillis;
     private long thawedMillis = Long.MIN_VALUE / 2;
 
-    /** @param id a number that no other process has */
+    /** @param id a unique process id */
     SimulatedProcess(int host, long id) {
         this(host, id, null);
     }
@@ -37,7 +37,7 @@ final class SimulatedProcess {
         this.whole = whole;
     }
 
-    /** Begins a part of this process. */
+    /** Starts a child process. */
     SimulatedProcess part(long partId) {
         SimulatedProcess part = new SimulatedProcess(host, partId, this);
         parts.add(part);
@@ -60,7 +60,7 @@ final class SimulatedProcess {
         return whole == null ? frozen : whole.frozen;
     }
 
-    /** Runs an action as one turn, with the tasks for the end of the turn. */
+    /** Runs an action as one event loop turn, followed by the end-of-turn tasks. */
     void run(Runnable action) {
         if (!isAlive()) {
             return;
@@ -79,12 +79,12 @@ final class SimulatedProcess {
 
     void atEndOfTurn(Runnable action) {
         if (!running) {
-            throw new IllegalStateException("the end of a turn is only known within it");
+            throw new IllegalStateException("atEndOfTurn called outside an event loop turn");
         }
         endOfTurn.add(action);
     }
 
-    /** Ends the process at once, like SIGKILL. */
+    /** Kills the process immediately, like SIGKILL. */
     void kill() {
         alive = false;
         waiting.clear();
@@ -96,7 +96,7 @@ final class SimulatedProcess {
         frozenSinceMillis = nowMillis;
     }
 
-    /** The time of a clock that stands still while the process is frozen. */
+    /** Returns the time of a clock that pauses while the process is frozen. */
     long unfrozenMillis(long nowMillis) {
         if (whole != null) {
             return whole.unfrozenMillis(nowMillis);
@@ -104,7 +104,9 @@ final class SimulatedProcess {
         return (frozen ? frozenSinceMillis : nowMillis) - frozenMillis;
     }
 
-    /** When the process did anything last. A process that ends as soon as it wakes has done nothing since it was frozen. */
+    /**
+     * Returns when the process last ran. For a process that exits as soon as it resumes, that is when it was frozen.
+     */
     long lastRanMillis(long nowMillis) {
         if (whole != null) {
             return whole.lastRanMillis(nowMillis);
@@ -112,7 +114,7 @@ final class SimulatedProcess {
         return frozen || nowMillis - thawedMillis < WAKING_MILLIS ? frozenSinceMillis : nowMillis;
     }
 
-    /** Lets the process go on. The events that have waited happen now, in their order. */
+    /** Resumes the process and runs the deferred events in order. */
     void thaw(EventQueue events) {
         frozen = false;
         thawedMillis = events.nowMillis();

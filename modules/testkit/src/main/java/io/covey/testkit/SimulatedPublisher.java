@@ -15,7 +15,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Publishes numbered messages at one QoS to a few topics. After each new connection it repeats those that are not acknowledged. */
+/** Publishes numbered messages at one QoS to a few topics, and resends unacknowledged ones after each reconnect. */
 final class SimulatedPublisher extends SimulatedClient {
     private static final byte[] DELETION = {};
 
@@ -23,12 +23,12 @@ final class SimulatedPublisher extends SimulatedClient {
     static final int LASTING_SECONDS = 3_600;
 
     /**
-     * How a client publishes.
+     * A client's publishing pattern.
      *
-     * @param window how many publishes may wait for their acknowledgement
-     * @param retains whether all messages are retained; some then delete the retained one
-     * @param expiring the share of messages that expire soon
-     * @param pauseMicrosMax the longest pause between publishes
+     * @param window the maximum number of unacknowledged publishes
+     * @param retains whether all messages are retained; some are then deletions
+     * @param expiring the fraction of messages that expire soon
+     * @param pauseMicrosMax the maximum pause between publishes
      */
     record Style(QoS qos, String[] topics, int window, boolean retains, double expiring, long pauseMicrosMax) {}
 
@@ -63,7 +63,7 @@ final class SimulatedPublisher extends SimulatedClient {
     @Override
     protected void connected(boolean sessionPresent) {
         if (hadSession && !sessionPresent) {
-            throw new History.InvariantViolated("[acknowledged means kept] the session of " + id + " is gone");
+            throw new History.InvariantViolated("[durable before ack] the session of " + id + " is gone");
         }
         hadSession = true;
         pending.forEach((packetId, message) -> {
@@ -75,7 +75,7 @@ final class SimulatedPublisher extends SimulatedClient {
         });
     }
 
-    /** Publishes from time to time until stopped. */
+    /** Publishes at random intervals until stopped. */
     void run() {
         events.after(events.between(2000, style.pauseMicrosMax()), () -> {
             if (!isStopped()) {

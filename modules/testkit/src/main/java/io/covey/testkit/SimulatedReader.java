@@ -20,23 +20,24 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads retained messages again and again. The client sends SUBSCRIBE and PINGREQ; all retained messages must come between SUBACK and PINGRESP. Then it sends
- * UNSUBSCRIBE. Its session is transient, so no older messages come between SUBACK and the retained ones.
+ * Repeatedly reads retained messages. The client sends SUBSCRIBE, PINGREQ and finally UNSUBSCRIBE; all retained
+ * messages must arrive between SUBACK and PINGRESP. Its session is transient, so no queued messages arrive between
+ * SUBACK and the retained ones.
  */
 final class SimulatedReader extends SimulatedReceiver {
     private final String filter;
     private final QoS qos;
     private final Map<String, Set<PublishKey>> seen = new HashMap<>();
-    /** The newest value by topic, none after a deletion. */
+    /** The newest value by topic; absent after a deletion. */
     private final Map<String, PublishKey> values = new HashMap<>();
 
-    /** Topics from which a retained message came. */
+    /** Topics for which a retained message was received. */
     private final Set<String> stored = new HashSet<>();
 
     private long subscribedMicros;
     private int packetId;
     private boolean reading;
-    /** A read after this time sees the final values; {@link History#NEVER} while there are writers. */
+    /** The time after which reads see the final values; {@link History#NEVER} while writers are active. */
     private long lastSinceMicros = History.NEVER;
 
     private boolean hasReadLast;
@@ -47,7 +48,7 @@ final class SimulatedReader extends SimulatedReceiver {
         this.qos = qos;
     }
 
-    /** The highest possible value, so that retained messages never wait for acknowledgements. */
+    /** Returns the maximum, so that retained messages never wait for acknowledgements. */
     @Override
     protected int receiveMaximum() {
         return 65_535;
@@ -112,7 +113,10 @@ final class SimulatedReader extends SimulatedReceiver {
         values.put(publish.topic(), key);
     }
 
-    /** Whether the client got an older value, or one of another client, after this one. Then this one comes again in its place. */
+    /**
+     * Returns whether this value was followed by an older one or another publisher's. In that case it is legitimately
+     * sent again.
+     */
     private boolean isBehindOlder(PublishKey key) {
         PublishKey last = values.get(key.topic());
         return last == null || !last.publisher().equals(key.publisher()) || last.number() < key.number();
@@ -135,7 +139,7 @@ final class SimulatedReader extends SimulatedReceiver {
         send(new Unsubscribe(packetId, Properties.EMPTY, List.of(filter)));
     }
 
-    /** Nobody writes any more, so reads from now on see the final values. */
+    /** Records that all writers have finished, so that later reads must see the final values. */
     void expectLast() {
         lastSinceMicros = Math.min(lastSinceMicros, events.nowMicros());
     }

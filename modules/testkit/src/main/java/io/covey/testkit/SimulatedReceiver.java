@@ -15,7 +15,10 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A client that receives messages. With QoS 2 it takes only the first PUBLISH of a Packet Identifier until PUBREL, and answers the others. */
+/**
+ * A client that receives messages. At QoS 2 it accepts only the first PUBLISH of a Packet Identifier until PUBREL, and
+ * merely acknowledges duplicates.
+ */
 abstract class SimulatedReceiver extends SimulatedClient {
     private static final long ANSWER_MICROS_MAX = 30_000;
 
@@ -28,7 +31,7 @@ abstract class SimulatedReceiver extends SimulatedClient {
         super(world, id, needsV5);
     }
 
-    /** A message came. With QoS 2 repeats do not come here. */
+    /** Handles a message. QoS 2 duplicates are already filtered out. */
     protected abstract void message(Publish publish, @Nullable PublishKey key);
 
     /** Forgets the Packet Identifiers of the last session. */
@@ -36,7 +39,7 @@ abstract class SimulatedReceiver extends SimulatedClient {
         received.clear();
     }
 
-    /** Whether a QoS 2 message waits for its PUBREL. */
+    /** Returns whether a QoS 2 message is awaiting its PUBREL. */
     protected boolean awaitsRelease() {
         return !received.isEmpty();
     }
@@ -54,7 +57,7 @@ abstract class SimulatedReceiver extends SimulatedClient {
     private void publish(Publish publish) {
         int packetId = publish.packetId();
         if (publish.qos() != QoS.EXACTLY_ONCE || received.add(packetId)) {
-            byte[] payload = publish.payload(); // empty where a retained message is deleted
+            byte[] payload = publish.payload(); // empty for a retained deletion
             message(
                     publish,
                     payload.length == 0 ? null : PublishKey.parse(new String(payload, StandardCharsets.UTF_8)));
@@ -66,7 +69,7 @@ abstract class SimulatedReceiver extends SimulatedClient {
         }
     }
 
-    /** Answers some time later. Answers keep their order, and do not leave on another connection. */
+    /** Sends a response after a random delay. Responses stay in order and are never sent on a later connection. */
     private void answerLater(ControlPacket answer) {
         answerAtMicros = Math.max(answerAtMicros, events.nowMicros() + events.between(0, ANSWER_MICROS_MAX));
         sendAfter(answerAtMicros - events.nowMicros(), answer);

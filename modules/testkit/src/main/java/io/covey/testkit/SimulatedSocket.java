@@ -15,18 +15,18 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's network connection to a process. Packets keep their order in each direction. Packets to a frozen process wait in its socket. The end of the process
- * closes the connection.
+ * A client's network connection to a process. Packets stay in order in each direction, and are buffered while the
+ * process is frozen. The connection closes when the process exits.
  */
 final class SimulatedSocket implements ClientConnection {
-    /** The client's end. */
+    /** The client side of the connection. */
     interface ClientEnd {
         void arrived(SimulatedSocket socket, ControlPacket packet);
 
         void closed(SimulatedSocket socket);
     }
 
-    /** Hears of each packet at the moment when it is sent. */
+    /** Observes each packet as it is sent. */
     interface Watch {
         void fromServer(SimulatedSocket socket, ControlPacket packet);
 
@@ -48,7 +48,7 @@ final class SimulatedSocket implements ClientConnection {
     private long toServerMicros;
     private long toClientMicros;
 
-    /** @param clusterMillis the cluster's time at the node */
+    /** @param clusterMillis the cluster time at the node */
     SimulatedSocket(
             EventQueue events,
             SimulatedProcess process,
@@ -72,7 +72,7 @@ final class SimulatedSocket implements ClientConnection {
         return clientId;
     }
 
-    /** Whether one end of the connection is closed, or the process is gone. */
+    /** Returns whether either side has closed the connection, or the process has exited. */
     boolean isOver() {
         return clientClosed || serverClosed || !process.isAlive();
     }
@@ -82,7 +82,7 @@ final class SimulatedSocket implements ClientConnection {
         drain();
     }
 
-    /** The client sends. */
+    /** Sends a packet from the client to the node. */
     void transmit(ControlPacket packet) {
         if (clientClosed) {
             return;
@@ -102,7 +102,7 @@ final class SimulatedSocket implements ClientConnection {
         }
     }
 
-    /** The client closes the connection without DISCONNECT. */
+    /** Closes the client side without DISCONNECT. */
     void abort() {
         if (clientClosed) {
             return;
@@ -120,7 +120,7 @@ final class SimulatedSocket implements ClientConnection {
         }
     }
 
-    /** The process has ended. The client notices some time later. */
+    /** Closes the client side after a delay, because the process has exited. */
     void processEnded() {
         events.after(events.between(100, 300_000), this::closeClient);
     }
@@ -152,7 +152,7 @@ final class SimulatedSocket implements ClientConnection {
         long left = message.expiresAtMillis() - clusterMillis.getAsLong();
         if (!serverClosed && !dup && left <= 0) {
             throw new History.InvariantViolated("[MQTT-3.3.2-5]: host " + process.host() + " sent to " + clientId
-                    + " what had expired: " + new String(message.payload(), StandardCharsets.UTF_8));
+                    + " an expired message: " + new String(message.payload(), StandardCharsets.UTF_8));
         }
         Properties properties = message.expiresAtMillis() == Message.NEVER
                 ? Properties.EMPTY

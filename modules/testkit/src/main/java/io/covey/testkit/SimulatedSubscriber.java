@@ -14,13 +14,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Subscribes to one filter, and tells the history all messages that come.
+ * Subscribes to one filter and records all received messages in the history.
  *
  * <table><caption>States</caption>
- * <tr><td>SUBSCRIBING</td><td>SUBSCRIBE, repeated on the next connection until SUBACK</td></tr>
- * <tr><td>LIVE</td><td>SUBACK came</td></tr>
- * <tr><td>UNSUBSCRIBING</td><td>UNSUBSCRIBE, repeated on the next connection until UNSUBACK</td></tr>
- * <tr><td>OFF</td><td>UNSUBACK came</td></tr></table>
+ * <tr><td>SUBSCRIBING</td><td>SUBSCRIBE is resent on each connection until SUBACK</td></tr>
+ * <tr><td>LIVE</td><td>SUBACK received</td></tr>
+ * <tr><td>UNSUBSCRIBING</td><td>UNSUBSCRIBE is resent on each connection until UNSUBACK</td></tr>
+ * <tr><td>OFF</td><td>UNSUBACK received</td></tr></table>
  */
 final class SimulatedSubscriber extends SimulatedReceiver {
     private static final long EXPIRY_SLACK_MICROS = 20_000_000;
@@ -61,7 +61,7 @@ final class SimulatedSubscriber extends SimulatedReceiver {
         return state == State.LIVE;
     }
 
-    /** Unsubscribes and subscribes in turns. */
+    /** Alternately unsubscribes and subscribes. */
     void toggle() {
         events.after(events.between(300_000, 5_000_000), () -> {
             if (!isStopped()) {
@@ -109,15 +109,18 @@ final class SimulatedSubscriber extends SimulatedReceiver {
         }
     }
 
-    /** [MQTT-3.1.2-23]: a session lasts as long as was asked for. */
+    /** Checks that a lost session lasted for its Session Expiry Interval [MQTT-3.1.2-23]. */
     private void sessionGone(Listening before) {
         before.end();
         if (!mayHaveExpired()) {
-            throw new History.InvariantViolated("[acknowledged means kept] the session of " + id + " is gone");
+            throw new History.InvariantViolated("[durable before ack] the session of " + id + " is gone");
         }
     }
 
-    /** Whether the session may have expired. A session that is present may then be another one, which an attempt without an answer has begun. */
+    /**
+     * Returns whether the session may have expired. If so, a present session may be a new one, created by an abandoned
+     * CONNECT.
+     */
     private boolean mayHaveExpired() {
         return wish.expirySeconds() < NEVER_EXPIRES
                 && events.nowMicros() >= lastAliveMicros + wish.expirySeconds() * 1_000_000;
@@ -128,7 +131,7 @@ final class SimulatedSubscriber extends SimulatedReceiver {
                 && lostMicros != History.NEVER
                 && connectSentMicros() > lostMicros + wish.expirySeconds() * 1_000_000 + EXPIRY_SLACK_MICROS;
         if (overdue) {
-            throw new History.InvariantViolated("the session of " + id + " is there long after its expiry");
+            throw new History.InvariantViolated("the session of " + id + " still exists long after its expiry");
         }
     }
 
@@ -138,7 +141,7 @@ final class SimulatedSubscriber extends SimulatedReceiver {
             lastAliveMicros = knownAliveMicros();
             lostMicros = nodes.allServe() ? events.nowMicros() : History.NEVER;
         } else {
-            lostMicros = History.NEVER; // the attempt may have continued the session
+            lostMicros = History.NEVER; // the attempt may have resumed the session
         }
         Listening current = listening;
         if (!persistent() && current != null) {
@@ -191,7 +194,7 @@ final class SimulatedSubscriber extends SimulatedReceiver {
 
     @Override
     protected void message(Publish publish, @Nullable PublishKey key) {
-        // Other clients check retained messages. Their deletions have no payload that names the publisher.
+        // Other clients check retained messages. Deletions have no payload that identifies the publisher.
         if (key != null && !publish.retain()) {
             current().received(key);
         }

@@ -4,8 +4,8 @@ import io.covey.testkit.Scenario.Feature;
 import java.util.function.Consumer;
 
 /**
- * The machines' wall clocks. They are equal, or seconds to decades apart; then they also drift, and somebody sets them while nodes run. Clients must not notice any of
- * that [no wall clock counts].
+ * The machines' wall clocks. They are either identical, or skewed by seconds to decades, in which case they also drift
+ * and jump while nodes run. None of this may be visible to clients [monotonic expiry].
  */
 final class SimulatedWallClocks {
     private static final long HOUR_MILLIS = 3_600_000;
@@ -15,7 +15,7 @@ final class SimulatedWallClocks {
     private final EventQueue events;
     private final Consumer<String> note;
     private final long[] offMillis;
-    /** For each clock: how many microseconds it gains in a second. */
+    /** The drift of each clock, in microseconds per second. */
     private final long[] drift;
 
     SimulatedWallClocks(EventQueue events, Scenario scenario, Consumer<String> note) {

@@ -6,17 +6,17 @@ import java.util.Set;
 
 /** Replays seeds from the command line: {@code scripts/sim SEED [COUNT] [TAMPERING]}; {@code scripts/sim traffic [PARTITIONS]} counts messages between nodes. */
 public final class SimulationMain {
-    /** Up to this number of seeds the program reports each one, otherwise every hundredth. */
+    /** Up to this many seeds, every run is reported; beyond it, every hundredth. */
     private static final int TOLD_SEEDS_MAX = 100;
 
-    /** What clusters have by default. */
+    /** The default partition count of a cluster. */
     private static final int PARTITIONS = 31;
 
     private SimulationMain() {}
 
     /**
-     * Runs COUNT seeds from SEED on and lists those that fail; the exit status is 1 where one did. Traces a single seed. With a deliberate fault the program stops at
-     * the first seed that catches it.
+     * Runs COUNT seeds starting at SEED and lists the failures; the exit status is 1 if there are any. A single seed is
+     * traced. With an injected bug, stops at the first seed that detects it.
      */
     public static void main(String[] args) {
         if (args[0].equals("traffic")) {

@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the deliberate fault of a run, at the ports of the core. Changes nothing with {@link Tampering#NONE}. */
+/** Injects a run's deliberate bug at the interfaces of the core. Does nothing for {@link Tampering#NONE}. */
 final class Tamperer {
     private final Tampering tampering;
     private final BiConsumer<ShardAddress, NodeMessage> inject;
@@ -44,9 +44,9 @@ final class Tamperer {
     }
 
     /**
-     * Changes a message between nodes. Null where the message must not be sent.
+     * Returns a possibly altered inter-node message, or null to drop it.
      *
-     * @param seen the incarnations that the receiver takes for members
+     * @param seen the incarnations that the receiver considers members
      */
     @Nullable
     NodeMessage message(ShardAddress target, NodeMessage message, List<Long> seen) {
@@ -75,7 +75,7 @@ final class Tamperer {
         for (ShardMessage.Hints.Hint hint : sent.hints()) {
             List<Result.Recipient> recipients = new ArrayList<>();
             for (Result.Recipient to : hint.recipients()) {
-                // The forged hint also comes early, before the true one.
+                // The forged hint also arrives before the real one.
                 long sequence = Math.max(1, to.sequence() - 1);
                 long epoch = epochs.getOrDefault(to.clientId(), to.epoch());
                 recipients.add(new Result.Recipient(
@@ -86,7 +86,7 @@ final class Tamperer {
         return new ShardMessage.Hints(moved);
     }
 
-    /** The term under which a node may change buckets. */
+    /** Returns the term under which a node may change buckets. */
     long bucketTerm(NodeState state, long monotonicMillis, long departureView) {
         if (tampering == Tampering.BACKUP_SKIPPED) {
             return state.holdsLease(monotonicMillis) ? ApplyContext.ALONE : ApplyContext.NO_TERM;
@@ -96,12 +96,12 @@ final class Tamperer {
         return constant && term != ApplyContext.NO_TERM ? ApplyContext.ALONE : term;
     }
 
-    /** The node that a bucket takes for its owner. */
+    /** Returns the node that a bucket records as its owner. */
     long owner(long self, long ownerBefore) {
         return tampering == Tampering.GENERATION_NOT_RAISED && ownerBefore != 0 ? ownerBefore : self;
     }
 
-    /** Whether the silence of a backup counts as its confirmation. */
+    /** Returns whether a backup timeout counts as a confirmation. */
     boolean silenceConfirms() {
         return tampering == Tampering.SILENCE_IS_CONFIRMATION;
     }
@@ -118,7 +118,7 @@ final class Tamperer {
         return tampering == Tampering.CLOCK_STOPS_WHILE_FROZEN ? process.unfrozenMillis(nowMillis) : nowMillis;
     }
 
-    /** A node's cluster time. */
+    /** Returns a node's cluster time. */
     long clusterMillis(SteadyClock clock, long wallMillis) {
         return tampering == Tampering.WALL_CLOCK_FOLLOWED ? wallMillis : clock.millis();
     }
@@ -207,7 +207,7 @@ final class Tamperer {
         return command;
     }
 
-    /** Changes the result of a batch on its way to the sender. */
+    /** Returns a possibly altered batch result for the sender. */
     BatchResult result(BatchResult result) {
         List<Result> results = result.results().stream().map(this::result).toList();
         boolean untold =
@@ -252,7 +252,10 @@ final class Tamperer {
                 message.expiresAtMillis());
     }
 
-    /** Gives the second entry the first one's sequence, and so on. So Packet Identifiers come that the client may still use. */
+    /**
+     * Shifts each queue entry to its predecessor's sequence number, which reuses Packet Identifiers that the client may
+     * still hold.
+     */
     private static Result.Opened withEntriesMovedUp(Result.Opened opened) {
         List<QueueEntry> moved = new ArrayList<>();
         for (int i = 1; i < opened.entries().size(); i++) {

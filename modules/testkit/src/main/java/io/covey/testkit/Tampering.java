@@ -3,58 +3,68 @@ package io.covey.testkit;
 import io.covey.bucket.QueueOverflow;
 import io.covey.testkit.Scenario.Feature;
 
-/** A deliberate fault at a port of the core. The simulation's checks must catch each of them. */
+/** A deliberate bug injected at an interface of the core. The simulation's checks must detect each one. */
 public enum Tampering {
-    /** Everything works as it should. */
+    /** No bug is injected. */
     NONE,
     /** A batch counts as confirmed as soon as the owner has applied it. */
     CONFIRMED_BEFORE_BACKUP,
-    /** The owner always takes its backups for present, and needs no agreement on a departure. New backups come late. */
+    /**
+     * The owner assumes that its backups are present, and needs no agreement on a member's departure. New backups are
+     * assigned late.
+     */
     BACKUP_SKIPPED,
     /** Epochs in commands are replaced by the current one: a superseded connection still writes. */
     STALE_EPOCH_ACCEPTED,
-    /** Hints leave as soon as the owner has applied the batch, before backups confirm. */
+    /** Hints are sent as soon as the owner has applied the batch, before backups confirm. */
     HINT_BEFORE_CONFIRMATION,
-    /** Publishes lose the number by which targets recognise repeats. */
+    /** Publishes lose their deduplication id. */
     DEDUPLICATION_LOST,
-    /** The clock that leases are measured with stands still while the process is frozen. */
+    /** The lease clock pauses while the process is frozen. */
     CLOCK_STOPS_WHILE_FROZEN,
-    /** Nodes go by their wall clocks, so sessions and messages expire too early. */
+    /** Nodes use their wall clocks, so sessions and messages expire too early. */
     WALL_CLOCK_FOLLOWED,
-    /** The messages of a reopened session get new numbers, so Packet Identifiers come twice that the client still uses. */
+    /**
+     * The messages of a resumed session are renumbered, which reuses Packet Identifiers that the client still holds.
+     */
     PACKET_ID_REUSED,
-    /** Wills lose the number by which targets recognise repeats, and stay in their outbox. */
+    /** Wills lose their deduplication id and stay in the outbox. */
     WILL_PUBLISHED_AGAIN,
-    /** A retained message is stored when the next one for its topic comes. */
+    /** A retained message is stored only when the next one for its topic arrives. */
     RETAINED_LATE,
-    /** The earlier connection of a client id counts as closed without being told. */
+    /** A takeover proceeds without closing the client id's earlier connection. */
     TAKEOVER_WITHOUT_KICK,
-    /** Buckets recognise a repeated publish only where it comes from the same shard. */
+    /** Buckets deduplicate a resent publish only if it comes from the same shard. */
     DEDUPLICATION_LOST_AT_TAKEOVER,
-    /** A hint goes to the newest connection of its session, also where it was for an earlier one, and names the message before its own. */
+    /**
+     * A hint goes to the session's newest connection even if it was meant for an earlier one, and carries the previous
+     * sequence number.
+     */
     HINT_FOR_ANOTHER_EPOCH,
-    /** Route changes are lost on the way, and confirmed all the same. */
+    /** Route changes are dropped but still confirmed. */
     ROUTES_CONFIRMED_UNSEEN,
-    /** A backup that does not answer in time counts as having confirmed. */
+    /** A backup that times out counts as having confirmed. */
     SILENCE_IS_CONFIRMATION,
-    /** A normal DISCONNECT leaves the will in force. */
+    /** A normal DISCONNECT does not discard the will. */
     WILL_KEPT_AT_DISCONNECT,
-    /** The answer to a CONNECT does not tell of wills: they are published some time later. */
+    /** The result of opening a session omits pending wills, so they are published late. */
     WILL_UNTOLD,
-    /** Reads of retained messages tell wrong times of publishing, so shards cannot tell old messages from new ones. */
+    /**
+     * Reads of retained messages return wrong publish times, so shards cannot distinguish old messages from new ones.
+     */
     RETAINED_UNKNOWN,
-    /** Messages that a group gives to a member lose the number by which the member's bucket recognises repeats. */
+    /** Messages that a group assigns to a member lose their deduplication id. */
     HANDED_OVER_AGAIN,
-    /** Messages that a member did not complete do not come back to the group. */
+    /** Messages that a member did not acknowledge are not returned to the group. */
     GIVEN_BACK_NEVER,
-    /** A publish that a full queue has refused counts as queued. */
+    /** A publish that a full queue has rejected counts as queued. */
     REFUSAL_IGNORED,
-    /** Owners agree with nobody on a term, so a bucket's generation only counts its owners. */
+    /** Owners do not agree on a term with a majority, so a bucket's generation only counts its owners. */
     TERM_CONSTANT,
-    /** An owner goes on in the generation of the one before it, and there are no terms. */
+    /** A new owner keeps its predecessor's generation, and there are no terms. */
     GENERATION_NOT_RAISED;
 
-    /** Whether a run of this scenario can show the fault. */
+    /** Returns whether a run of this scenario can trigger the bug. */
     boolean mayShowIn(Scenario scenario) {
         return switch (this) {
             case WILL_PUBLISHED_AGAIN, WILL_KEPT_AT_DISCONNECT -> scenario.has(Feature.WILLS);
@@ -70,7 +80,7 @@ public enum Tampering {
         };
     }
 
-    /** Whether clients must see the fault. Then the simulation does not check what only it can know. */
+    /** Returns whether the bug must be visible to clients. If so, the simulation skips its checks of internal state. */
     boolean isForClientsToSee() {
         return this != NONE && this != TERM_CONSTANT && this != GENERATION_NOT_RAISED;
     }

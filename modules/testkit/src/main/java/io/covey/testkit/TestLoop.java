@@ -12,16 +12,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A shard's loop on a thread of its own, for tests of what runs on other threads. */
+/** A shard's event loop on a real thread, for tests of multi-threaded code. */
 public final class TestLoop implements EventLoop, AutoCloseable {
-    /** How long a test waits for an answer. No promise: a machine that many share may stand still for a while. */
+    /** How long a test waits for a response. It is generous because a shared machine may stall. */
     public static final long WAIT_SECONDS = 60;
 
     private final ScheduledExecutorService executor;
     private final Deque<Runnable> endOfTurn = new ArrayDeque<>();
     private volatile @Nullable Thread thread;
 
-    /** Starts with the first task. */
+    /** Creates a loop whose thread starts with the first task. */
     public TestLoop(String name) {
         executor = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread started = new Thread(task, name);
@@ -69,12 +69,12 @@ public final class TestLoop implements EventLoop, AutoCloseable {
         return ThreadLocalRandom.current().nextLong(Long.MAX_VALUE);
     }
 
-    /** Whether the caller runs on the loop. */
+    /** Returns whether the caller runs on the loop. */
     public boolean isCurrent() {
         return Thread.currentThread() == thread;
     }
 
-    /** Runs on the loop and waits for the value. */
+    /** Runs a task on the loop and waits for its result. */
     public <T> T call(Supplier<T> task) {
         CompletableFuture<T> done = new CompletableFuture<>();
         submit(() -> {

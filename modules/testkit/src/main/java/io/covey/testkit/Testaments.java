@@ -10,12 +10,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks wills. When a connection ends without a normal DISCONNECT the broker must publish its will once: after the Will Delay Interval, or when the session ends if
- * that is earlier [MQTT-3.1.2-8]. It must not publish the will after a normal DISCONNECT [MQTT-3.1.2-10], nor when the client comes back before the delay is over
- * [MQTT-3.1.3-9].
+ * Checks wills. When a connection ends without a normal DISCONNECT, the broker must publish its will once: after the
+ * Will Delay Interval, or when the session ends if that is earlier [MQTT-3.1.2-8]. It must not publish the will after a
+ * normal DISCONNECT [MQTT-3.1.2-10], or if the client reconnects within the delay [MQTT-3.1.3-9].
  */
 final class Testaments {
-    /** Where a node ends within this time after a DISCONNECT, the session's bucket may not know of the DISCONNECT. */
+    /**
+     * If a node dies within this time after a DISCONNECT, the session's bucket may not have recorded the DISCONNECT.
+     */
     private static final long DISCONNECT_MICROS_MAX = 20_000_000;
 
     /** What the broker must do with a will. */
@@ -29,7 +31,7 @@ final class Testaments {
     /** The will of one connection. */
     static final class Testament {
         final PublishKey key;
-        /** The Will Delay Interval, or the Session Expiry Interval where that is shorter. */
+        /** The Will Delay Interval, or the Session Expiry Interval if that is shorter. */
         final long delayMicros;
 
         final long sentMicros;
@@ -66,27 +68,30 @@ final class Testaments {
         this.history = history;
     }
 
-    /** A CONNECT with a will leaves its client. */
+    /** Records a CONNECT with a will. */
     Testament connecting(PublishKey key, long delayMicros) {
         Testament testament = new Testament(key, delayMicros, events.nowMicros());
         all.put(key, testament);
         return testament;
     }
 
-    /** Decides what the broker must do with a will. */
+    /** Records what the broker must do with a will. */
     void decide(Testament testament, Fate fate, String reason) {
         testament.fate = fate;
         testament.reason = reason;
         testament.decidedMicros = events.nowMicros();
     }
 
-    /** A normal DISCONNECT went to this incarnation, which must discard the will unless it ends at once. */
+    /**
+     * Records a normal DISCONNECT. The incarnation that received it must discard the will, unless it dies right
+     * afterwards.
+     */
     void disconnected(Testament testament, SimulatedProcess by) {
         decide(testament, Fate.DISCARDED, "DISCONNECT");
         testament.discardedBy = by;
     }
 
-    /** Takes a message that a client received. Returns whether it was a will. */
+    /** Records a message that a client received. Returns whether it was a will. */
     boolean received(PublishKey key, String client) {
         Testament testament = all.get(key);
         if (testament == null) {
@@ -124,7 +129,7 @@ final class Testaments {
         return watchers;
     }
 
-    /** Checks, at the end of a run, that no will came that must not come, and none too early. */
+    /** Checks at the end of a run that no will was published too early or after being discarded. */
     void verify() {
         for (Testament testament : all.values()) {
             testament.receivedMicros.forEach((client, micros) -> {

@@ -8,7 +8,7 @@ import io.covey.protocol.ReasonCode;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the events of a node to a trace, without most of those that are only counted. */
+/** Writes a node's events to a trace, omitting most that only feed counters. */
 final class TracedEvents extends NoOpEvents {
     private final Consumer<String> trace;
 
@@ -23,7 +23,7 @@ final class TracedEvents extends NoOpEvents {
 
     @Override
     public void publishRefused(ReasonCode reason, @Nullable QuotaReason shortage) {
-        trace.accept("refuses a publish: " + reason);
+        trace.accept("rejects a publish: " + reason);
     }
 
     @Override
@@ -33,7 +33,7 @@ final class TracedEvents extends NoOpEvents {
 
     @Override
     public void batchRepeated(String cause) {
-        trace.accept("repeats a batch: " + cause);
+        trace.accept("retries a batch: " + cause);
     }
 
     @Override
