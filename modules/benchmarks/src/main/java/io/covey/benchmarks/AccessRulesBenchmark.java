@@ -28,7 +28,10 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** What access rules cost for each message from and to a client, with few and many of them. Run with {@code -prof gc}. */
+/**
+ * Measures the authorization cost per published and delivered message, with few and with many ACL rules. Run with
+ * {@code -prof gc}.
+ */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -47,7 +50,7 @@ public class AccessRulesBenchmark {
     private final String[] topics = new String[TOPICS];
     private int next;
 
-    /** Half of the rules are for single users; the others are for everybody, some with placeholders. */
+    /** Loads the rules. Half apply to single users; the rest apply to all clients, some with placeholders. */
     @Setup
     public void read() throws IOException {
         List<String> lines = new ArrayList<>();
@@ -77,20 +80,20 @@ public class AccessRulesBenchmark {
                 ConfigurationLoader.load(null, Map.of(), List.of("access.file=" + file)), DenialListener.IGNORED);
     }
 
-    /** A client that stays with its topic. */
+    /** Measures a client that always publishes to one topic. */
     @Benchmark
     public boolean publishToOneTopic() {
         return client.mayPublish(topics[0], QoS.AT_LEAST_ONCE, false);
     }
 
-    /** A client whose every message has another topic, such as the receiver of all sensors. */
+    /** Measures a client that receives each message on a different topic, such as a subscriber to all sensors. */
     @Benchmark
     public boolean receiveFromManyTopics() {
         next = next + 1 & TOPICS - 1;
         return client.mayReceive(topics[next]);
     }
 
-    /** The start of a node, or a changed file. */
+    /** Measures loading the rule file, as at startup or on a reload. */
     @Benchmark
     @OutputTimeUnit(TimeUnit.MILLISECONDS)
     public AccessControl readFile() {

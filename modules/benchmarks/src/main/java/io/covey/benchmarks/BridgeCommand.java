@@ -2,17 +2,17 @@ package io.covey.benchmarks;
 
 import picocli.CommandLine.Command;
 
-/** Dense pairs with a bridge between publisher and subscriber. */
+/** The {@code bridge} command: the dense load with a bridge between publishers and subscribers. */
 @Command(
         name = "bridge",
         mixinStandardHelpOptions = true,
-        description = "As dense, with all publishers at the first of two brokers, and all subscribers at the second.")
+        description = "Like dense, but across a bridge: publishers on the first broker, subscribers on the second.")
 final class BridgeCommand extends DenseCommand {
 
     @Override
     void check() {
         super.check();
-        Options.require(target.nodes.size() == 2, "bridge takes two brokers");
+        Options.require(target.nodes.size() == 2, "bridge needs exactly two brokers in --nodes");
     }
 
     @Override

@@ -3,11 +3,11 @@ package io.covey.benchmarks;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a client presents itself.
+ * A client's connection and subscription parameters.
  *
  * @param clean Clean Session or Clean Start
- * @param kept whether the session is to outlive the connection
- * @param filter what it subscribes to once connected, or null
+ * @param kept whether the session outlives the connection
+ * @param filter the filter to subscribe to after connecting, or null
  * @param version 4 for MQTT 3.1.1, 5 for 5.0
  */
 record ClientSpec(String clientId, boolean clean, boolean kept, @Nullable String filter, int qos, int version) {
@@ -16,12 +16,12 @@ record ClientSpec(String clientId, boolean clean, boolean kept, @Nullable String
         return new ClientSpec(clientId, true, false, null, 0, version);
     }
 
-    /** A CONNECT whose only purpose is to end the session of that name. */
+    /** Returns a clean-session variant, used to delete this client's session. */
     ClientSpec eraser() {
         return new ClientSpec(clientId, true, false, null, 0, version);
     }
 
-    /** A later CONNECT to the same session, which has its subscription already. */
+    /** Returns a variant that resumes this session without subscribing again. */
     ClientSpec returning() {
         return new ClientSpec(clientId, false, kept, null, qos, version);
     }

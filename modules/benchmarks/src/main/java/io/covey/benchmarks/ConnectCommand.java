@@ -4,11 +4,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Clients that connect and leave. */
+/** The {@code connect} command: measures connection churn. */
 @Command(
         name = "connect",
         mixinStandardHelpOptions = true,
-        description = "Clients with clean sessions that connect, get CONNACK and leave, again and again.")
+        description = "Connection churn: clean-session clients connect, wait for CONNACK and disconnect in a loop.")
 final class ConnectCommand extends LoadCommand {
 
     @Override
@@ -22,7 +22,7 @@ final class ConnectCommand extends LoadCommand {
     @Option(
             names = "--lines",
             paramLabel = "N",
-            description = "clients at a time (default: ${DEFAULT-VALUE})",
+            description = "concurrent clients (default: ${DEFAULT-VALUE})",
             defaultValue = "50")
     int lines = 50;
 

@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/** Clients that come, are greeted and go, one after the other in each of some lines: what a connection costs that says nothing. */
+/**
+ * Measures the cost of a connection without traffic. Several concurrent workers each connect, await CONNACK and
+ * disconnect in a loop.
+ */
 final class ConnectRun {
 
     private final TargetOptions target;
@@ -19,7 +22,9 @@ final class ConnectRun {
         this.lines = lines;
     }
 
-    /** Opens a connection, leaves as soon as CONNACK comes, and opens the next one when the broker has closed. Owned by the loop. */
+    /**
+     * Connects, disconnects after CONNACK, and reconnects when the broker has closed the connection. Owned by the loop.
+     */
     private final class Line implements Role {
         private final EventLoop loop;
         private final int number;
@@ -93,7 +98,7 @@ final class ConnectRun {
                 .put("cpuMicrosPerClient", measured.cpuMicrosEach(measured.acknowledged()))
                 .put("othersCpuShare", measured.othersCpuShare())
                 .put("connack", fleet.merged(stats -> stats.acknowledgement))
-                .requireNone(fleet.sum(stats -> stats.faults), "packets out of place")
+                .requireNone(fleet.sum(stats -> stats.faults), "unexpected packets")
                 .requireNone(fleet.sum(stats -> stats.lostConnections), "connections lost");
     }
 }

@@ -9,8 +9,8 @@ import java.nio.channels.SocketChannel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's TCP connection and its handshake: connect, CONNECT, CONNACK, then SUBSCRIBE and SUBACK where asked for. Owned by one loop;
- * {@link #state()} and {@link #trouble()} may be read from any thread.
+ * A client's TCP connection and its handshake: CONNECT, CONNACK, and optionally SUBSCRIBE and SUBACK. Owned by one
+ * loop; {@link #state()} and {@link #trouble()} may be read from any thread.
  */
 final class Connection implements PacketHandler {
 
@@ -24,10 +24,10 @@ final class Connection implements PacketHandler {
         CLOSED
     }
 
-    /** A publisher that finds more than this unwritten waits for {@link Role#onWritable()}. */
+    /** The back-pressure threshold: with more unwritten bytes, a publisher waits for {@link Role#onWritable()}. */
     private static final int CONGESTED_BYTES = EventLoop.WRITE_BUFFER_BYTES / 2;
 
-    /** A broker that does not read for so long that this fills up ends the run. */
+    /** The maximum unwritten bytes. The run fails if the broker stops reading until this is exceeded. */
     private static final int UNWRITTEN_BYTES_MAX = 64 << 20;
 
     private static final int SUBSCRIBE_PACKET_ID = 1;
@@ -63,7 +63,7 @@ final class Connection implements PacketHandler {
         return state;
     }
 
-    /** Why it closed when it should not have. */
+    /** Returns why the connection closed unexpectedly, or null. */
     @Nullable
     String trouble() {
         return trouble;
@@ -108,7 +108,7 @@ final class Connection implements PacketHandler {
         return congested;
     }
 
-    /** Room for {@code bytes} that the caller now writes; they leave at the end of the loop's round. */
+    /** Returns a buffer with space for {@code bytes}. Its content is flushed at the end of the loop iteration. */
     ByteBuffer reserve(int bytes) {
         ByteBuffer buffer = out;
         if (buffer == null) {
@@ -117,7 +117,7 @@ final class Connection implements PacketHandler {
         if (buffer.remaining() < bytes) {
             int wanted = Math.max(buffer.capacity() * 2, buffer.position() + bytes);
             if (wanted > UNWRITTEN_BYTES_MAX) {
-                throw new DriverFailure(node + " does not read what " + spec.clientId() + " sends");
+                throw new DriverFailure(node + " stopped reading: the send buffer of " + spec.clientId() + " is full");
             }
             ByteBuffer larger = ByteBuffer.allocateDirect(wanted).put(buffer.flip());
             loop.returnBuffer(buffer);

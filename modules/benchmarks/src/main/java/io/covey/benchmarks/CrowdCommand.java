@@ -3,12 +3,13 @@ package io.covey.benchmarks;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Many clients that come back and subscribe at once. */
+/** The {@code crowd} command: measures a reconnect storm. */
 @Command(
         name = "crowd",
         mixinStandardHelpOptions = true,
-        description = "Many persistent sessions come back at once, each to a message that waits and with a SUBSCRIBE to"
-                + " filters of its own, while others exchange messages.")
+        description =
+                "Reconnect storm: many persistent sessions reconnect concurrently, each receiving a queued"
+                        + " message and subscribing to unique filters, under background traffic.")
 final class CrowdCommand extends LoadCommand {
 
     @Override
@@ -16,7 +17,7 @@ final class CrowdCommand extends LoadCommand {
         return 0;
     }
 
-    /** Devices that have power again do not wait for each other. */
+    /** Returns a high limit, because devices reconnect concurrently after a power failure. */
     @Override
     int handshakes() {
         return 1_000;
@@ -25,28 +26,29 @@ final class CrowdCommand extends LoadCommand {
     @Option(
             names = "--clients",
             paramLabel = "N",
-            description = "clients that come (default: ${DEFAULT-VALUE})",
+            description = "reconnecting clients (default: ${DEFAULT-VALUE})",
             defaultValue = "10000")
     int clients = 10_000;
 
     @Option(
             names = "--filters",
             paramLabel = "N",
-            description = "filters of each, that no other has (default: ${DEFAULT-VALUE})",
+            description = "unique topic filters per client (default: ${DEFAULT-VALUE})",
             defaultValue = "5")
     int filters = 5;
 
     @Option(
             names = "--witnesses",
             paramLabel = "N",
-            description = "pairs that exchange two messages a second meanwhile (default: ${DEFAULT-VALUE})",
+            description =
+                    "background publisher/subscriber pairs, two messages per second each (default: ${DEFAULT-VALUE})",
             defaultValue = "50")
     int witnesses = 50;
 
     @Option(
             names = "--quiet",
             paramLabel = "SECONDS",
-            description = "what has not come when nothing came for so long is lost (default: ${DEFAULT-VALUE})",
+            description = "idle timeout after which missing messages count as lost (default: ${DEFAULT-VALUE})",
             defaultValue = "10")
     int quietSeconds = 10;
 

@@ -5,12 +5,13 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * Many clients that come at once, as after a power cut: each connects to its session, which it left before, gets the message that waits for it, and subscribes to
- * some filters that nobody else has. Meanwhile {@link Witnesses} exchange messages. A first pass creates the sessions and warms up.
+ * Simulates a reconnect storm, as after a power failure. Each client resumes its session, receives one queued message,
+ * and subscribes to unique filters. Meanwhile {@link Witnesses} exchanges messages. A first pass creates the sessions
+ * and warms up.
  */
 final class CrowdRun {
 
-    /** The sizes of a run. */
+    /** The parameters of a run. */
     record Shape(int clients, int filters, int witnesses) {}
 
     private static final int PUBLISHER_WINDOW = 64;
@@ -44,13 +45,13 @@ final class CrowdRun {
             Witnesses witnesses = new Witnesses(fleet, target, options, runId, shape.witnesses);
             witnesses.start();
             Report report = pass(fleet, 1, 0, waiting);
-            report.requireNone(witnesses.stop(quietSeconds), "messages of witnesses lost or repeated");
+            report.requireNone(witnesses.stop(quietSeconds), "background messages lost or duplicated");
             erase(fleet);
             return report;
         }
     }
 
-    /** Has a message wait for each client. */
+    /** Queues one message for each client. */
     private void publishToAll(Fleet fleet) throws InterruptedException {
         EventLoop loop = fleet.loop(0);
         byte[] padding = options.padding();
@@ -70,8 +71,8 @@ final class CrowdRun {
     }
 
     /**
-     * @param shift how many nodes further than in the first pass the clients come
-     * @param waiting how many messages wait for each client
+     * @param shift the offset in the node list relative to the first pass
+     * @param waiting the number of queued messages per client
      */
     private Report pass(Fleet fleet, int shift, int perSecond, int waiting) throws InterruptedException {
         fleet.onEachLoop(loop -> loop.stats.measureFrom(System.nanoTime()));
@@ -93,7 +94,8 @@ final class CrowdRun {
         Measurement measured = start.until(Measurement.Moment.now(fleet, target.pids), target.pids);
         fleet.settle();
         Report report = report(fleet, measured, seconds)
-                .requireNone(wanted - fleet.sum(stats -> stats.served), "without SUBACK or their message");
+                .requireNone(
+                        wanted - fleet.sum(stats -> stats.served), "clients without SUBACK or their queued message");
         fleet.leave(connections, target.connectTimeoutSeconds);
         return report;
     }
@@ -127,8 +129,8 @@ final class CrowdRun {
                 .put("suback", fleet.merged(stats -> stats.subscribing))
                 .put("firstMessage", fleet.merged(stats -> stats.firstMessage))
                 .put("witnessDelivery", fleet.merged(stats -> stats.delivery))
-                .requireNone(fleet.sum(stats -> stats.refused), "refused by the broker")
-                .requireNone(fleet.sum(stats -> stats.faults), "packets out of place")
+                .requireNone(fleet.sum(stats -> stats.refused), "rejected by the broker")
+                .requireNone(fleet.sum(stats -> stats.faults), "unexpected packets")
                 .requireNone(fleet.sum(stats -> stats.lostConnections), "connections lost");
     }
 }

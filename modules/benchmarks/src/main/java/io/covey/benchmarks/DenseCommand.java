@@ -4,11 +4,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Pairs with a window. */
+/** The {@code dense} command: measures the maximum throughput of publisher/subscriber pairs. */
 @Command(
         name = "dense",
         mixinStandardHelpOptions = true,
-        description = "Pairs of publisher and subscriber, each publisher with a window of unacknowledged messages.")
+        description = "Maximum throughput: publisher/subscriber pairs, each with a window of in-flight messages.")
 class DenseCommand extends LoadCommand {
 
     @Mixin
@@ -17,26 +17,25 @@ class DenseCommand extends LoadCommand {
     @Option(
             names = "--pairs",
             paramLabel = "N",
-            description = "publishers, and as many subscribers (default: ${DEFAULT-VALUE})",
+            description = "number of publisher/subscriber pairs (default: ${DEFAULT-VALUE})",
             defaultValue = "50")
     int pairs = 50;
 
     @Option(
             names = "--window",
             paramLabel = "N",
-            description = "messages under way from each publisher (default: ${DEFAULT-VALUE})",
+            description = "in-flight messages per publisher (default: ${DEFAULT-VALUE})",
             defaultValue = "50")
     int window = 50;
 
     @Option(
             names = "--lag",
             paramLabel = "N",
-            description =
-                    "a publisher waits while its subscriber is so many messages behind (default: ${DEFAULT-VALUE})",
+            description = "subscriber lag, in messages, at which its publisher pauses (default: ${DEFAULT-VALUE})",
             defaultValue = "1000")
     int lag = 1_000;
 
-    @Option(names = "--persistent", description = "the subscribers' sessions outlive their connections")
+    @Option(names = "--persistent", description = "use persistent sessions for subscribers")
     boolean persistent;
 
     @Option(names = "--one-subscriber", description = "a single client subscribes to the topics of all publishers")
@@ -47,7 +46,7 @@ class DenseCommand extends LoadCommand {
         run.check();
         Options.require(
                 !oneSubscriber || pair.qos < 2 && target.threads == 1,
-                "--one-subscriber takes --qos 0 or 1, and --threads 1");
+                "--one-subscriber requires --qos 0 or 1, and --threads 1");
         Options.requireRange("--pairs", pairs, 1, 1_000_000);
         Options.requireRange("--window", window, 1, 10_000);
         Options.requireRange("--lag", lag, window, 1_000_000);

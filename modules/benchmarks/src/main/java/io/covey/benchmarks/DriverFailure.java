@@ -1,6 +1,6 @@
 package io.covey.benchmarks;
 
-/** Why a run could not be carried through, in one line for the operator. */
+/** Thrown when a run cannot be completed, with a one-line message for the operator. */
 final class DriverFailure extends RuntimeException {
 
     DriverFailure(String message) {

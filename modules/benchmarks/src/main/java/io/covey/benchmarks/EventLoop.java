@@ -15,14 +15,14 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A thread that serves a share of the connections: one selector, one read buffer, one pool of write buffers. What a round of reads brings
- * about is written at its end, once per connection.
+ * A thread that serves a share of the connections, with one selector, one read buffer and one pool of write buffers.
+ * Writes are flushed once per connection at the end of each iteration.
  */
 final class EventLoop {
 
-    /** Work by the clock, on the loop. */
+    /** A timer task that runs on the loop. */
     interface Ticker {
-        /** @return when to be called again, at the latest */
+        /** @return the latest time for the next call */
         long tick(long nowNanos);
     }
 
@@ -30,10 +30,12 @@ final class EventLoop {
 
     private static final int READ_BUFFER_BYTES = 256 << 10;
 
-    /** More connections with something to write than this are not gathered, so that so many buffers are enough. */
+    /** The maximum number of connections with unflushed data, which bounds the number of write buffers. */
     private static final int UNFLUSHED_MAX = 256;
 
-    /** In a crowd no client's CONNECT is to wait until all others have opened their connections. */
+    /**
+     * Limits the tasks per iteration, so that in a reconnect storm no CONNECT waits until all connections are opened.
+     */
     private static final int TASKS_PER_ROUND = 100;
 
     private static final long WAIT_MILLIS_MAX = 100;
@@ -53,8 +55,8 @@ final class EventLoop {
     private volatile @Nullable Throwable failure;
 
     /**
-     * @param roundNanos how far the starts of two rounds lie apart at least; a driver that wakes for each packet costs as much as the broker
-     *     it measures, and takes the CPU from it
+     * @param roundNanos the minimum interval between iterations. A driver that woke for every packet would use as much
+     *     CPU as the broker it measures, and compete with it
      */
     EventLoop(String name, long roundNanos) {
         this.roundNanos = roundNanos;
@@ -77,7 +79,7 @@ final class EventLoop {
         selector.wakeup();
     }
 
-    /** What ended the loop, if anything did. */
+    /** Returns the exception that terminated the loop, or null. */
     @Nullable
     Throwable failure() {
         return failure;
@@ -88,7 +90,7 @@ final class EventLoop {
         selector.wakeup();
     }
 
-    /** Waits a few seconds for the thread to end; it is a daemon and keeps nobody alive. */
+    /** Waits a few seconds for the thread to exit. It is a daemon thread, so it cannot block JVM exit. */
     void join() {
         try {
             thread.join(TimeUnit.SECONDS.toMillis(5));
@@ -97,7 +99,7 @@ final class EventLoop {
         }
     }
 
-    // The rest is for the loop's own thread.
+    // The following methods must be called on the loop's thread.
 
     void add(Ticker ticker) {
         tickers.add(ticker);
@@ -147,7 +149,7 @@ final class EventLoop {
                 key.channel().close();
             }
         } catch (Throwable e) {
-            // Whatever it is, the run is over, and the main thread says so.
+            // Any failure ends the run; the main thread reports it.
             failure = e;
         }
     }
@@ -170,7 +172,7 @@ final class EventLoop {
             }
             task.run();
         }
-        selector.wakeup(); // there may be more
+        selector.wakeup(); // more tasks may be queued
     }
 
     private long tick() {
@@ -182,7 +184,7 @@ final class EventLoop {
         for (Ticker ticker : tickers) {
             next = Math.min(next, ticker.tick(now));
         }
-        // A selector waits whole milliseconds, and 0 would mean for ever.
+        // The selector's timeout is in whole milliseconds, and 0 would block indefinitely.
         return Math.max(1, TimeUnit.NANOSECONDS.toMillis(next - now));
     }
 

@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** The event loops of a run and the ways to steer them from the main thread, to which it belongs. */
+/** The event loops of a run, with methods to control them. Owned by the main thread. */
 final class Fleet implements AutoCloseable {
 
     private static final long POLL_MILLIS = 2;
@@ -29,7 +29,7 @@ final class Fleet implements AutoCloseable {
         return loops.get(index % loops.size());
     }
 
-    /** Those clients that belong to the loop of this index, where client i has {@link #loop} i. */
+    /** Returns the clients of the loop with this index, given that client i runs on {@link #loop} i. */
     <C> List<C> clientsOf(int index, List<C> all) {
         List<C> own = new ArrayList<>();
         for (int i = index; i < all.size(); i += loops.size()) {
@@ -59,9 +59,9 @@ final class Fleet implements AutoCloseable {
     }
 
     /**
-     * Opens the connections at an even pace and waits until each is ready (or, with {@link Visitor}s, closed).
+     * Opens the connections at a constant rate and waits until each is ready (or, with {@link Visitor}s, closed).
      *
-     * @param perSecond 0 for as fast as the handshakes go
+     * @param perSecond the connection rate; 0 for no limit
      */
     void connect(List<Connection> connections, int perSecond, int timeoutSeconds) throws InterruptedException {
         long start = System.nanoTime();
@@ -79,7 +79,7 @@ final class Fleet implements AutoCloseable {
         failOnTrouble(connections);
     }
 
-    /** Waits until {@code connections} are closed by the broker after their DISCONNECT, and closes what it leaves open. */
+    /** Sends DISCONNECT on the connections and waits until the broker has closed them. */
     void leave(List<Connection> connections, int timeoutSeconds) throws InterruptedException {
         for (Connection connection : connections) {
             connection.loop.submit(connection::leave);
@@ -88,7 +88,10 @@ final class Fleet implements AutoCloseable {
                 .allMatch(connection -> connection.state() == Connection.State.CLOSED));
     }
 
-    /** Runs {@code task} on every loop and waits for it, after which what the loops wrote before is visible here. */
+    /**
+     * Runs {@code task} on every loop and waits for it. Afterwards, the loops' earlier writes are visible to the
+     * caller.
+     */
     void onEachLoop(Consumer<EventLoop> task) throws InterruptedException {
         CountDownLatch done = new CountDownLatch(loops.size());
         for (EventLoop loop : loops) {
@@ -97,16 +100,16 @@ final class Fleet implements AutoCloseable {
                 done.countDown();
             });
         }
-        await("a loop's answer", 10, () -> done.getCount() == 0);
+        await("waiting for an event loop", 10, () -> done.getCount() == 0);
         done.await();
     }
 
-    /** Makes what the loops wrote so far visible here. */
+    /** Makes the loops' writes so far visible to the calling thread. */
     void settle() throws InterruptedException {
         onEachLoop(loop -> {});
     }
 
-    /** @throws DriverFailure when it takes longer */
+    /** @throws DriverFailure on timeout */
     void await(String what, int timeoutSeconds, BooleanSupplier condition) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
         while (!condition.getAsBoolean()) {
@@ -118,7 +121,7 @@ final class Fleet implements AutoCloseable {
         }
     }
 
-    /** Waits until nothing has changed any more for so long, or all is done. */
+    /** Waits until {@code done} holds or there has been no progress for {@code quietSeconds}. */
     void awaitQuiet(int quietSeconds, BooleanSupplier done) throws InterruptedException {
         long seen = -1;
         long changedAt = System.nanoTime();

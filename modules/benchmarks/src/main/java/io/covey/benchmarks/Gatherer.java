@@ -3,7 +3,7 @@ package io.covey.benchmarks;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** One client that receives the streams of all publishers: each {@link Subscriber} checks its own. */
+/** One client that receives the streams of all publishers, and passes each to its {@link Subscriber} for checking. */
 final class Gatherer implements Role {
 
     private final List<Subscriber> streams;
@@ -21,12 +21,12 @@ final class Gatherer implements Role {
     @Override
     public void onPublish(int flags, int packetId, ByteBuffer in, int payloadAt, int payloadBytes) {
         int stream = payloadBytes < PublishTemplate.PAYLOAD_HEAD_BYTES ? 0 : in.getInt(payloadAt);
-        // A stream that does not exist counts as a fault of the first one.
+        // An unknown stream number is counted as a fault of the first stream.
         streams.get(stream < 0 || stream >= streams.size() ? 0 : stream)
                 .onPublish(flags, packetId, in, payloadAt, payloadBytes);
     }
 
-    /** Only handshakes of QoS 2 have more packets, and those are not for this client. */
+    /** Counts an unexpected packet: only QoS 2 has further packets, and this client does not support it. */
     @Override
     public void onAck(int type, int packetId, int reason) {
         streams.get(0).onAck(type, packetId, reason);

@@ -7,35 +7,35 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What this host allows: file descriptors and local ports. */
+/** Checks this host's limits on file descriptors and local ports. */
 final class HostLimits {
 
-    /** Jars, selectors and the like. */
+    /** File descriptors reserved for jars, selectors and similar. */
     private static final int DESCRIPTORS_BESIDE_CONNECTIONS = 60;
 
     private static final int SOURCES_MAX = 250;
 
     private HostLimits() {}
 
-    /** @throws DriverFailure when so many connections cannot be open at once */
+    /** @throws DriverFailure if the limit does not allow this many concurrent connections */
     static void requireDescriptors(int connections) {
         long limit = openFilesMax();
         long needed = (long) connections + DESCRIPTORS_BESIDE_CONNECTIONS;
         if (needed > limit) {
             throw new DriverFailure(
                     connections + " connections need about " + needed + " file descriptors, and the limit is " + limit
-                            + ": raise it with 'ulimit -n', ask for fewer clients, or use --duplex where there is one");
+                            + ": raise it with 'ulimit -n', use fewer clients, or use --duplex (sparse only)");
         }
     }
 
     /**
-     * Local addresses to connect from, to be used in turn. A single null, the system's choice, as long as one address has enough ports;
-     * more of 127.0.0.0/8 when the node is on the loopback.
+     * Returns the local addresses to connect from, round-robin. The result is a single null (the system's choice) if
+     * one address has enough ports, and otherwise several addresses in 127.0.0.0/8, which requires a node on loopback.
      *
-     * @param connections to that node at once
+     * @param connections the number of concurrent connections to the node
      */
     static List<@Nullable InetSocketAddress> sources(NodeAddress node, int connections) {
-        // A fifth is left for connections that still linger in TIME_WAIT.
+        // A fifth of the ports is reserved for connections in TIME_WAIT.
         int portsPerAddress = localPorts() * 4 / 5;
         int addresses = (connections + portsPerAddress - 1) / portsPerAddress;
         List<@Nullable InetSocketAddress> sources = new ArrayList<>();
@@ -57,7 +57,7 @@ final class HostLimits {
         try {
             return InetAddress.getByAddress(new byte[] {127, 0, 0, (byte) last});
         } catch (UnknownHostException e) {
-            throw new AssertionError("four bytes are an address", e);
+            throw new AssertionError("four bytes are always a valid IPv4 address", e);
         }
     }
 
@@ -68,7 +68,7 @@ final class HostLimits {
                 return soft.equals("unlimited") ? Long.MAX_VALUE : Long.parseLong(soft);
             }
         }
-        throw new DriverFailure("/proc/self/limits does not name the limit of open files");
+        throw new DriverFailure("/proc/self/limits has no 'Max open files' entry");
     }
 
     private static int localPorts() {

@@ -4,11 +4,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Clients that only keep their connections alive. */
+/** The {@code idle} command: measures clients that only send keep-alive pings. */
 @Command(
         name = "idle",
         mixinStandardHelpOptions = true,
-        description = "Many clients with clean sessions that send nothing but PINGREQ, evenly spread.")
+        description = "Idle connections: many clean-session clients that send only PINGREQ, evenly spread over time.")
 final class IdleCommand extends LoadCommand {
 
     @Override
@@ -29,7 +29,7 @@ final class IdleCommand extends LoadCommand {
     @Option(
             names = "--interval",
             paramLabel = "SECONDS",
-            description = "between two pings of a client (default: ${DEFAULT-VALUE})",
+            description = "ping interval of each client (default: ${DEFAULT-VALUE})",
             defaultValue = "10")
     int intervalSeconds = 10;
 

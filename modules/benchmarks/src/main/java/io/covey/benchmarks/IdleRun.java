@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Measures what a ping costs. The figure includes all else that the broker does meanwhile, such as watching each client's Keep Alive. */
+/** Measures the CPU time per ping. The result includes the broker's background work, such as Keep Alive checks. */
 final class IdleRun {
-    /** The Keep Alive is so many intervals, so that a late driver loses no connection. */
+    /** The Keep Alive in ping intervals. It is more than one, so that a late ping does not close the connection. */
     private static final int KEEP_ALIVE_INTERVALS = 2;
 
     private final TargetOptions target;
@@ -119,8 +119,8 @@ final class IdleRun {
                 .put("othersCpuShare", measured.othersCpuShare())
                 .put("brokerResidentBytes", measured.brokerResidentBytes())
                 .put("pingresp", fleet.merged(stats -> stats.acknowledgement))
-                .requireNone(unanswered(fleet), "pings without an answer")
-                .requireNone(fleet.sum(stats -> stats.faults), "packets out of place")
+                .requireNone(unanswered(fleet), "pings without a response")
+                .requireNone(fleet.sum(stats -> stats.faults), "unexpected packets")
                 .requireNone(fleet.sum(stats -> stats.lostConnections), "connections lost");
     }
 }

@@ -3,15 +3,15 @@ package io.covey.benchmarks;
 import java.util.Arrays;
 
 /**
- * Counts of durations in buckets that are at most 1.6 % wide: 64 equal buckets for each power of two. Owned by one thread; the fixed array
- * takes 20 KiB.
+ * A latency histogram with 64 linear buckets per power of two, so that each is at most 1.6 % wide. Owned by one thread;
+ * its fixed array takes 20 KiB.
  */
 final class LatencyHistogram {
 
     private static final int SUB_BITS = 6;
     private static final int SUB_BUCKETS = 1 << SUB_BITS;
 
-    /** Durations above are counted as this: 2^46 ns are 19 hours. */
+    /** The maximum value (2^46 ns, 19 hours). Longer durations are clamped to it. */
     private static final long NANOS_MAX = (1L << 46) - 1;
 
     private final long[] counts = new long[bucket(NANOS_MAX) + 1];
@@ -48,10 +48,9 @@ final class LatencyHistogram {
     }
 
     /**
-     * The smallest duration that at least this share of the recorded ones does not exceed, rounded up to the end of its bucket; 0 when
-     * nothing was recorded.
+     * Returns a quantile, rounded up to the end of its bucket, or 0 if nothing was recorded.
      *
-     * @param share above 0, up to 1
+     * @param share the quantile, above 0 and at most 1
      */
     long quantileNanos(double share) {
         if (!(share > 0 && share <= 1)) {

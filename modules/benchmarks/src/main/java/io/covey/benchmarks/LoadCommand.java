@@ -3,7 +3,7 @@ package io.covey.benchmarks;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 
-/** A command of {@link LoadDriver}: takes the options that all have, runs one kind of load, and prints its report. */
+/** The base class of {@link LoadDriver} commands: parses the common options, runs one load and prints its report. */
 abstract class LoadCommand implements Callable<Integer> {
 
     private static final int EXIT_WRONG = 3;
@@ -15,14 +15,14 @@ abstract class LoadCommand implements Callable<Integer> {
     PairOptions pair = new PairOptions();
 
     /**
-     * The default of --round. With 2 ms the driver costs less than half of what it measures and the broker, not the driver, sets the pace; 2,500
-     * messages under way then still allow a million a second.
+     * Returns the default of --round. At 2 ms the driver uses less than half the broker's CPU time, and the broker is
+     * the bottleneck: 2,500 messages in flight still allow a million per second.
      */
     int roundMicros() {
         return 2_000;
     }
 
-    /** The default of --handshakes: below the listen backlog of common brokers. */
+    /** Returns the default of --handshakes, which is below the listen backlog of common brokers. */
     int handshakes() {
         return 64;
     }

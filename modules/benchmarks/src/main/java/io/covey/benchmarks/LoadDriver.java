@@ -4,15 +4,15 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /**
- * Loads an MQTT broker, checks that it delivers what it should, and tells what that cost. Each command prints a line for people and a line of
- * JSON. Exit code 0: all was well; 1: the run could not be carried through; 2: wrong usage; 3: the broker lost, repeated or reordered messages
- * or broke a connection.
+ * Load-tests an MQTT broker, verifies delivery and reports the cost. Each command prints one human-readable line and
+ * one line of JSON. Exit codes: 0 success; 1 the run could not be completed; 2 usage error; 3 the broker lost,
+ * duplicated or reordered messages, or dropped a connection.
  */
 @Command(
         name = "LoadDriver",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
-        description = "Loads an MQTT broker, checks what it delivers and tells what that cost.",
+        description = "Load-tests an MQTT broker, verifies delivery, and reports throughput, latency and CPU time.",
         subcommands = {
             DenseCommand.class,
             TransientCommand.class,
@@ -31,7 +31,7 @@ public final class LoadDriver {
 
     private LoadDriver() {}
 
-    /** Runs the command and ends the process with its exit code. */
+    /** Runs the command and exits with its exit code. */
     public static void main(String[] args) {
         System.exit(commandLine().execute(args));
     }

@@ -3,8 +3,8 @@ package io.covey.benchmarks;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What one event loop has seen. Written by its loop alone; the counters may be read from any thread, the histograms only on the loop or
- * after a {@link Fleet#settle()}.
+ * The statistics of one event loop, written only by that loop. Counters may be read from any thread; histograms only on
+ * the loop or after {@link Fleet#settle()}.
  */
 final class LoopStats {
 
@@ -12,10 +12,10 @@ final class LoopStats {
     final AtomicLong acknowledged = new AtomicLong();
     final AtomicLong delivered = new AtomicLong();
 
-    /** Handshakes at QoS 2 that the subscriber has ended with PUBCOMP. */
+    /** QoS 2 handshakes that the subscriber has completed with PUBCOMP. */
     final AtomicLong completed = new AtomicLong();
 
-    /** Clients of a crowd that have all they came for. */
+    /** Clients in a reconnect storm that have received their SUBACK and queued messages. */
     final AtomicLong served = new AtomicLong();
 
     final AtomicLong refused = new AtomicLong();
@@ -32,17 +32,19 @@ final class LoopStats {
     final LatencyHistogram sendLag = new LatencyHistogram();
     final LatencyHistogram drain = new LatencyHistogram();
 
-    /** From CONNACK to SUBACK, and to the first message that waited. */
+    /** The latency from CONNACK to SUBACK, and from CONNACK to the first queued message. */
     final LatencyHistogram subscribing = new LatencyHistogram();
 
     final LatencyHistogram firstMessage = new LatencyHistogram();
 
-    /** Messages sent earlier are not in the histograms. */
+    /** The start of the measured interval. Messages sent earlier are excluded from the histograms. */
     private long measuredFromNanos = Long.MAX_VALUE;
 
     private long measuredToNanos = Long.MAX_VALUE;
 
-    /** Adds without a fence: there is one writer, and a reader that sees the sum a moment later is good enough. */
+    /**
+     * Adds to a counter without a memory fence. There is a single writer, and readers tolerate slightly stale values.
+     */
     static void add(AtomicLong counter, long amount) {
         counter.setOpaque(counter.getPlain() + amount);
     }

@@ -16,7 +16,10 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** What it costs for each message to find who wants it: the route table at the publisher's shard, then the subscriptions of the receivers' shard. */
+/**
+ * Measures topic matching per message: the route table on the publisher's shard, then the subscriptions on the
+ * receiver's shard.
+ */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -36,7 +39,7 @@ public class MatchingBenchmark {
     private final String[] topics = new String[TOPICS];
     private int next;
 
-    /** Each client has one subscription; each topic has one receiver. */
+    /** Creates one subscription per client, so that each topic has one receiver. */
     @Setup
     public void subscribe() {
         for (int i = 0; i < subscriptions; i++) {

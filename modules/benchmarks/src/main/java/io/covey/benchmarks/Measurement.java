@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** What happened between two moments: traffic by the driver's counters, CPU time and memory of the broker's processes by /proc. */
+/**
+ * The results of a measured interval: traffic from the driver's counters, and the broker's CPU time and memory from
+ * /proc.
+ */
 record Measurement(
         double seconds,
         long published,
@@ -18,7 +21,7 @@ record Measurement(
 
     private static final long POLL_MILLIS = 10;
 
-    /** Counters and clocks at one moment. */
+    /** A snapshot of the counters and clocks. */
     record Moment(
             long nanos,
             long published,
@@ -47,7 +50,7 @@ record Measurement(
             return (System.nanoTime() - nanos) / 1e9;
         }
 
-        /** Ends the measurement that started here. */
+        /** Returns the measurement from this snapshot to {@code end}. */
         Measurement until(Moment end, List<Long> pids) {
             List<Long> used = new ArrayList<>();
             List<Long> residentBytes = new ArrayList<>();
@@ -70,7 +73,7 @@ record Measurement(
     /**
      * Waits for the warm-up, then measures until the interval is over or {@code finished} holds.
      *
-     * @throws DriverFailure when the load ended before the measured interval began
+     * @throws DriverFailure if the load finished during the warm-up
      */
     static Measurement take(Fleet fleet, List<Long> pids, RunOptions run, BooleanSupplier finished)
             throws InterruptedException {
@@ -98,19 +101,22 @@ record Measurement(
         return brokerCpuMicros.stream().mapToLong(Long::longValue).sum();
     }
 
-    /** The broker's processor time for one of so many; not a number where the broker's processes are unknown. */
+    /** Returns the broker's CPU time divided by {@code count}, or NaN if the broker's processes are unknown. */
     double cpuMicrosEach(long count) {
         return brokerCpuMicros.isEmpty() ? Double.NaN : (double) brokerCpuMicrosSum() / count;
     }
 
-    /** Processors that neither the broker nor the driver kept busy; where it is not small, others disturbed the measurement. */
+    /**
+     * Returns the CPU cores used by processes other than the broker and the driver. A high value means a noisy
+     * measurement.
+     */
     double othersCpuShare() {
         return brokerCpuMicros.isEmpty()
                 ? Double.NaN
                 : Math.max(0, hostCpuMicros - brokerCpuMicrosSum() - driverCpuMicros) / seconds / 1e6;
     }
 
-    /** Puts the rates and the costs for each of {@code messages}. */
+    /** Adds the message rate and the per-message costs to a report. */
     void report(Report report, long messages) {
         long cpuMicros = brokerCpuMicrosSum();
         report.put("measuredSeconds", seconds)

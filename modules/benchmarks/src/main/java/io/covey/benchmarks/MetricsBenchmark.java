@@ -14,7 +14,10 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** What the metrics of a message cost: that it came, was acknowledged and sent, with the times of both. Run with {@code -prof gc}. */
+/**
+ * Measures the cost of recording one message's metrics: received, acknowledged and sent, with latencies. Run with
+ * {@code -prof gc}.
+ */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -26,7 +29,7 @@ public class MetricsBenchmark {
     private final BrokerEvents events = metrics.ofShard(0);
     private long latencyMicros = 1;
 
-    /** A message of QoS 1 with one receiver. */
+    /** Records a QoS 1 message with one receiver. */
     @Benchmark
     public void message() {
         latencyMicros = latencyMicros * 5 % 4_093; // from 1 us to 4 ms
@@ -36,7 +39,7 @@ public class MetricsBenchmark {
         events.publishDelivered(latencyMicros >> 10);
     }
 
-    /** The page that Prometheus reads. */
+    /** Renders the Prometheus scrape page. */
     @Benchmark
     public String scrape() {
         return metrics.scrape();

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A client that comes back, takes the messages that waited for it, and subscribes to several filters as soon as it is connected. */
+/** A client that reconnects, receives its queued messages, and immediately subscribes to several filters. */
 final class Newcomer implements Role {
 
     private static final int PACKET_ID = 1;
@@ -19,7 +19,7 @@ final class Newcomer implements Role {
     private long readyNanos;
     private @Nullable Connection connection;
 
-    /** @param waiting how many messages wait for this client; their topic is one of the filters */
+    /** @param waiting the number of queued messages for this client; their topic is one of the filters */
     Newcomer(LoopStats stats, List<String> filters, int qos, int version, int waiting) {
         this.stats = stats;
         this.filters = filters;

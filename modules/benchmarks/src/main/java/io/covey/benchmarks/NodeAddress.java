@@ -2,10 +2,10 @@ package io.covey.benchmarks;
 
 import java.net.InetSocketAddress;
 
-/** Where a broker node listens: {@code host:port}, an IPv6 host in brackets. */
+/** The address of a broker node: {@code host:port}, with an IPv6 host in brackets. */
 record NodeAddress(String host, int port) {
 
-    /** @throws IllegalArgumentException with a sentence for the operator */
+    /** @throws IllegalArgumentException if the text is not a valid {@code host:port} */
     static NodeAddress parse(String text) {
         int colon = text.lastIndexOf(':');
         if (colon <= 0) {
@@ -26,7 +26,7 @@ record NodeAddress(String host, int port) {
         return digits.matches("[0-9]{1,5}") ? Integer.parseInt(digits) : -1;
     }
 
-    /** Whether connections can also start from other addresses of 127.0.0.0/8. */
+    /** Returns whether the node is on loopback, so that connections can use any source address in 127.0.0.0/8. */
     boolean isLoopback() {
         return host.equals("localhost") || host.startsWith("127.");
     }

@@ -3,18 +3,19 @@ package io.covey.benchmarks;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Store for sessions that are away, then drain. */
+/** The {@code offline} command: queues messages for offline sessions, then drains the queues. */
 @Command(
         name = "offline",
         mixinStandardHelpOptions = true,
-        description = "Publishes to persistent sessions that are away, then lets them come back: rates of store and"
-                + " drain.")
+        description =
+                "Offline queues: publishes to offline persistent sessions, then reconnects them. Reports the"
+                        + " store and drain rates.")
 final class OfflineCommand extends LoadCommand {
 
     @Option(
             names = "--sessions",
             paramLabel = "N",
-            description = "sessions that are away (default: ${DEFAULT-VALUE})",
+            description = "offline sessions (default: ${DEFAULT-VALUE})",
             defaultValue = "1000")
     int sessions = 1_000;
 
@@ -42,28 +43,27 @@ final class OfflineCommand extends LoadCommand {
     @Option(
             names = "--warmup-cycles",
             paramLabel = "N",
-            description = "whole cycles before the measured one (default: ${DEFAULT-VALUE})",
+            description = "warm-up cycles before the measured cycle (default: ${DEFAULT-VALUE})",
             defaultValue = "1")
     int warmupCycles = 1;
 
     @Option(
             names = "--return-rate",
             paramLabel = "N",
-            description = "sessions that come back per second, 0 for as fast as handshakes go (default:"
-                    + " ${DEFAULT-VALUE})",
+            description = "reconnects per second, 0 for no limit (default:" + " ${DEFAULT-VALUE})",
             defaultValue = "0")
     int returnRate;
 
     @Option(
             names = "--quiet",
             paramLabel = "SECONDS",
-            description = "what has not come when nothing came for so long is lost (default: ${DEFAULT-VALUE})",
+            description = "idle timeout after which missing messages count as lost (default: ${DEFAULT-VALUE})",
             defaultValue = "10")
     int quietSeconds = 10;
 
     @Option(
             names = "--store-only",
-            description = "the sessions do not come back: they and their messages stay in the broker")
+            description = "skip the drain phase and leave the sessions and their messages in the broker")
     boolean storeOnly;
 
     @Override

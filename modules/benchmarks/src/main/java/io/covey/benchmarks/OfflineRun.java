@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * Messages for sessions that are away. A cycle: the sessions connect, subscribe and leave; publishers publish to them (store); the sessions
- * come back and receive (drain). The first cycles warm the broker up, the last is measured.
+ * Measures queueing for offline sessions. In each cycle the clients subscribe and disconnect, publishers fill their
+ * queues (store), and the clients reconnect and receive (drain). The last cycle is measured; earlier ones warm up.
  */
 final class OfflineRun {
 
     /**
-     * @param perConnectSecond how fast the sessions come back, 0 for as fast as handshakes go
-     * @param storeOnly the sessions do not come back: they and their messages stay in the broker
+     * @param perConnectSecond reconnects per second, 0 for no limit
+     * @param storeOnly whether to skip the drain phase and leave the sessions and messages in the broker
      */
     record Shape(
             int sessions,
@@ -23,7 +23,7 @@ final class OfflineRun {
             int perConnectSecond,
             boolean storeOnly) {}
 
-    /** Sessions are made by connections that are open together, so many at a time. */
+    /** The number of concurrent connections used to create or delete sessions. */
     private static final int VISITS_AT_ONCE = 5_000;
 
     private final TargetOptions target;
@@ -51,7 +51,7 @@ final class OfflineRun {
         return new Cycle().run();
     }
 
-    /** One pass, with client identifiers and topics of its own. */
+    /** One store-and-drain cycle, with unique client ids and topics. */
     private final class Cycle {
 
         private final String runId = UUID.randomUUID().toString().substring(0, 8);
@@ -59,7 +59,7 @@ final class OfflineRun {
         private final List<Subscriber> subscribers = new ArrayList<>();
         private final List<Publisher> publishers = new ArrayList<>();
 
-        /** To the last message, at QoS 2 to the last PUBCOMP. */
+        /** The time until the last message, or at QoS 2 the last PUBCOMP. */
         private double drainSeconds;
 
         Report run() throws InterruptedException {
@@ -125,7 +125,7 @@ final class OfflineRun {
             return store;
         }
 
-        /** Publisher p has the sessions p, p + publishers, p + 2 publishers and so on. */
+        /** Returns the streams of publisher p: those of the sessions p, p + publishers, p + 2 publishers and so on. */
         private PublishTemplate[] streams(int p) {
             byte[] padding = options.padding();
             List<PublishTemplate> streams = new ArrayList<>();
@@ -141,7 +141,7 @@ final class OfflineRun {
                 EventLoop loop = fleet.loop(i);
                 Subscriber subscriber = new Subscriber(loop.stats, i, options.qos, null);
                 subscribers.add(subscriber);
-                // Not the node where the session was made, where there are several.
+                // In a cluster, reconnect to a different node than the one that created the session.
                 connections.add(new Connection(
                         loop, target.node(i + 1), null, specs.get(i).returning(), subscriber));
             }
@@ -156,7 +156,7 @@ final class OfflineRun {
                     () -> fleet.sum(stats -> stats.delivered) >= wanted
                             && (options.qos < 2 || fleet.sum(stats -> stats.completed) >= wanted));
             drainSeconds = start.secondsAgo();
-            // The last acknowledgements are the broker's work too: it has done it once it has closed the connections.
+            // Include the broker's work on the last acknowledgements, which is done once it has closed the connections.
             fleet.leave(connections, target.connectTimeoutSeconds);
             return start.until(Measurement.Moment.now(fleet, target.pids), target.pids);
         }
@@ -172,7 +172,7 @@ final class OfflineRun {
                     .put("payloadBytes", options.payloadBytes);
             putPhase(report, "store", store.seconds(), store, Math.max(1, store.acknowledged()));
             return report.requireNone(wanted - store.acknowledged(), "not acknowledged")
-                    .requireNone(fleet.sum(stats -> stats.refused), "refused by the broker")
+                    .requireNone(fleet.sum(stats -> stats.refused), "rejected by the broker")
                     .requireNone(fleet.sum(stats -> stats.lostConnections), "connections lost");
         }
 
@@ -219,8 +219,8 @@ final class OfflineRun {
                     .requireNone(duplicates, "duplicates")
                     .requireNone(reordered, "reordered")
                     .requireNone(sessionsMissing, "sessions not present")
-                    .requireNone(fleet.sum(stats -> stats.refused), "refused by the broker")
-                    .requireNone(fleet.sum(stats -> stats.faults), "packets out of place")
+                    .requireNone(fleet.sum(stats -> stats.refused), "rejected by the broker")
+                    .requireNone(fleet.sum(stats -> stats.faults), "unexpected packets")
                     .requireNone(fleet.sum(stats -> stats.lostConnections), "connections lost");
         }
 

@@ -1,6 +1,6 @@
 package io.covey.benchmarks;
 
-/** Checks of what the operator asked for. */
+/** Validates command-line options. */
 final class Options {
 
     private Options() {}
@@ -12,11 +12,11 @@ final class Options {
     }
 
     static void requireRange(String option, double value, double min, double max) {
-        require(value >= min && value <= max, option + " is from " + plain(min) + " to " + plain(max));
+        require(value >= min && value <= max, option + " must be from " + plain(min) + " to " + plain(max));
     }
 
     static void requireQos(int qos) {
-        require(qos >= 0 && qos <= 2, "--qos is 0, 1 or 2");
+        require(qos >= 0 && qos <= 2, "--qos must be 0, 1 or 2");
     }
 
     private static String plain(double value) {

@@ -4,8 +4,9 @@ import java.util.List;
 import java.util.function.ObjLongConsumer;
 
 /**
- * Lets the clients of a loop send one after the other at an even total rate, in an open loop: a slow broker does not slow it down.
- * How late a message leaves is recorded in {@link LoopStats#sendLag}; the selector's whole milliseconds are in it.
+ * Makes the clients of a loop send round-robin at a constant total rate. This is an open-loop load: a slow broker does
+ * not reduce it. Send delays, including the selector's millisecond granularity, are recorded in
+ * {@link LoopStats#sendLag}.
  */
 final class Pacer<C> implements EventLoop.Ticker {
 
@@ -18,8 +19,8 @@ final class Pacer<C> implements EventLoop.Ticker {
     private boolean stopped;
 
     /**
-     * @param send has a client send one packet, at the time in nanoseconds
-     * @param perSecond of each client
+     * @param send makes a client send one packet; receives the time in nanoseconds
+     * @param perSecond the rate per client
      */
     Pacer(LoopStats stats, List<C> clients, ObjLongConsumer<C> send, double perSecond, long startNanos) {
         this.stats = stats;

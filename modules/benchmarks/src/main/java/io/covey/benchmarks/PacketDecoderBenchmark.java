@@ -17,7 +17,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** What reading one packet costs, from a direct buffer as the network fills it. */
+/** Measures decoding one packet from a direct buffer, as the network layer provides it. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -37,7 +37,7 @@ public class PacketDecoderBenchmark {
     private ByteBuffer publish = ByteBuffer.allocate(0);
     private ByteBuffer pubAck = ByteBuffer.allocate(0);
 
-    /** Tells the decoder the version, as a client's CONNECT does. */
+    /** Sets the decoder's protocol version by decoding a CONNECT. */
     @Setup
     public void connect() {
         if (decoder.decode(ByteBuffer.wrap(WireFormat.connect("client", true, false, 0, version))) == null) {
@@ -52,13 +52,13 @@ public class PacketDecoderBenchmark {
         WireFormat.writeAck(pubAck, WireFormat.PUBACK, 17);
     }
 
-    /** QoS 1, 64 bytes of payload, no properties. */
+    /** Decodes a QoS 1 PUBLISH with a 64-byte payload and no properties. */
     @Benchmark
     public @Nullable ControlPacket publish() {
         return decoder.decode(publish.rewind());
     }
 
-    /** Reason 0, the short form. */
+    /** Decodes a PUBACK in its short form, with reason code 0. */
     @Benchmark
     public @Nullable ControlPacket pubAck() {
         return decoder.decode(pubAck.rewind());

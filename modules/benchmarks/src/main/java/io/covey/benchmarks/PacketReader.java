@@ -2,10 +2,10 @@ package io.covey.benchmarks;
 
 import java.nio.ByteBuffer;
 
-/** Reads what a broker sends. Trusts it as far as a benchmark may: lengths are checked, contents are not. */
+/** Decodes the packets that a broker sends. It validates lengths but not contents. */
 final class PacketReader {
 
-    /** Above any packet that a run asks for; a larger length means that the two sides disagree about where a packet starts. */
+    /** Larger than any packet in a run. A greater length means that packet framing is lost. */
     private static final int PACKET_BYTES_MAX = 16 << 20;
 
     private static final int RECEIVE_MAXIMUM = 0x21;
@@ -13,9 +13,10 @@ final class PacketReader {
     private PacketReader() {}
 
     /**
-     * Hands each complete packet to {@code handler} and moves the position past it; an incomplete one stays.
+     * Passes each complete packet to {@code handler} and advances the position. An incomplete packet stays in the
+     * buffer.
      *
-     * @throws DriverFailure when the bytes are no MQTT
+     * @throws DriverFailure if the bytes are not valid MQTT
      */
     static void read(ByteBuffer in, int version, PacketHandler handler) {
         while (in.remaining() >= 2) {
@@ -92,7 +93,7 @@ final class PacketReader {
         return 65_535;
     }
 
-    /** The length of a CONNACK property's value, by its identifier. */
+    /** Returns the length of a CONNACK property's value, given its identifier. */
     private static int valueBytes(ByteBuffer in, int id, int at, int end) {
         return switch (id) {
             case 0x24, 0x25, 0x28, 0x29, 0x2A -> 1;
@@ -126,7 +127,7 @@ final class PacketReader {
         return value;
     }
 
-    /** @return -1 while its bytes are not all there */
+    /** @return the variable byte integer, or -1 if it is incomplete */
     private static long variableInt(ByteBuffer in, int from, int end) {
         int value = 0;
         for (int i = 0; i < 4; i++) {

@@ -3,20 +3,20 @@ package io.covey.benchmarks;
 import java.util.Arrays;
 import picocli.CommandLine.Option;
 
-/** What is common to all loads of publisher and subscriber pairs. */
+/** The options common to all loads with publisher/subscriber pairs. */
 final class PairOptions {
 
     @Option(
             names = "--qos",
             paramLabel = "0|1|2",
-            description = "of publishers and subscriptions alike (default: ${DEFAULT-VALUE})",
+            description = "QoS of publishes and subscriptions (default: ${DEFAULT-VALUE})",
             defaultValue = "1")
     int qos = 1;
 
     @Option(
             names = "--payload",
             paramLabel = "BYTES",
-            description = "payload of each message, from 20 (default: ${DEFAULT-VALUE})",
+            description = "payload size, at least 20 (default: ${DEFAULT-VALUE})",
             defaultValue = "64")
     int payloadBytes = 64;
 

@@ -7,20 +7,20 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A load of pairs: each publisher has a topic of its own, to which one subscriber listens. Publisher i connects to node i, its subscriber to
- * node i + 1, both counted round the list of nodes.
+ * Runs publisher/subscriber pairs, each on its own topic. Publisher i connects to node i and its subscriber to node i +
+ * 1, modulo the number of nodes.
  */
 final class PairRun {
 
     /**
-     * What the pairs do.
+     * The parameters of a run.
      *
-     * @param lagMax how many messages a subscriber may stay behind its publisher before that one waits
+     * @param lagMax the subscriber lag, in messages, at which its publisher pauses
      * @param persistent whether the subscribers' sessions outlive their connections
-     * @param duplex whether one client is publisher of one pair and subscriber of another
+     * @param duplex whether each client is the publisher of one pair and the subscriber of another
      * @param gathered whether one client subscribes to the topics of all publishers
-     * @param oneWay whether all publishers are at the first node and all subscribers at the second
-     * @param perSecond messages per second of each publisher; 0 for as many as the window allows
+     * @param oneWay whether all publishers use the first node and all subscribers the second
+     * @param perSecond messages per second per publisher; 0 for as many as the window allows
      */
     record Shape(
             String scenario,
@@ -84,7 +84,7 @@ final class PairRun {
             publishers.add(publisher);
             subscribers.add(new Subscriber(stats, i, options.qos, followed ? publisher : null));
         }
-        // Subscribers first: at QoS 0 nothing is to be published before they are there.
+        // Connect subscribers first, or QoS 0 messages would be lost.
         List<Connection> connections = new ArrayList<>();
         int receivers = shape.gathered ? 1 : shape.pairs;
         for (int i = 0; i < receivers; i++) {
@@ -206,8 +206,8 @@ final class PairRun {
                 .requireNone(duplicates, "duplicates")
                 .requireNone(reordered, "reordered")
                 .requireNone(unacknowledged, "publishers without all acknowledgements")
-                .requireNone(fleet.sum(stats -> stats.refused), "refused by the broker")
-                .requireNone(fleet.sum(stats -> stats.faults), "packets out of place")
+                .requireNone(fleet.sum(stats -> stats.refused), "rejected by the broker")
+                .requireNone(fleet.sum(stats -> stats.faults), "unexpected packets")
                 .requireNone(fleet.sum(stats -> stats.lostConnections), "connections lost");
     }
 

@@ -6,18 +6,18 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 
-/** Files below /proc, which say that they are empty and are not. */
+/** Reads files under /proc, which report a size of 0 although they have content. */
 final class ProcFile {
 
     private ProcFile() {}
 
-    /** @throws DriverFailure when it cannot be read */
+    /** @throws DriverFailure if the file cannot be read */
     static String read(String path) {
-        // Not Files.readString: it reads one byte first, and /proc/sys answers a second read with the end of the file.
+        // Files.readString does not work: it reads one byte first, and /proc/sys returns end-of-file on a second read.
         try (InputStream in = new FileInputStream(path)) {
             return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
         } catch (FileNotFoundException e) {
-            throw new DriverFailure("there is no " + path);
+            throw new DriverFailure("file not found: " + path);
         } catch (IOException e) {
             throw new DriverFailure("cannot read " + path + ": " + e.getMessage());
         }

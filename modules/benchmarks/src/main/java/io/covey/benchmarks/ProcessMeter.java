@@ -13,19 +13,19 @@ final class ProcessMeter {
 
     private ProcessMeter() {}
 
-    /** User and system time since the process started, all threads, in steps of 10 ms. */
+    /** Returns the user and system CPU time of all threads since the process started, with 10 ms resolution. */
     static long cpuMicros(long pid) {
         return cpuMicros(read(pid, "stat"));
     }
 
     static long cpuMicros(String stat) {
-        // The name may hold blanks and parentheses itself, so the fields are counted from its last one.
+        // The process name may contain spaces and parentheses, so count the fields from the last parenthesis.
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
         return (Long.parseLong(fields[USER_TICKS_FIELD]) + Long.parseLong(fields[SYSTEM_TICKS_FIELD]))
                 * MICROS_PER_TICK;
     }
 
-    /** What all processors of the host have worked since it started, other than waiting. */
+    /** Returns the busy time of all the host's CPUs since boot. */
     static long hostBusyMicros() {
         return hostBusyMicros(ProcFile.read("/proc/stat"));
     }
@@ -40,7 +40,7 @@ final class ProcessMeter {
         return ticks * MICROS_PER_TICK;
     }
 
-    /** Resident memory. */
+    /** Returns the resident set size. */
     static long residentBytes(long pid) {
         return statusKibibytes(read(pid, "status"), "VmRSS:") * 1024;
     }

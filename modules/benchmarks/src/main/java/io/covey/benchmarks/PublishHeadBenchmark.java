@@ -16,7 +16,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** What the start of a PUBLISH costs: encoded anew, as for the first receiver of a message, and found, as for each later one. */
+/** Measures the cost of a PUBLISH header: encoding it for a message's first receiver, and reusing it for later ones. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -36,19 +36,19 @@ public class PublishHeadBenchmark {
             0,
             Message.NEVER);
 
-    /** MQTT 3.1.1, QoS 1. */
+    /** Encodes a header for MQTT 3.1.1 at QoS 1. */
     @Benchmark
     public PublishHead encodeVersion311() {
         return PublishHead.encode(message, ProtocolVersion.V3_1_1, true, 0, NO_SUBSCRIPTION_IDS);
     }
 
-    /** MQTT 5, QoS 1, no properties. */
+    /** Encodes a header for MQTT 5 at QoS 1, without properties. */
     @Benchmark
     public PublishHead encodeVersion5() {
         return PublishHead.encode(message, ProtocolVersion.V5, true, 0, NO_SUBSCRIPTION_IDS);
     }
 
-    /** The shared head of a message that has been sent before. */
+    /** Looks up the cached header of a message that has been sent before. */
     @Benchmark
     public PublishHead findShared() {
         return message.head(ProtocolVersion.V5, true);

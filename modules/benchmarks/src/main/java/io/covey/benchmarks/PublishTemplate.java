@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One topic's PUBLISH, encoded but for what changes from message to message. The payload starts with the stream's number (4 bytes), the
- * message's number within the stream from 0 (8) and the time of sending in nanoseconds (8); the rest is padding.
+ * A pre-encoded PUBLISH for one topic, to which only the per-message fields are added. The payload holds the stream
+ * number (4 bytes), the sequence number starting at 0 (8), the send time in nanoseconds (8), and padding.
  */
 final class PublishTemplate {
 
@@ -21,12 +21,12 @@ final class PublishTemplate {
     /** Null for an empty payload. */
     private final byte @Nullable [] padding;
 
-    /** @param padding shared by all templates of a run; its length is that of the payload without its head */
+    /** @param padding the payload after its 20-byte header; shared by all templates of a run */
     PublishTemplate(String topic, int streamId, int qos, byte[] padding, int version) {
         this(topic, streamId, qos, padding, version, 0);
     }
 
-    /** A template with RETAIN. With {@code null} its payload is empty, which deletes the topic's retained message. */
+    /** Creates a template with RETAIN. Null padding gives an empty payload, which deletes the retained message. */
     static PublishTemplate retained(String topic, int streamId, int qos, byte @Nullable [] padding, int version) {
         return new PublishTemplate(topic, streamId, qos, padding, version, RETAIN);
     }

@@ -4,15 +4,15 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes to its streams in turn. Either in a closed loop, as fast as the window allows, or one by one when a {@link Pacer} says so. Owned
- * by its connection's loop.
+ * Publishes to its streams round-robin, either in a closed loop as fast as the window allows, or at the rate of a
+ * {@link Pacer}. Owned by its connection's loop.
  *
- * <p>At QoS 1 and 2 the window counts messages that the broker has not acknowledged (at QoS 2: completed). At QoS 0, where nothing is
- * acknowledged, it counts messages that the paired subscriber has not received.
+ * <p>At QoS 1 and 2 the window counts messages that the broker has not acknowledged (at QoS 2: completed). QoS 0 has no
+ * acknowledgements, so there it counts messages that the paired subscriber has not received.
  */
 final class Publisher implements Role {
 
-    /** At QoS 0: a window that has not moved for so long is taken for lost, and the publisher goes on. */
+    /** At QoS 0, how long a full window may stall before its messages count as lost and publishing resumes. */
     static final long STALL_NANOS = 1_000_000_000L;
 
     private static final int PACKET_IDS_MAX = 32_768;
@@ -38,9 +38,9 @@ final class Publisher implements Role {
     private long movedAtNanos;
 
     /**
-     * @param window how many messages may be under way
-     * @param lagMax how far the subscriber may stay behind before the publisher waits; where the subscriber is not followed it is ignored
-     * @param budget how many messages in all
+     * @param window the maximum number of messages in flight
+     * @param lagMax the subscriber lag at which the publisher pauses; ignored without {@link #followDelivery}
+     * @param budget the total number of messages
      */
     Publisher(LoopStats stats, PublishTemplate[] streams, int qos, int window, int lagMax, long budget) {
         this.stats = stats;
@@ -49,12 +49,12 @@ final class Publisher implements Role {
         this.window = window;
         this.lagMax = lagMax;
         this.budget = budget;
-        // Twice the window, so that an identifier rests a while before it is used again.
+        // Use at least twice the window, so that an identifier is not reused immediately.
         int ids = Math.min(PACKET_IDS_MAX, Integer.highestOneBit(window) * 4);
         this.sentAtNanos = qos == 0 ? new long[0] : new long[ids];
     }
 
-    /** The subscriber, on the same loop, tells what it receives. */
+    /** Enables flow control by the paired subscriber, which must run on the same loop. */
     void followDelivery() {
         followsDelivery = true;
     }
@@ -81,7 +81,7 @@ final class Publisher implements Role {
         delivered++;
     }
 
-    /** Sends what the window, the lag and the budget allow. */
+    /** Sends as many messages as the window, the subscriber lag and the message budget allow. */
     void pump() {
         Connection target = connection;
         if (!running || target == null) {
@@ -96,7 +96,7 @@ final class Publisher implements Role {
         }
     }
 
-    /** Sends one message now, unless the window is full or the connection gone. */
+    /** Sends one message now, unless the window is full or the connection is closed. */
     void publishOne(long nowNanos) {
         Connection target = connection;
         if (target != null && mayPublish(target)) {
@@ -106,7 +106,7 @@ final class Publisher implements Role {
         }
     }
 
-    /** At QoS 0: writes off what a broker has evidently dropped. */
+    /** At QoS 0, gives up on a stalled window whose messages the broker has evidently dropped. */
     void checkStall(long nowNanos) {
         long outstanding = sent - delivered - writtenOff;
         if (running && outstanding >= window && nowNanos - movedAtNanos > STALL_NANOS) {
@@ -201,7 +201,7 @@ final class Publisher implements Role {
         LoopStats.add(stats.acknowledged, 1);
     }
 
-    /** PUBACK or PUBREC: the moment from which the broker answers for the message. */
+    /** Records the latency to PUBACK or PUBREC, at which the broker takes responsibility for the message. */
     private void recordAcknowledgement(int packetId) {
         long sentAt = sentAtNanos[packetId - 1];
         if (stats.measures(sentAt)) {

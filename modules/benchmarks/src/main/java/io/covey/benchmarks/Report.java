@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** A run's outcome: named values in the order they were put, and what was found wrong. */
+/** The result of a run: named values in insertion order, and the faults found. */
 final class Report {
 
     private final Map<String, String> values = new LinkedHashMap<>();
@@ -27,7 +27,7 @@ final class Report {
         return this;
     }
 
-    /** Three decimals; a value that could not be computed becomes null. */
+    /** Adds a value with three decimals. NaN and infinity become null. */
     Report put(String name, double value) {
         values.put(name, Double.isFinite(value) ? String.format(Locale.ROOT, "%.3f", value) : "null");
         return this;
@@ -38,7 +38,7 @@ final class Report {
         return this;
     }
 
-    /** Percentiles in milliseconds under {@code name} + P50, P90, P99, Max. */
+    /** Adds percentiles in milliseconds, named {@code name} + P50, P90, P99 and Max. */
     Report put(String name, LatencyHistogram histogram) {
         return put(name + "P50Millis", histogram.quantileNanos(0.5) / 1e6)
                 .put(name + "P90Millis", histogram.quantileNanos(0.9) / 1e6)
@@ -46,7 +46,7 @@ final class Report {
                 .put(name + "MaxMillis", histogram.maximumNanos() / 1e6);
     }
 
-    /** Notes a fault when {@code count} is not 0. */
+    /** Records a fault if {@code count} is not 0. */
     Report requireNone(long count, String what) {
         if (count != 0) {
             faults.add(count + " " + what);
@@ -69,7 +69,7 @@ final class Report {
         return json.append("]}").toString();
     }
 
-    /** One line for people: {@code name value, name value, ...; ok}. */
+    /** Returns one human-readable line: {@code name value, name value, ...; ok}. */
     String sentence() {
         StringBuilder line = new StringBuilder();
         values.forEach((name, value) ->

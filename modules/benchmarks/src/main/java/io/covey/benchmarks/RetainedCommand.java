@@ -3,14 +3,14 @@ package io.covey.benchmarks;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Many retained messages. */
+/** The {@code retained} command: measures storing retained messages. */
 @Command(
         name = "retained",
         mixinStandardHelpOptions = true,
-        description = "Few publishers set many retained messages, one for each topic.")
+        description = "Retained messages: a few publishers store one retained message on each of many topics.")
 final class RetainedCommand extends LoadCommand {
 
-    /** Few publishers with small windows: with 2 ms the driver would set the pace. */
+    /** Returns a short interval: with few publishers and small windows, 2 ms would make the driver the bottleneck. */
     @Override
     int roundMicros() {
         return 300;
@@ -19,7 +19,7 @@ final class RetainedCommand extends LoadCommand {
     @Option(
             names = "--topics",
             paramLabel = "N",
-            description = "retained messages in all (default: ${DEFAULT-VALUE})",
+            description = "total number of retained messages (default: ${DEFAULT-VALUE})",
             defaultValue = "200000")
     int topics = 200_000;
 
@@ -41,18 +41,18 @@ final class RetainedCommand extends LoadCommand {
             names = "--quiet",
             paramLabel = "SECONDS",
             description =
-                    "what was not acknowledged when nothing was for so long is lost (default:" + " ${DEFAULT-VALUE})",
+                    "idle timeout after which unacknowledged messages count as lost (default:" + " ${DEFAULT-VALUE})",
             defaultValue = "10")
     int quietSeconds = 10;
 
     @Option(
             names = "--warmup",
             paramLabel = "SECONDS",
-            description = "load before the measured messages (default: ${DEFAULT-VALUE})",
+            description = "warm-up time (default: ${DEFAULT-VALUE})",
             defaultValue = "5")
     int warmupSeconds = 5;
 
-    @Option(names = "--store-only", description = "the messages are not deleted: they stay in the broker")
+    @Option(names = "--store-only", description = "leave the retained messages in the broker")
     boolean storeOnly;
 
     @Override

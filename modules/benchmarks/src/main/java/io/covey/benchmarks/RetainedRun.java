@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Few publishers that set many retained messages, each for a topic of its own: what it costs to store one for a new topic, and one that replaces another.
- * Passes that set all and delete them warm up; the last one deletes them.
+ * Measures the cost of storing a retained message for a new topic, and of replacing one. A few publishers write to many
+ * topics. Warm-up passes store and delete all messages, and a final pass deletes the measured ones.
  */
 final class RetainedRun {
 
@@ -19,9 +19,9 @@ final class RetainedRun {
     private final String runId = UUID.randomUUID().toString().substring(0, 8);
 
     /**
-     * @param window unacknowledged messages of each publisher
-     * @param warmupSeconds passes that begin earlier than this after the start are not measured
-     * @param storeOnly the messages stay in the broker, and none is replaced
+     * @param window the maximum unacknowledged messages per publisher
+     * @param warmupSeconds passes that start within this time are not measured
+     * @param storeOnly whether to leave the messages in the broker and skip the replacement pass
      */
     record Shape(int topics, int publishers, int window, int warmupSeconds, boolean storeOnly) {}
 
@@ -110,7 +110,7 @@ final class RetainedRun {
 
     private Report verdict(Fleet fleet, Report report, Measurement added) {
         return report.requireNone(shape.topics - added.acknowledged(), "not acknowledged")
-                .requireNone(fleet.sum(stats -> stats.refused), "refused by the broker")
+                .requireNone(fleet.sum(stats -> stats.refused), "rejected by the broker")
                 .requireNone(fleet.sum(stats -> stats.lostConnections), "connections lost");
     }
 }

@@ -2,31 +2,31 @@ package io.covey.benchmarks;
 
 import java.nio.ByteBuffer;
 
-/** What a connected client does. Called on the connection's loop. */
+/** The behaviour of a connected client. Called on the connection's loop. */
 interface Role {
 
-    /** The Keep Alive of the CONNECT; 0 for none. */
+    /** Returns the Keep Alive for CONNECT; 0 for none. */
     default int keepAliveSeconds() {
         return 0;
     }
 
-    /** Connected, and subscribed where the connection asks for it. */
+    /** Called when the client is connected and, if it has a filter, subscribed. */
     void onReady(Connection connection, boolean sessionPresent, int receiveMaximum);
 
-    /** A PUBLISH has come; see {@link PacketHandler#onPublish}. */
+    /** Handles a PUBLISH; see {@link PacketHandler#onPublish}. */
     void onPublish(int flags, int packetId, ByteBuffer in, int payloadAt, int payloadBytes);
 
     void onAck(int type, int packetId, int reason);
 
-    /** The SUBACK to what the role itself has subscribed to. */
+    /** Handles the SUBACK for a SUBSCRIBE that this role sent itself. */
     default void onSubAck() {}
 
-    /** The connection is closed, by either side. */
+    /** Called when either side has closed the connection. */
     default void onClosed() {}
 
-    /** All packets that one read brought have been handed over. */
+    /** Called after all packets of one socket read have been handled. */
     void onReadEnd();
 
-    /** The connection takes more after it had been congested. */
+    /** Called when a congested connection becomes writable again. */
     void onWritable();
 }

@@ -2,13 +2,13 @@ package io.covey.benchmarks;
 
 import picocli.CommandLine.Option;
 
-/** How long a run lasts: whichever bound comes first. */
+/** The options that limit a run's duration. The first limit reached ends the run. */
 final class RunOptions {
 
     @Option(
             names = "--warmup",
             paramLabel = "SECONDS",
-            description = "load before the measured interval (default: ${DEFAULT-VALUE})",
+            description = "warm-up time (default: ${DEFAULT-VALUE})",
             defaultValue = "5")
     int warmupSeconds = 5;
 
@@ -22,7 +22,7 @@ final class RunOptions {
     @Option(
             names = "--messages",
             paramLabel = "N",
-            description = "messages published in all, warm-up included (default: ${DEFAULT-VALUE})",
+            description = "maximum number of messages, including the warm-up (default: ${DEFAULT-VALUE})",
             defaultValue = "100000000")
     long messages = 100_000_000;
 
@@ -30,7 +30,7 @@ final class RunOptions {
             names = "--quiet",
             paramLabel = "SECONDS",
             description =
-                    "after the run, what has not come when nothing came for so long is lost (default: ${DEFAULT-VALUE})",
+                    "idle timeout after the run; messages still missing count as lost (default: ${DEFAULT-VALUE})",
             defaultValue = "10")
     int quietSeconds = 10;
 

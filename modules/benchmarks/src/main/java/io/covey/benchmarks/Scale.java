@@ -15,15 +15,14 @@ import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
 /**
- * Tells what a node's connections, sessions, subscriptions and messages take in memory and time, once for some number of them and once for ten times as many. Fills the
- * structures of the broker itself, without network and disk.
+ * Measures the memory and CPU time of a node's connections, sessions, subscriptions and messages, at a given count and
+ * at ten times that count. It fills the broker's data structures directly, without network or disk.
  */
 @CommandLine.Command(
         name = "scale",
         mixinStandardHelpOptions = true,
         description =
-                "Memory and time of a node's connections, sessions, subscriptions and messages, at some number and at ten times"
-                        + " as many.")
+                "Measures the memory and CPU time per connection, session, subscription and message, at N and at 10 N.")
 public final class Scale implements Callable<Integer> {
     private static final int TIMES = 10;
     private static final int PAYLOAD_BYTES = 64;
@@ -31,7 +30,7 @@ public final class Scale implements Callable<Integer> {
     private static final int TOPICS_MATCHED = 200_000;
     private static final String CONNECTIONS = "connections of one event loop";
 
-    /** Twice the time in which a node compares all connections with their buckets. */
+    /** The idle period: twice the interval in which a node checks all connections against their buckets. */
     private static final int QUIET_MILLIS = 10_000;
 
     @Option(
@@ -42,13 +41,15 @@ public final class Scale implements Callable<Integer> {
             defaultValue = "100000")
     int count = 100_000;
 
-    @Option(names = "--only", paramLabel = "TEXT", description = "only the rows whose name has this text")
+    @Option(names = "--only", paramLabel = "TEXT", description = "run only the rows whose name contains this text")
     String only = "";
 
-    /** One row: what it fills, and how. */
+    /** One row of the result table: its name and its workload. */
     private record Case(String name, Fill fill) {}
 
-    /** Puts so many of something into a node, and returns topics that find some of it; none where there is nothing to find. */
+    /**
+     * Adds {@code count} items to a node. Returns topics that match some of them, or none if there is nothing to match.
+     */
     private interface Fill {
         List<String> into(ScaleNode node, int count);
     }
@@ -76,7 +77,7 @@ public final class Scale implements Callable<Integer> {
         String small = String.format(Locale.ROOT, "%,d", count);
         String large = String.format(Locale.ROOT, "%,d", (long) count * TIMES);
         if (cases.stream().anyMatch(each -> each.name.contains(only))) {
-            System.out.printf("%-34s %21s %21s %21s%n", "", "bytes each", "us each", "ns to find a topic");
+            System.out.printf("%-34s %21s %21s %21s%n", "", "bytes each", "us each", "ns to match a topic");
             System.out.printf("%-34s %10s %10s %10s %10s %10s %10s%n", "", small, large, small, large, small, large);
             printCases(cases);
         }
@@ -88,7 +89,7 @@ public final class Scale implements Callable<Integer> {
     }
 
     private void printCases(List<Case> cases) {
-        measure(cases.get(0), Math.min(count, 100_000)); // warms up
+        measure(cases.get(0), Math.min(count, 100_000)); // warm-up
         for (Case each : cases) {
             if (each.name.contains(only)) {
                 Figures few = measure(each, count);
@@ -108,15 +109,15 @@ public final class Scale implements Callable<Integer> {
     }
 
     private void printConnections() throws InterruptedException {
-        ScaleConnections.measure(Math.min(count, 100_000), 1); // warms up
+        ScaleConnections.measure(Math.min(count, 100_000), 1); // warm-up
         ScaleConnections.Figures few = ScaleConnections.measure(count, QUIET_MILLIS);
         ScaleConnections.Figures many = ScaleConnections.measure(Math.multiplyExact(count, TIMES), QUIET_MILLIS);
         printRow("bytes each, with a subscription", few.bytes(), many.bytes());
         printRow("us to connect", few.connectMicros(), many.connectMicros());
         printRow("us to subscribe", few.subscribeMicros(), many.subscribeMicros());
         printRow("us for a ping", few.pingMicros(), many.pingMicros());
-        printRow("us each second while quiet", few.quietMicros(), many.quietMicros());
-        printRow("ms of the loop's longest upkeep", few.longestWorkMillis(), many.longestWorkMillis());
+        printRow("us per second while idle", few.quietMicros(), many.quietMicros());
+        printRow("ms of the longest loop stall", few.longestWorkMillis(), many.longestWorkMillis());
     }
 
     private static void printRow(String name, double few, double many) {
@@ -136,19 +137,22 @@ public final class Scale implements Callable<Integer> {
     private static double matchNanos(ScaleNode node, List<String> topics) {
         long found = 0;
         long start = 0;
-        for (int pass = 0; pass < 2; pass++) { // the first one warms up
+        for (int pass = 0; pass < 2; pass++) { // the first pass is a warm-up
             start = threadNanos();
             for (int i = 0; i < TOPICS_MATCHED; i++) {
                 found += node.match(topics.get(i % topics.size()));
             }
         }
         if (found == 0) {
-            throw new DriverFailure("no topic found its subscriptions");
+            throw new DriverFailure("no topic matched a subscription");
         }
         return (threadNanos() - start) / (double) TOPICS_MATCHED;
     }
 
-    /** Processor time of the whole process, garbage collection included. Time by the clock would depend on what else the machine does. */
+    /**
+     * Returns the CPU time of the whole process, including garbage collection. Unlike elapsed time, it does not depend
+     * on other load.
+     */
     static long cpuNanos() {
         return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime();
     }
@@ -157,13 +161,13 @@ public final class Scale implements Callable<Integer> {
         return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }
 
-    /** The heap in use. A collection before the count leaves only what is reachable. */
+    /** Returns the live heap size, measured after a garbage collection. */
     static long usedBytes() {
         System.gc();
         return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
     }
 
-    /** A filter of the subscription with this number, and a topic that it matches. */
+    /** Generates the filter of a numbered subscription, or a topic that matches it. */
     private interface Naming {
         String name(int number, boolean filter);
     }

@@ -21,7 +21,7 @@ import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
-/** A device with a persistent session that hands its packets to a node without a socket. Owned by the node's loop. */
+/** A device with a persistent session that passes its packets to a node without a socket. Owned by the node's loop. */
 final class ScaleClient implements ClientConnection {
     /** Long enough that no client is closed while the others connect. */
     private static final int KEEP_ALIVE_SECONDS = 3_600;
@@ -30,7 +30,7 @@ final class ScaleClient implements ClientConnection {
     private final Semaphore answers;
     private @Nullable ClientInput input;
 
-    /** @param answers gets a permit for each answer of the node that refuses nothing */
+    /** @param answers receives a permit for each successful response */
     ScaleClient(int number, Semaphore answers) {
         this.number = number;
         this.answers = answers;
@@ -78,17 +78,17 @@ final class ScaleClient implements ClientConnection {
 
     @Override
     public void sendPublish(Delivery delivery, int packetId, boolean dup, int topicAlias) {
-        throw new IllegalStateException("nobody has published");
+        throw new IllegalStateException("unexpected PUBLISH: this benchmark publishes nothing");
     }
 
     @Override
     public void reading(boolean on) {
-        // The client waits for each answer anyway.
+        // The client waits for each response, so back-pressure is unnecessary.
     }
 
     @Override
     public void close() {
-        // There is no socket. A client that is closed too early misses its next answer.
+        // There is no socket. A premature close shows up as a missing response.
     }
 
     @Override

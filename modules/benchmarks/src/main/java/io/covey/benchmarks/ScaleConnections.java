@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 final class ScaleConnections implements AutoCloseable, NodeLifecycle {
     private static final long INCARNATION = 1;
 
-    /** So many clients send a packet in one turn of the loop. */
+    /** The number of clients that send a packet in one event loop turn. */
     private static final int AT_ONCE = 500;
 
     private static final int PATIENCE_SECONDS = 120;
@@ -38,10 +38,10 @@ final class ScaleConnections implements AutoCloseable, NodeLifecycle {
     private final Node node;
 
     /**
-     * All times are processor time, and all figures but the last are for one connection.
+     * The results. All times are CPU time, and all values but the last are per connection.
      *
-     * @param quietMicros what the node does in a second for a connection that says nothing
-     * @param longestWorkMillis the most that the loop worked at a stretch while all connections said nothing
+     * @param quietMicros the CPU time per second for an idle connection
+     * @param longestWorkMillis the longest uninterrupted work of the loop while all connections were idle
      */
     record Figures(
             double bytes,
@@ -75,7 +75,7 @@ final class ScaleConnections implements AutoCloseable, NodeLifecycle {
                 this);
     }
 
-    /** @param quietMillis for how long the connections say nothing */
+    /** @param quietMillis how long the connections stay idle */
     static Figures measure(int count, int quietMillis) throws InterruptedException {
         try (ScaleConnections connections = new ScaleConnections()) {
             return connections.run(count, quietMillis);
@@ -100,7 +100,7 @@ final class ScaleConnections implements AutoCloseable, NodeLifecycle {
         return new Figures(bytes / count, connect, subscribe, ping, quiet, longestWorkMillis(quietMillis));
     }
 
-    /** Has each client send a packet, and waits for the answers. */
+    /** Makes each client send a packet, waits for the responses, and returns the CPU time per client. */
     private double microsEach(Consumer<ScaleClient> send) throws InterruptedException {
         long start = Scale.cpuNanos();
         for (int from = 0; from < clients.size(); from += AT_ONCE) {
@@ -111,7 +111,9 @@ final class ScaleConnections implements AutoCloseable, NodeLifecycle {
         return (Scale.cpuNanos() - start) / 1e3 / clients.size();
     }
 
-    /** The most processor time that the loop used between two looks. A look waits for the loop as a client does. */
+    /**
+     * Returns the most CPU time that the loop used between two probes. A probe waits for the loop as a client would.
+     */
     private double longestWorkMillis(int millis) throws InterruptedException {
         long longest = 0;
         long before = loopNanos();
@@ -136,7 +138,7 @@ final class ScaleConnections implements AutoCloseable, NodeLifecycle {
 
     private void await(int count) throws InterruptedException {
         if (!answers.tryAcquire(count, PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-            throw new DriverFailure("the node has not answered within " + PATIENCE_SECONDS + " s");
+            throw new DriverFailure("the node did not respond within " + PATIENCE_SECONDS + " s");
         }
     }
 
@@ -147,7 +149,7 @@ final class ScaleConnections implements AutoCloseable, NodeLifecycle {
 
     @Override
     public void restart(String reason) {
-        System.err.println("the node cannot go on: " + reason);
+        System.err.println("the node failed: " + reason);
     }
 
     @Override

@@ -21,7 +21,10 @@ import io.covey.routing.Subscriber;
 import io.covey.routing.Subscription;
 import java.util.List;
 
-/** What a node keeps of its clients, in the structures of the broker, without connections, disk and network: buckets, one shard and the route table. */
+/**
+ * A node's client state in the broker's real data structures (buckets, one shard and the route table), without
+ * connections, disk or network.
+ */
 final class ScaleNode {
     static final int PARTITIONS = 31;
     private static final int HANDED_AHEAD = 128;
@@ -51,7 +54,7 @@ final class ScaleNode {
         }
     }
 
-    /** Connects a client, which gets a session in its bucket. */
+    /** Connects a client and opens its session in its bucket. */
     Client connect(String clientId, boolean persistent) {
         Command open = new Command.OpenSession(
                 clientId, shard, false, persistent ? NEVER_EXPIRES : 0, 1_024, null, Command.OpenSession.NO_TICKET);
@@ -59,7 +62,7 @@ final class ScaleNode {
         return new Client(clientId, persistent, opened.epoch());
     }
 
-    /** Ends the connection. A persistent session stays. */
+    /** Closes the connection. A persistent session remains. */
     void disconnect(Client client) {
         connected.removeAll(client);
         announce();
@@ -67,7 +70,7 @@ final class ScaleNode {
         apply(Partitions.ofClient(client.clientId(), PARTITIONS), close);
     }
 
-    /** Subscribes as one SUBSCRIBE does. */
+    /** Adds subscriptions as a single SUBSCRIBE would. */
     void subscribe(Client client, List<Subscription> subscriptions) {
         if (client.persistent()) {
             Command subscribe = new Command.Subscribe(client.clientId(), client.epoch(), subscriptions);
@@ -92,7 +95,7 @@ final class ScaleNode {
         apply(Partitions.ofTopic(retain.message().topic(), PARTITIONS), retain);
     }
 
-    /** Queues a message in the bucket of this client id, for all sessions there that want it. */
+    /** Queues a message for all matching sessions in the bucket of this client id. */
     void append(String clientId, Command.Append append) {
         apply(Partitions.ofClient(clientId, PARTITIONS), append);
     }
@@ -101,7 +104,7 @@ final class ScaleNode {
         Batch batch = new Batch(shard, ++sequences[partition], TIME_MILLIS, List.of(command));
         BatchOutcome outcome = buckets[partition].apply(batch, STANDING);
         if (!(outcome instanceof BatchOutcome.Applied applied)) {
-            throw new DriverFailure("the bucket answered " + outcome);
+            throw new DriverFailure("unexpected bucket result: " + outcome);
         }
         RouteDelta delta = applied.result().routes();
         if (delta.changed()) {
@@ -110,12 +113,14 @@ final class ScaleNode {
         }
         Result result = applied.result().results().get(0);
         if (result instanceof Result.Refused || result instanceof Result.Fenced) {
-            throw new DriverFailure("the bucket answered " + result);
+            throw new DriverFailure("unexpected bucket result: " + result);
         }
         return result;
     }
 
-    /** Finds who wants a publish of this topic, as the publisher's shard does. Returns how many partitions, shards and sessions. */
+    /**
+     * Matches a topic as the publisher's shard does. Returns the number of matching partitions, shards and sessions.
+     */
     int match(String topic) {
         found = 0;
         routes.current().match(topic, true, scratch, sink);
@@ -123,7 +128,7 @@ final class ScaleNode {
         return found;
     }
 
-    /** Counts what a publish goes to. */
+    /** Counts the targets of a publish. */
     private final class Counting implements RouteSink {
         @Override
         public void partition(int partition) {

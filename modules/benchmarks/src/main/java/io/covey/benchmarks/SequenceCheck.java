@@ -3,10 +3,10 @@ package io.covey.benchmarks;
 import java.util.TreeSet;
 
 /**
- * Checks one stream as its receiver sees it: numbers from 0, each once, in order. Owned by one thread.
+ * Checks that a stream's sequence numbers arrive from 0, once each and in order. Owned by one thread.
  *
- * <p>A number that comes after a higher one is reordered when it was missing and a duplicate otherwise. Only the lowest
- * {@link #MISSING_REMEMBERED} missing numbers are remembered; beyond that a late number is taken for a duplicate.
+ * <p>A number that arrives after a higher one counts as reordered if it was missing, and otherwise as a duplicate. Only
+ * the lowest {@link #MISSING_REMEMBERED} missing numbers are tracked; other late numbers count as duplicates.
  */
 final class SequenceCheck {
 

@@ -4,11 +4,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Many clients at a slow, even rate. */
+/** The {@code sparse} command: measures many clients that publish at a low, constant rate. */
 @Command(
         name = "sparse",
         mixinStandardHelpOptions = true,
-        description = "Many publishers, each at a fixed rate, to as many persistent online sessions.")
+        description = "Fixed rate: many slow publishers, each paired with a connected persistent subscriber.")
 final class SparseCommand extends LoadCommand {
 
     @Override
@@ -22,7 +22,7 @@ final class SparseCommand extends LoadCommand {
     @Option(
             names = "--pairs",
             paramLabel = "N",
-            description = "publishers, and as many subscribers (default: ${DEFAULT-VALUE})",
+            description = "number of publisher/subscriber pairs (default: ${DEFAULT-VALUE})",
             defaultValue = "10000")
     int pairs = 10_000;
 
@@ -36,11 +36,11 @@ final class SparseCommand extends LoadCommand {
     @Option(
             names = "--window",
             paramLabel = "N",
-            description = "a publisher with so many unacknowledged messages skips its turn (default: ${DEFAULT-VALUE})",
+            description = "in-flight limit per publisher; further messages are skipped (default: ${DEFAULT-VALUE})",
             defaultValue = "64")
     int window = 64;
 
-    @Option(names = "--clean", description = "the subscribers' sessions end with their connections")
+    @Option(names = "--clean", description = "use clean sessions for subscribers")
     boolean clean;
 
     @Option(

@@ -5,8 +5,8 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives one stream, checks it and acknowledges it, over one connection or several in turn, all of one loop. At QoS 2 it does what the
- * specification asks of a receiver: a message whose identifier is still held is not delivered again.
+ * Receives, checks and acknowledges one stream, over one connection or successive ones on the same loop. At QoS 2 it
+ * deduplicates as the specification requires: a message whose Packet Identifier awaits PUBREL is not delivered again.
  */
 final class Subscriber implements Role {
 
@@ -21,7 +21,7 @@ final class Subscriber implements Role {
     private long expected = Long.MAX_VALUE;
     private long drainFromNanos;
 
-    /** @param peer the publisher, on the same loop, that waits for this subscriber; or null */
+    /** @param peer the publisher on the same loop that this subscriber throttles, or null */
     Subscriber(LoopStats stats, int streamId, int qos, @Nullable Publisher peer) {
         this.stats = stats;
         this.streamId = streamId;
@@ -37,7 +37,10 @@ final class Subscriber implements Role {
         return sessionPresent;
     }
 
-    /** From CONNACK to the arrival of the last of {@code count} messages is recorded as the session's drain. */
+    /**
+     * Sets the expected message count. The time from CONNACK to the last message is recorded as the session's drain
+     * time.
+     */
     void expect(long count) {
         expected = count;
     }

@@ -3,14 +3,14 @@ package io.covey.benchmarks;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** Which broker, and with what effort. */
+/** The options that select the broker and configure the driver's connections and threads. */
 final class TargetOptions {
 
     @Option(
             names = "--nodes",
             split = ",",
             paramLabel = "HOST:PORT",
-            description = "the broker's nodes; clients are spread over them in turn (default: ${DEFAULT-VALUE})",
+            description = "broker nodes; clients are assigned round-robin (default: ${DEFAULT-VALUE})",
             defaultValue = "127.0.0.1:1883")
     List<NodeAddress> nodes = List.of();
 
@@ -18,8 +18,7 @@ final class TargetOptions {
             names = "--pid",
             split = ",",
             paramLabel = "PID",
-            description =
-                    "the broker's processes on this host, whose CPU time and memory are read; without it they are not")
+            description = "local broker processes whose CPU time and memory are measured (default: none)")
     List<Long> pids = List.of();
 
     @Option(
@@ -39,29 +38,28 @@ final class TargetOptions {
     @Option(
             names = "--round",
             paramLabel = "MICROS",
-            description = "the driver looks at its sockets at most every so often; 0 for at once "
-                    + "(default: 2000, sparse: 0)",
+            description = "minimum interval between socket polls, 0 for no delay (default: 2000, sparse: 0)",
             defaultValue = "-1")
     int roundMicros = -1;
 
     @Option(
             names = "--connect-rate",
             paramLabel = "N",
-            description = "new connections per second, 0 for as fast as handshakes go (default: ${DEFAULT-VALUE})",
+            description = "new connections per second, 0 for no limit (default: ${DEFAULT-VALUE})",
             defaultValue = "2000")
     int connectRate = 2_000;
 
     @Option(
             names = "--handshakes",
             paramLabel = "N",
-            description = "connections that wait for their CONNACK at once (default: 64, crowd: 1000)",
+            description = "maximum concurrent connections awaiting CONNACK (default: 64, crowd: 1000)",
             defaultValue = "-1")
     int handshakes = -1;
 
     @Option(
             names = "--connect-timeout",
             paramLabel = "SECONDS",
-            description = "until all are connected (default: ${DEFAULT-VALUE})",
+            description = "time limit for connecting all clients (default: ${DEFAULT-VALUE})",
             defaultValue = "60")
     int connectTimeoutSeconds = 60;
 
@@ -76,21 +74,21 @@ final class TargetOptions {
         return nodes.get(index % nodes.size());
     }
 
-    /** Settles what the operator left to the scenario. */
+    /** Applies the scenario's default for --round, unless the option was given. */
     void roundByDefault(int micros) {
         if (roundMicros < 0) {
             roundMicros = micros;
         }
     }
 
-    /** The same for how many clients come at once. */
+    /** Applies the scenario's default for --handshakes, unless the option was given. */
     void handshakesByDefault(int count) {
         if (handshakes < 0) {
             handshakes = count;
         }
     }
 
-    /** Begins the report of a run against this target. */
+    /** Creates a report with the fields that describe this target. */
     Report report(String scenario) {
         return new Report()
                 .put("scenario", scenario)
@@ -101,7 +99,7 @@ final class TargetOptions {
 
     void check() {
         Options.require(!nodes.isEmpty(), "--nodes is empty");
-        Options.require(version == 4 || version == 5, "--mqtt-version is 4 or 5");
+        Options.require(version == 4 || version == 5, "--mqtt-version must be 4 or 5");
         Options.requireRange("--threads", threads, 1, 64);
         Options.requireRange("--round", roundMicros, -1, 100_000);
         Options.requireRange("--connect-rate", connectRate, 0, 1_000_000);

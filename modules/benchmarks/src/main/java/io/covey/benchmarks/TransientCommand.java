@@ -2,18 +2,18 @@ package io.covey.benchmarks;
 
 import picocli.CommandLine.Command;
 
-/** Dense pairs whose sessions end with their connections, on one node. */
+/** The {@code transient} command: the dense load on one node, with clean sessions only. */
 @Command(
         name = "transient",
         mixinStandardHelpOptions = true,
-        description = "As dense, but on one node, and all sessions end with their connections.")
+        description = "Like dense, but on one node and with clean sessions only.")
 final class TransientCommand extends DenseCommand {
 
     @Override
     void check() {
         super.check();
-        Options.require(!persistent, "transient has no --persistent; dense has");
-        Options.require(target.nodes.size() == 1, "transient takes one node; dense takes several");
+        Options.require(!persistent, "transient does not support --persistent; use dense");
+        Options.require(target.nodes.size() == 1, "transient supports only one node; use dense for several");
     }
 
     @Override

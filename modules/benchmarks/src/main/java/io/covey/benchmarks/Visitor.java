@@ -2,7 +2,7 @@ package io.covey.benchmarks;
 
 import java.nio.ByteBuffer;
 
-/** A client that only connects: with Clean Session, to end the session of its name. */
+/** A client that only connects, to create or delete a session. */
 final class Visitor implements Role {
 
     @Override

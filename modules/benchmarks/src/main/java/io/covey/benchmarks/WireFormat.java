@@ -6,8 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * The few packets that the driver sends, for MQTT 3.1.1 (version 4) and 5.0 (version 5). Written on its own on purpose: a fault of the broker's
- * codec must not hide behind the same fault here.
+ * Encodes the few packets that the driver sends, for MQTT 3.1.1 (version 4) and 5.0 (version 5). It is deliberately
+ * independent of the broker's codec, so that a bug there cannot be masked by the same bug here.
  */
 final class WireFormat {
 
@@ -24,22 +24,22 @@ final class WireFormat {
     static final int PINGRESP = 13;
     static final int DISCONNECT = 14;
 
-    /** Bytes of each acknowledgement that {@link #writeAck} writes. */
+    /** The size of each acknowledgement that {@link #writeAck} writes. */
     static final int ACK_BYTES = 4;
 
     private static final int SESSION_EXPIRY_INTERVAL = 0x11;
     private static final int RECEIVE_MAXIMUM = 0x21;
 
-    /** Long enough for any run, short enough that a forgotten session goes away by itself. */
+    /** Long enough for any run, yet short enough that a leftover session expires. */
     private static final int SESSION_EXPIRY_SECONDS = 3_600;
 
     private WireFormat() {}
 
     /**
-     * A CONNECT.
+     * Encodes a CONNECT.
      *
-     * @param clean Clean Session, or at version 5 Clean Start
-     * @param kept whether the session outlives the connection; at 3.1.1 it does unless {@code clean}
+     * @param clean Clean Session, or Clean Start in version 5
+     * @param kept whether the session outlives the connection; in 3.1.1 it does unless {@code clean} is set
      */
     static byte[] connect(String clientId, boolean clean, boolean kept, int keepAliveSeconds, int version) {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
@@ -86,13 +86,13 @@ final class WireFormat {
         return new byte[] {(byte) (DISCONNECT << 4), 0};
     }
 
-    /** Writes PUBACK, PUBREC, PUBREL or PUBCOMP with reason 0, which version 5 writes the same way as 3.1.1. */
+    /** Writes PUBACK, PUBREC, PUBREL or PUBCOMP with reason code 0, which is encoded identically in both versions. */
     static void writeAck(ByteBuffer out, int type, int packetId) {
         int flags = type == PUBREL ? 2 : 0;
         out.putInt((type << 4 | flags) << 24 | 2 << 16 | packetId);
     }
 
-    /** The bytes of a PUBLISH up to and including its topic. */
+    /** Encodes a PUBLISH up to and including its topic. */
     static byte[] publishHead(String topic, int qos, int payloadBytes, int version) {
         byte[] name = topic.getBytes(StandardCharsets.UTF_8);
         int remaining = 2 + name.length + (qos > 0 ? 2 : 0) + (version == 5 ? 1 : 0) + payloadBytes;

@@ -3,7 +3,9 @@ package io.covey.benchmarks;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Pairs that exchange a message now and then while many others connect: what clients that are served already notice of a crowd. */
+/**
+ * Background publisher/subscriber pairs that measure how a reconnect storm affects clients that are already connected.
+ */
 final class Witnesses {
     private static final double PER_SECOND_EACH = 2;
     private static final int WINDOW = 64;
@@ -42,7 +44,7 @@ final class Witnesses {
         }
     }
 
-    /** Returns how many messages were lost or came twice. */
+    /** Stops the pairs and returns the number of lost or duplicated messages. */
     long stop(int quietSeconds) throws InterruptedException {
         fleet.onEachLoop(EventLoop::clearTickers);
         fleet.awaitQuiet(

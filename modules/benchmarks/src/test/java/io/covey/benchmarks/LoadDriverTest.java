@@ -12,16 +12,16 @@ class LoadDriverTest {
 
     @Test
     void wrongArgumentsAreToldInOneLineWithExitCode2() {
-        assertRefused("--qos is 0, 1 or 2", "dense", "--qos", "3");
-        assertRefused("--payload is from 20 to 131072", "dense", "--payload", "19");
-        assertRefused("--mqtt-version is 4 or 5", "dense", "--mqtt-version", "3");
-        assertRefused("--lag is from 50 to 1000000", "dense", "--lag", "49");
-        assertRefused("--seconds is from 1 to 86400", "sparse", "--seconds", "0");
-        assertRefused("--rate is from 0.001 to 1000000", "sparse", "--rate", "0");
-        assertRefused("--interval is from 1 to 3600", "idle", "--interval", "0");
+        assertRefused("--qos must be 0, 1 or 2", "dense", "--qos", "3");
+        assertRefused("--payload must be from 20 to 131072", "dense", "--payload", "19");
+        assertRefused("--mqtt-version must be 4 or 5", "dense", "--mqtt-version", "3");
+        assertRefused("--lag must be from 50 to 1000000", "dense", "--lag", "49");
+        assertRefused("--seconds must be from 1 to 86400", "sparse", "--seconds", "0");
+        assertRefused("--rate must be from 0.001 to 1000000", "sparse", "--rate", "0");
+        assertRefused("--interval must be from 1 to 3600", "idle", "--interval", "0");
         assertRefused("offline needs --qos 1 or 2", "offline", "--qos", "0");
-        assertRefused("--publishers is from 1 to 10", "offline", "--sessions", "10", "--publishers", "11");
-        assertRefused("transient has no --persistent; dense has", "transient", "--persistent");
+        assertRefused("--publishers must be from 1 to 10", "offline", "--sessions", "10", "--publishers", "11");
+        assertRefused("transient does not support --persistent; use dense", "transient", "--persistent");
         assertRefused("'localhost' is not host:port", "dense", "--nodes", "localhost");
     }
 
@@ -30,7 +30,7 @@ class LoadDriverTest {
         StringWriter told = new StringWriter();
 
         assertThat(execute(told, "dense", "--pid", "999999999")).isEqualTo(1);
-        assertThat(told.toString()).contains("failed: there is no /proc/999999999/stat");
+        assertThat(told.toString()).contains("failed: file not found: /proc/999999999/stat");
     }
 
     @Test
