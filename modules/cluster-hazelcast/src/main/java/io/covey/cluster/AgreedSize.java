@@ -139,7 +139,7 @@ final class AgreedSize {
             Size now = Size.of(encoded);
             // A smaller size takes effect only after the drained node has left.
             if (now.isNewerThan(known) && (now.nodes >= present || known.nodes == 0 || now.nodes > known.nodes)) {
-                LOG.info("the cluster is made of {} nodes", now.nodes);
+                LOG.info("cluster size agreed; nodes={}", now.nodes);
                 known = now;
                 told.accept(now.nodes);
             }
@@ -168,7 +168,7 @@ final class AgreedSize {
                 storage.recordAgreed(new Size(known.change, holders).encoded());
             }
         } catch (StorageException notNow) {
-            LOG.debug("the number of nodes is not on the disk yet", notNow);
+            LOG.debug("cannot persist the cluster size yet; retrying", notNow);
         }
     }
 

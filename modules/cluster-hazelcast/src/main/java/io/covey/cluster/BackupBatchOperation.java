@@ -89,7 +89,7 @@ final class BackupBatchOperation extends MemberOperation {
         try {
             holds = bucket.replicate(decoded, step);
         } catch (RuntimeException | Error defect) {
-            LOG.error("a replica failed while it applied a batch and is discarded; partition={}", partition, defect);
+            LOG.error("backup replica failed to apply a batch and was discarded; partition={}", partition, defect);
             holder.discard();
             return false;
         }

@@ -66,7 +66,7 @@ sealed interface BatchResponse {
             case MISSING -> new Missing();
             case UNCONFIRMED -> new Unconfirmed();
             case OVERSIZED -> new Oversized(in.varLong());
-            default -> throw new IllegalArgumentException("no answer of kind " + kind);
+            default -> throw new IllegalArgumentException("unknown batch response kind " + kind);
         };
     }
 }

@@ -22,7 +22,7 @@ abstract class BucketProcessor<R>
         hazelcast = hazelcastInstance;
     }
 
-    /** Returns the member on which this processor runs. */
+    /** Returns the member on which this entry processor runs. */
     final HazelcastInstance here() {
         return given(hazelcast);
     }
@@ -43,7 +43,7 @@ abstract class BucketProcessor<R>
 
     static <T> T given(@Nullable T value) {
         if (value == null) {
-            throw new IllegalStateException("used before it was made whole");
+            throw new IllegalStateException("entry processor used before Hazelcast injected its instance");
         }
         return value;
     }

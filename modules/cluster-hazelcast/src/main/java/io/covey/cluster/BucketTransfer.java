@@ -109,7 +109,7 @@ final class BucketTransfer {
             byte[] chunk = members.fetch(sender, digest, offset);
             if (chunk.length == 0 || chunk.length > length - offset) {
                 throw new HazelcastException(
-                        "a member no longer has a payload of the bucket it sent; member=" + sender);
+                        "bucket migration failed: the sender no longer has a payload; member=" + sender);
             }
             System.arraycopy(chunk, 0, payload, offset, chunk.length);
             offset += chunk.length;

@@ -67,7 +67,7 @@ public final class ClusterNode {
     private static final long VERTX_STOP_SECONDS_MAX = 5;
     private static final long REPLICA_LOOK_MILLIS = 1_000;
     private static final int EVENT_BUS_CONNECT_MILLIS_MAX = 2_000;
-    private static final String MERGED = "joined again after a split of the cluster";
+    private static final String MERGED = "rejoined the cluster after a split brain";
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterNode.class);
 
@@ -224,7 +224,7 @@ public final class ClusterNode {
         }
         LOG.warn(
                 "the cluster ports are unauthenticated: any host that reaches them can join, and read and change all"
-                        + " data; host={} ports={},{}; {} (docs/membership.md)",
+                        + " data; host={} ports={},{}; {} (docs/clustering.md)",
                 settings.address().host(),
                 settings.address().port(),
                 settings.address().eventBusPort(),
@@ -248,7 +248,7 @@ public final class ClusterNode {
         } catch (RuntimeException failure) {
             thread.shutdownNow();
             throw new IllegalStateException(
-                    "the cluster's member cannot start at " + settings.address().host() + ":"
+                    "cannot start the cluster listener at " + settings.address().host() + ":"
                             + settings.address().port() + ": " + failure.getMessage(),
                     failure);
         }
@@ -285,7 +285,7 @@ public final class ClusterNode {
                 listening.completeExceptionally(failure);
             }
         });
-        within(START_SECONDS_MAX, listening, "the event bus does not listen");
+        within(START_SECONDS_MAX, listening, "the event bus failed to listen");
         link = bus;
     }
 
@@ -333,7 +333,8 @@ public final class ClusterNode {
     }
 
     /**
-     * Returns the number of inter-node messages dropped since startup. A drop causes delay but no loss [store first].
+     * Returns the number of inter-node messages dropped since startup. A drop causes delay but no loss [persist before
+     * delivery].
      * Thread-safe.
      */
     public long linkDropped() {
@@ -359,7 +360,7 @@ public final class ClusterNode {
      *
      * @param bucketTerm maps the number of the view with the latest departure to the term under which the node may
      *     currently change the buckets that it owns, or to {@link ApplyContext#NO_TERM}. Partition threads call it
-     *     twice per batch [serves while it belongs]
+     *     twice per batch [lease required to serve]
      */
     public void attach(LongUnaryOperator bucketTerm, ClusterListener attached) {
         host.setBucketTerm(bucketTerm);
@@ -396,7 +397,8 @@ public final class ClusterNode {
             formation.takeTime();
             membership.announce(incarnation);
         } catch (RuntimeException failure) {
-            throw new IllegalStateException("the cluster has not taken the new incarnation: " + failure, failure);
+            throw new IllegalStateException(
+                    "cannot register the node's new incarnation with the cluster: " + failure, failure);
         }
         membership.lookSoon();
     }
@@ -417,7 +419,9 @@ public final class ClusterNode {
             Thread.currentThread().interrupt();
         }
         if (leaving.isAlive()) {
-            LOG.warn("the buckets could not be handed over in time; the member leaves without; millis={}", millisMax);
+            LOG.warn(
+                    "timed out migrating partitions to other nodes, leaving the cluster anyway; timeoutMillis={}",
+                    millisMax);
         }
         terminate();
     }
@@ -468,7 +472,7 @@ public final class ClusterNode {
         }
         int copies = settings.buckets().partitionCount() * (settings.buckets().backupCount() + 1);
         if (replicas.heldHere() == 0 && hazelcast.getCluster().getMembers().size() <= copies) {
-            return "no partition has moved here yet";
+            return "no partition has migrated to this node yet";
         }
         return replicas.behind();
     }
@@ -575,7 +579,7 @@ public final class ClusterNode {
             lostBuckets.merged();
             onThread(this::merged);
         } else if (state == LifecycleState.SHUTDOWN && !stopping) {
-            tell(attached -> attached.ended("the cluster's member has ended by itself"));
+            tell(attached -> attached.ended("the Hazelcast member shut down unexpectedly"));
         }
     }
 
@@ -608,11 +612,11 @@ public final class ClusterNode {
                 try {
                     task.run();
                 } catch (RuntimeException defect) {
-                    LOG.error("a task of the cluster's thread failed", defect);
+                    LOG.error("unexpected error in a task on the cluster thread", defect);
                 }
             });
         } catch (RejectedExecutionException stopped) {
-            LOG.debug("not done, the node has stopped");
+            LOG.debug("task skipped: the node has stopped");
         }
     }
 

@@ -32,7 +32,7 @@ final class ClusterSerialization implements DataSerializableFactory {
             case FOLLOW_PROCESSOR -> new SyncReplicaProcessor();
             case LOOK_PROCESSOR -> new CompareReplicasProcessor();
             case PAYLOAD_QUERY -> new PayloadQuery();
-            default -> throw new IllegalArgumentException("no type with the id " + typeId);
+            default -> throw new IllegalArgumentException("unknown serialization type id " + typeId);
         };
     }
 }

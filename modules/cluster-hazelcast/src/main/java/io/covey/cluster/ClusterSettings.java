@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param clusterName nodes with the same name form a cluster
  * @param secret the shared secret that authenticates nodes, or null for none
  * @param tls the TLS settings of the event bus, or null for plain text
+ * @param nodeName the name by which other nodes log this one, or null to be logged by address
  */
 public record ClusterSettings(
         String clusterName,
@@ -20,7 +21,8 @@ public record ClusterSettings(
         Buckets buckets,
         Timing timing,
         @Nullable Secret secret,
-        @Nullable EventBusTls tls) {
+        @Nullable EventBusTls tls,
+        @Nullable String nodeName) {
     /** The maximum backup count that Hazelcast supports. */
     public static final int BACKUP_COUNT_MAX = 6;
 
@@ -64,9 +66,11 @@ public record ClusterSettings(
      */
     public record Address(String host, int port, int eventBusPort) {
         public Address {
-            require(!host.isBlank(), "the cluster's host is empty");
-            require(port > 0 && port <= 0xFFFF, "not a port: " + port);
-            require(eventBusPort > 0 && eventBusPort <= 0xFFFF, "not an event bus port: " + eventBusPort);
+            require(!host.isBlank(), "the cluster host must not be empty");
+            require(port > 0 && port <= 0xFFFF, "the cluster port must be 1 to 65535, not " + port);
+            require(
+                    eventBusPort > 0 && eventBusPort <= 0xFFFF,
+                    "the event bus port must be 1 to 65535, not " + eventBusPort);
             require(port != eventBusPort, "Hazelcast and the event bus need different ports, both are " + port);
         }
     }
@@ -82,9 +86,9 @@ public record ClusterSettings(
     public record Members(List<String> addresses, int expected, int minimum) {
         public Members {
             addresses = List.copyOf(addresses);
-            require(!addresses.isEmpty(), "no members to join are given; name at least this node");
-            require(expected >= 1, "a cluster has at least 1 member, expected are " + expected);
-            require(minimum >= 0, "fewer than 0 minimum members: " + minimum);
+            require(!addresses.isEmpty(), "the member list is empty; list at least this node");
+            require(expected >= 1, "the expected member count must be at least 1, not " + expected);
+            require(minimum >= 0, "the minimum member count must be at least 0, not " + minimum);
         }
     }
 
@@ -99,13 +103,13 @@ public record ClusterSettings(
      */
     public record Buckets(int partitionCount, int backupCount, int backupsRequired, BucketLimits limits) {
         public Buckets {
-            require(partitionCount >= 1, "a cluster has at least 1 partition, not " + partitionCount);
+            require(partitionCount >= 1, "the partition count must be at least 1, not " + partitionCount);
             require(
                     backupCount >= 0 && backupCount <= BACKUP_COUNT_MAX,
-                    "backups are 0 to " + BACKUP_COUNT_MAX + ", not " + backupCount);
+                    "the backup count must be 0 to " + BACKUP_COUNT_MAX + ", not " + backupCount);
             require(
                     backupsRequired >= 0 && backupsRequired <= backupCount,
-                    "required backups are 0 to the backup count " + backupCount + ", not " + backupsRequired);
+                    "required backups must be 0 to the backup count " + backupCount + ", not " + backupsRequired);
         }
     }
 
@@ -148,22 +152,39 @@ public record ClusterSettings(
 
     /** @throws IllegalArgumentException naming the invalid setting */
     public ClusterSettings {
-        require(!clusterName.isBlank(), "the cluster's name is empty");
+        require(!clusterName.isBlank(), "the cluster name must not be empty");
     }
 
-    /** Creates settings without a secret or TLS. */
+    /** Creates settings without a node name. */
+    public ClusterSettings(
+            String clusterName,
+            Address address,
+            Members members,
+            Buckets buckets,
+            Timing timing,
+            @Nullable Secret secret,
+            @Nullable EventBusTls tls) {
+        this(clusterName, address, members, buckets, timing, secret, tls, null);
+    }
+
+    /** Creates settings without a node name, secret or TLS. */
     public ClusterSettings(String clusterName, Address address, Members members, Buckets buckets, Timing timing) {
         this(clusterName, address, members, buckets, timing, null, null);
     }
 
     /** Returns these settings with a secret. */
     public ClusterSettings withSecret(@Nullable Secret known) {
-        return new ClusterSettings(clusterName, address, members, buckets, timing, known, tls);
+        return new ClusterSettings(clusterName, address, members, buckets, timing, known, tls, nodeName);
     }
 
     /** Returns these settings with the given event bus TLS, or without TLS for null. */
     public ClusterSettings withTls(@Nullable EventBusTls spoken) {
-        return new ClusterSettings(clusterName, address, members, buckets, timing, secret, spoken);
+        return new ClusterSettings(clusterName, address, members, buckets, timing, secret, spoken, nodeName);
+    }
+
+    /** Returns these settings with a node name. */
+    public ClusterSettings withNodeName(String name) {
+        return new ClusterSettings(clusterName, address, members, buckets, timing, secret, tls, name);
     }
 
     /** Returns how many members must be present to form the cluster for the first time. */

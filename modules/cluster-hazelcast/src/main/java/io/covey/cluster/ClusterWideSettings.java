@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Settings that must be equal on every node. Each member publishes its values as an attribute. A node with a shorter
- * lease would consider leases expired that others still hold [serves while it belongs]. A node with fewer backups would
- * confirm batches too early [acknowledged means kept].
+ * lease would consider leases expired that others still hold [lease required to serve]. A node with fewer backups would
+ * confirm batches too early [durable before ack].
  *
  * @param values by configuration key
  */
@@ -37,7 +37,7 @@ record ClusterWideSettings(Map<String, String> values) {
             String difference = difference(member.getAttribute(HazelcastConfiguration.COMMON));
             if (difference != null) {
                 throw new IllegalStateException(
-                        difference + " at the member " + member.getAddress() + "; it must be the same on every node");
+                        difference + " on node " + MemberNames.of(member) + "; it must be the same on every node");
             }
         }
     }

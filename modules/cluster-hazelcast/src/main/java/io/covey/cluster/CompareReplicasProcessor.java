@@ -47,7 +47,7 @@ final class CompareReplicasProcessor extends BucketProcessor<Integer> {
     public Integer process(Map.Entry<Integer, BucketHolder> entry) {
         int state = state(entry.getValue());
         if (forBackup && state != THERE) {
-            throw new ReplicaDivergedException("a backup is behind a copy that another member has");
+            throw new ReplicaDivergedException("a backup replica is older than a replica recovered by another node");
         }
         there = state == THERE;
         return state;

@@ -73,7 +73,8 @@ final class DataMemberPromotion implements Runnable {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
-        throw new IllegalStateException("the cluster's members do not tell whether it is formed", last);
+        throw new IllegalStateException(
+                "cannot determine whether the cluster is formed: its members do not respond", last);
     }
 
     /** Waits for the node's lease, then promotes the member. */
@@ -87,7 +88,7 @@ final class DataMemberPromotion implements Runnable {
                 Thread.sleep(PAUSE_MILLIS);
             }
         } catch (InterruptedException | HazelcastInstanceNotActiveException ended) {
-            LOG.debug("the member ends before it took partitions");
+            LOG.debug("node stopped before it was assigned partitions");
         }
     }
 
@@ -96,7 +97,7 @@ final class DataMemberPromotion implements Runnable {
             return true;
         }
         if (isOnlyOne()) {
-            LOG.warn("the members that had partitions are gone");
+            LOG.warn("all nodes that held partitions have left the cluster");
             return true;
         }
         return System.nanoTime() - begunNanos > UNLEASED_NANOS_MAX;
@@ -112,14 +113,14 @@ final class DataMemberPromotion implements Runnable {
         } catch (HazelcastInstanceNotActiveException ended) {
             throw ended;
         } catch (HazelcastException | IllegalStateException notNow) {
-            LOG.info("this member takes no partitions yet, it is tried again: {}", notNow.getMessage());
+            LOG.info("this node cannot accept partitions yet, retrying; reason={}", notNow.getMessage());
         }
     }
 
     private synchronized void promote() {
         if (!stopped && hazelcast.getCluster().getLocalMember().isLiteMember()) {
             hazelcast.getCluster().promoteLocalLiteMember();
-            LOG.info("this member takes partitions from now on");
+            LOG.info("this node now accepts partitions; rebalancing begins");
         }
     }
 

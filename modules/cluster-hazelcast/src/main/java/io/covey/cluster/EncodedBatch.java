@@ -63,7 +63,7 @@ final class EncodedBatch {
         Batch known = batch;
         if (known == null) {
             if (bytes == null) {
-                throw new IllegalStateException("neither a batch nor its bytes");
+                throw new IllegalStateException("encoded batch has neither a batch nor serialized bytes");
             }
             known = BatchCodec.readBatch(new ByteReader(bytes, 0, length));
             batch = known;

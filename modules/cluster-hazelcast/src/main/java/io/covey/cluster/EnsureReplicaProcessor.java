@@ -9,7 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ensures that a partition's owner and all its backups have the bucket, in memory and on disk. If the processor carries
+ * Ensures that a partition's owner and all its backups have the bucket, in memory and on disk. If this entry processor
+ * carries
  * a copy, replicas with no bucket or an older one adopt it. Returns true only if all replicas have confirmed.
  */
 final class EnsureReplicaProcessor extends BucketProcessor<Boolean> {
@@ -37,12 +38,12 @@ final class EnsureReplicaProcessor extends BucketProcessor<Boolean> {
         this.forBackup = forBackup;
     }
 
-    /** Creates a processor that checks whether all replicas have the bucket on disk. */
+    /** Creates an entry processor that checks whether all replicas have the bucket on disk. */
     static EnsureReplicaProcessor check(int partition) {
         return new EnsureReplicaProcessor(partition, null, false);
     }
 
-    /** Creates a processor that installs a copy on all replicas that are older. */
+    /** Creates an entry processor that installs a copy on all replicas that are older. */
     static EnsureReplicaProcessor restore(int partition, byte[] copy) {
         return new EnsureReplicaProcessor(partition, copy, false);
     }
@@ -53,7 +54,7 @@ final class EnsureReplicaProcessor extends BucketProcessor<Boolean> {
         kept = (forBackup || host.replicasPresent(here(), partition))
                 && (copy == null ? isOnDisk(entry.getValue(), host.storage()) : take(entry, copy, host));
         if (forBackup && !kept) {
-            throw new ReplicaDivergedException("a backup of bucket " + partition + " does not have it on disk");
+            throw new ReplicaDivergedException("a backup replica of partition " + partition + " is not on disk yet");
         }
         return kept;
     }

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends messages between nodes over the clustered Vert.x event bus. Each node listens on its own address. The link's
  * event loop batches the messages for one node into a frame. Messages are dropped and counted if the buffer is full or
- * the target node has left [store first].
+ * the target node has left [persist before delivery].
  */
 final class EventBusNodeLink implements NodeLink {
 
@@ -121,7 +121,7 @@ final class EventBusNodeLink implements NodeLink {
         }
         long number = seals.numberIn(received.headers(), nodeId, frame);
         if (number == FrameAuthenticator.BROKEN) {
-            unreadable = "a frame without a proof of cluster.secret";
+            unreadable = "a frame that is not authenticated with cluster.secret";
             dropped.increment();
             return;
         }
@@ -174,12 +174,12 @@ final class EventBusNodeLink implements NodeLink {
             }
         }
         if (unreadable != null) {
-            LOG.warn("another node sent what cannot be read; reason={}", unreadable);
+            LOG.warn("dropped an unreadable message from another node; reason={}", unreadable);
             unreadable = null;
         }
         long lost = dropped.sum();
         if (lost > droppedReported) {
-            LOG.warn("messages to or from other nodes were dropped; count={}", lost - droppedReported);
+            LOG.warn("dropped messages between nodes; count={}", lost - droppedReported);
             droppedReported = lost;
         }
     }
@@ -264,9 +264,12 @@ final class EventBusNodeLink implements NodeLink {
             if (silentMillis > SILENCE_MILLIS != silent) {
                 silent = !silent;
                 if (silent) {
-                    LOG.warn("a member is not heard over the event bus; node={} forMillis={}", node, silentMillis);
+                    LOG.warn(
+                            "no event bus traffic from a node; node={} silentMillis={}",
+                            membership.nameOf(node),
+                            silentMillis);
                 } else {
-                    LOG.info("a member is heard again over the event bus; node={}", node);
+                    LOG.info("event bus traffic from a node resumed; node={}", membership.nameOf(node));
                 }
             }
         }

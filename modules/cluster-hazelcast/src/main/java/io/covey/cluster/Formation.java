@@ -136,7 +136,7 @@ final class Formation implements Runnable {
                 Thread.sleep(PAUSE_MILLIS);
             }
         } catch (InterruptedException | HazelcastInstanceNotActiveException ended) {
-            LOG.info("the node ends before its cluster was formed");
+            LOG.info("node stopped before the cluster was formed");
         }
     }
 
@@ -190,17 +190,18 @@ final class Formation implements Runnable {
         int copies = settings.buckets().backupsRequired() + 1;
         if (members.size() < settings.formationQuorum()) {
             return "the cluster is not formed yet: " + members.size() + " of " + settings.formationQuorum()
-                    + " members are here that are needed for that (cluster.members, cluster.minimum-members)";
+                    + " nodes required for a quorum have joined (cluster.members, cluster.minimum-members)";
         }
         if (members.size() < copies) {
             return "the cluster is not formed yet: cluster.backup-count="
-                    + settings.buckets().backupCount() + " needs " + copies + " members, and " + members.size()
-                    + " is here";
+                    + settings.buckets().backupCount() + " needs " + copies + " nodes, but only " + members.size()
+                    + " joined";
         }
         Member oldest = members.iterator().next();
         return oldest.localMember()
-                ? "the cluster is not formed yet: its buckets are being made"
-                : "the cluster is not formed yet: its oldest member, " + oldest.getAddress() + ", does that";
+                ? "the cluster is not formed yet: initializing partitions"
+                : "the cluster is not formed yet: waiting for the oldest node, " + MemberNames.of(oldest)
+                        + ", to initialize partitions";
     }
 
     /** Logs a routine step only once it has stalled, so that its line does not delay one that needs the operator. */
@@ -339,7 +340,7 @@ final class Formation implements Runnable {
             if (!buckets.restore(partition, bucket)) {
                 return false; // its backups are not assigned yet, or a disk write failed
             }
-            LOG.info("a bucket is restored from this disk; partition={} version={}", partition, bucket.version());
+            LOG.info("recovered a partition from the local disk; partition={} version={}", partition, bucket.version());
         }
         return true;
     }
@@ -353,7 +354,9 @@ final class Formation implements Runnable {
     /** Runs the next step as the oldest member. Returns whether all buckets exist. */
     private boolean lead(@Nullable Object mark) throws RecoveryPlan.NotYet {
         if (mark == null && isAnyUsed()) {
-            LOG.error("buckets are in use, but the mark of the cluster's formation was lost: none is made");
+            LOG.error(
+                    "the cluster formation marker is lost although partitions hold data; not creating empty"
+                            + " partitions");
             return true;
         }
         Map<String, ReplicaInventory> disks = inventories.all();
@@ -363,10 +366,7 @@ final class Formation implements Runnable {
 
     private boolean form(@Nullable Object mark, Map<String, ReplicaInventory> disks) throws RecoveryPlan.NotYet {
         if (mark == null) {
-            LOG.info(
-                    "the cluster is formed for the first time; members={} partitions={}",
-                    disks.size(),
-                    buckets.partitionCount());
+            LOG.info("new cluster formed; members={} partitions={}", disks.size(), buckets.partitionCount());
             marks.set(ID, UUID.randomUUID().toString());
             tellTime(disks.values());
             marks.set(MARK, FORMING);
@@ -387,7 +387,7 @@ final class Formation implements Runnable {
         byte[] bytes = plan.toBytes();
         if (!(marks.get(PLAN) instanceof byte[] before) || !Arrays.equals(before, bytes)) {
             LOG.info(
-                    "the cluster is formed again from the members' disks; members={} partitions={}",
+                    "cluster recovered from the nodes' disks; members={} partitions={}",
                     disks.size(),
                     buckets.partitionCount());
             if (plan.formation().isEmpty()) {
@@ -405,7 +405,7 @@ final class Formation implements Runnable {
         int ready = areDone(disks, bytes);
         if (ready < disks.size()) {
             throw RecoveryPlan.NotYet.routine(
-                    "recovery: " + ready + " of " + disks.size() + " members have brought back what their disks hold");
+                    "recovery: " + ready + " of " + disks.size() + " nodes have restored their replicas from disk");
         }
         return areAllThere(partition -> plan.sources().get(partition).isEmpty());
     }
@@ -421,7 +421,8 @@ final class Formation implements Runnable {
         long aheadMillis = Math.max(0, storedMillis - hazelcast.getCluster().getClusterTime());
         if (aheadMillis >= TOLD_AHEAD_MILLIS_MIN) {
             LOG.warn(
-                    "the oldest member's clock is {} s behind what is stored: time goes on from there",
+                    "the oldest node's clock is behind the stored data, cluster time resumes from the stored"
+                            + " time; behindSeconds={}",
                     aheadMillis / 1_000);
         }
         marks.set(TIME_AHEAD, aheadMillis);

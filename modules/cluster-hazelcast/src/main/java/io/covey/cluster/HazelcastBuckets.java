@@ -101,7 +101,7 @@ final class HazelcastBuckets {
         try {
             var unused = map.submitToKey(entries.key(partition), new SyncReplicaProcessor(partition));
         } catch (HazelcastInstanceNotActiveException ended) {
-            LOG.debug("replicas are not compared, this member ends; partition={}", partition);
+            LOG.debug("replica comparison skipped, the node is stopping; partition={}", partition);
         }
     }
 
@@ -121,7 +121,7 @@ final class HazelcastBuckets {
         } catch (HazelcastInstanceNotActiveException ended) {
             throw ended;
         } catch (HazelcastException notConfirmed) {
-            LOG.debug("a bucket could not be restored for now; partition={}", partition, notConfirmed);
+            LOG.debug("cannot restore a partition yet; partition={}", partition, notConfirmed);
             return false;
         }
     }

@@ -105,7 +105,7 @@ final class HazelcastConfiguration {
     private void properties() {
         ClusterSettings.Timing timing = settings.timing();
         property("partition.count", settings.buckets().partitionCount());
-        // Otherwise a batch would count as confirmed although its backups never responded [acknowledged means kept].
+        // Otherwise a batch would count as confirmed although its backups never responded [durable before ack].
         property("operation.fail.on.indeterminate.state", true);
         property("operation.backup.timeout.millis", timing.backupTimeoutMillis());
         property("partition.backup.sync.interval", REPLICA_CHECK_SECONDS);
@@ -208,7 +208,7 @@ final class HazelcastConfiguration {
         } catch (UnknownHostException unknown) {
             throw new IllegalStateException(
                     "cluster.host: '" + settings.address().host()
-                            + "' cannot be resolved; it takes an address of this machine, or a name of one",
+                            + "' cannot be resolved; expected an IP address or host name of this machine",
                     unknown);
         }
     }
@@ -250,6 +250,10 @@ final class HazelcastConfiguration {
                 .setAttribute(
                         EVENT_BUS,
                         settings.address().host() + ":" + settings.address().eventBusPort());
+        String nodeName = settings.nodeName();
+        if (nodeName != null) {
+            config.getMemberAttributeConfig().setAttribute(MemberNames.ATTRIBUTE, nodeName);
+        }
         config.getUserContext().put(PartitionHost.CONTEXT_KEY, host);
         config.getSerializationConfig()
                 .addDataSerializableFactory(ClusterSerialization.FACTORY_ID, new ClusterSerialization())

@@ -181,6 +181,12 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
         return nodeIds.get(incarnation);
     }
 
+    /** Returns the node name of an incarnation for a log line, or its number if it is not a member. Thread-safe. */
+    String nameOf(long incarnation) {
+        String id = nodeIdOf(incarnation);
+        return id == null ? Long.toString(incarnation) : MemberNames.ofNodeId(hazelcast, id);
+    }
+
     /** Returns the node ids of all members at the last poll, by incarnation. Thread-safe. */
     Map<Long, String> nodeIds() {
         return nodeIds;
@@ -200,7 +206,7 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
         try {
             thread.execute(task);
         } catch (RejectedExecutionException stopped) {
-            LOG.debug("the members changed while the node stops");
+            LOG.debug("membership change ignored: the node is stopping");
         }
     }
 
@@ -230,9 +236,9 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
         try {
             look.run();
         } catch (HazelcastInstanceNotActiveException | RejectedExecutionException stopped) {
-            LOG.debug("looked for members after the stop, or told a node whose loops have ended");
+            LOG.debug("membership check skipped: the node or its event loops have stopped");
         } catch (RuntimeException failure) {
-            LOG.warn("could not look at the members; it is tried again", failure);
+            LOG.warn("membership check failed; retrying", failure);
         }
     }
 
@@ -251,7 +257,7 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
 
     private void toldFull(String id, @Nullable Object value, @Nullable Throwable failure) {
         if (failure != null) {
-            LOG.debug("the cluster's map did not tell whether a disk is full; it is asked again; node={}", id, failure);
+            LOG.debug("cannot read a node's disk-full flag, retrying; nodeId={}", id, failure);
             return;
         }
         boolean told = Boolean.TRUE.equals(value);
@@ -316,7 +322,12 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
         if (view != null && view.number() == next.number()) {
             return;
         }
-        LOG.info("members changed; view={} nodes={}", next.number(), next.nodes());
+        LOG.info(
+                "cluster membership changed; view={} nodes={}",
+                next.number(),
+                next.nodes().stream()
+                        .map(node -> MemberNames.ofNodeId(hazelcast, ids.get(node)))
+                        .toList());
         view = next;
         nodeIds = Map.copyOf(ids);
         if (listener != null) {
@@ -335,7 +346,7 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
 
     private void answered(String id, Member member, @Nullable Object value, @Nullable Throwable failure) {
         if (failure != null) {
-            LOG.debug("the cluster's map did not tell a node's incarnation; it is asked again; node={}", id, failure);
+            LOG.debug("cannot read a node's incarnation, retrying; nodeId={}", id, failure);
             return;
         }
         long incarnation = value instanceof Long renewed
@@ -380,13 +391,19 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
 
     @Override
     public void memberAdded(MembershipEvent event) {
-        LOG.info("a member joined; address={}", event.getMember().getAddress());
+        LOG.info(
+                "node joined the cluster; node={} address={}",
+                MemberNames.of(event.getMember()),
+                event.getMember().getAddress());
         lookSoon();
     }
 
     @Override
     public void memberRemoved(MembershipEvent event) {
-        LOG.info("a member left; address={}", event.getMember().getAddress());
+        LOG.info(
+                "node left the cluster; node={} address={}",
+                MemberNames.of(event.getMember()),
+                event.getMember().getAddress());
         memberLeft.run();
         news.memberLeft();
         lookSoon();

@@ -27,7 +27,7 @@ final class LeaderFailover {
         try {
             GridMember.of(hazelcast).giveUpMissed();
         } catch (RuntimeException notNow) {
-            LOG.debug("the next oldest member may have to wait for the dead", notNow);
+            LOG.debug("cannot cancel requests to failed nodes; leader failover may be delayed", notNow);
         }
     }
 }

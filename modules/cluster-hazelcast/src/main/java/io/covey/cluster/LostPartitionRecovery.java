@@ -57,7 +57,7 @@ final class LostPartitionRecovery {
 
     private static final long REPORT_MILLIS = 30_000;
     private static final String COMPARING =
-            "what this node brings, from its disk or from another side of a split, is compared with what the others have";
+            "recovery: comparing this node's replicas (from disk or from a split brain) with the cluster's";
     private static final Logger LOG = LoggerFactory.getLogger(LostPartitionRecovery.class);
 
     private final HazelcastInstance hazelcast;
@@ -169,7 +169,7 @@ final class LostPartitionRecovery {
     void merging() {
         merging = true;
         merges.incrementAndGet();
-        status = "the node joins the others again after a split";
+        status = "rejoining the cluster after a split brain";
         brought.take();
     }
 
@@ -263,8 +263,8 @@ final class LostPartitionRecovery {
             behindNanos = System.nanoTime();
             this.behind = true;
         }
-        status = "this node has newer copies of " + behind.size() + " of " + buckets.partitionCount()
-                + " partitions than their owners and backups, and does not count until these have them: "
+        status = "recovery: this node has newer replicas of " + behind.size() + " of " + buckets.partitionCount()
+                + " partitions than the cluster, and does not count toward the quorum until they are replicated: "
                 + behind;
         if (System.nanoTime() - behindNanos >= PATIENCE_NANOS && isReportDue()) {
             LOG.warn("{}", status);
@@ -341,11 +341,12 @@ final class LostPartitionRecovery {
         String source = RecoveryPlan.source(inventories, partition, rules);
         if (source.isEmpty()) {
             if (!rules.salvage()) {
-                throw new RecoveryPlan.NotYet("no member that is here has a copy of partition " + partition
-                        + "; storage.recovery=salvage begins it empty");
+                throw new RecoveryPlan.NotYet("no running node has a replica of partition " + partition
+                        + "; storage.recovery=salvage recreates it empty");
             }
             LOG.error(
-                    "no member has a copy of a partition, it begins empty: the operator wants so; partition={}",
+                    "data loss: no node has a replica of a partition, recreating it empty because"
+                            + " storage.recovery=salvage; partition={}",
                     partition);
             var unused = buckets.map().executeOnKey(buckets.key(partition), new FormationProcessor(partition, true));
         }
@@ -370,7 +371,7 @@ final class LostPartitionRecovery {
                 : Math.max(1, rules.expectedMembers() - rules.backupsRequired());
         if (here < needed) {
             throw new RecoveryPlan.NotYet(here + " of " + needed
-                    + " members are here whose copies must be known" + RecoveryPlan.drained(drained)
+                    + " nodes required for recovery are present" + RecoveryPlan.drained(drained)
                     + RecoveryPlan.remedy(here, rules));
         }
     }
@@ -388,7 +389,7 @@ final class LostPartitionRecovery {
     private void report(Set<Integer> missing, List<String> waiting) {
         if (isReportDue()) {
             LOG.error(
-                    "partitions are unavailable, all members that hold them were away; partitions={}: {}",
+                    "partitions are unavailable because all their replicas went offline; partitions={}; {}",
                     missing,
                     waiting);
         }
@@ -413,7 +414,7 @@ final class LostPartitionRecovery {
             if (copy.bucket() != null
                     && missing.contains(partition)
                     && self.equals(plan.sources().get(partition))) {
-                brought.bring(copy, "a lost bucket is back, from this member");
+                brought.bring(copy, "recovered a lost partition from this node's replica");
             }
         }
         tellDeparted();

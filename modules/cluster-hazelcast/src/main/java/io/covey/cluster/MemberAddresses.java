@@ -87,7 +87,7 @@ final class MemberAddresses extends AbstractDiscoveryStrategy {
                     }
                 }
             } catch (UnknownHostException notYet) {
-                LOG.debug("the name of a member is not known at the moment; name={}", entry.host());
+                LOG.debug("cannot resolve a member's host name; host={}", entry.host());
             }
         }
         return found;
@@ -111,15 +111,13 @@ final class MemberAddresses extends AbstractDiscoveryStrategy {
                 }
                 if (now - reported >= TimeUnit.MILLISECONDS.toNanos(REPORT_MILLIS)) {
                     reported = now;
-                    LOG.warn(
-                            "the names of the cluster's members are not known yet, they are looked up again: {}",
-                            names());
+                    LOG.warn("cannot resolve enough host names in cluster.members, retrying; hosts={}", names());
                 }
                 Thread.sleep(LOOKUP_PAUSE_MILLIS);
             }
         } catch (InterruptedException told) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("told to stop while the members' names were not known", told);
+            throw new IllegalStateException("interrupted while resolving the host names in cluster.members", told);
         }
     }
 

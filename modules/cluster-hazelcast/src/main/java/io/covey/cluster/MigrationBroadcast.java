@@ -39,14 +39,14 @@ final class MigrationBroadcast {
     /** Publishes the partition table after a migration. */
     void moved(ReplicaMigrationEvent event) {
         LOG.debug(
-                "a replica has moved; partition={} replica={} millis={}",
+                "replica migrated; partition={} replica={} millis={}",
                 event.getPartitionId(),
                 event.getReplicaIndex(),
                 event.getElapsedTime());
         try {
             GridMember.of(hazelcast).tellPartitions();
         } catch (HazelcastInstanceNotActiveException stopped) {
-            LOG.debug("a replica moved while the member stops");
+            LOG.debug("migration event ignored: the node is stopping");
         }
     }
 

@@ -92,7 +92,7 @@ public final class PartitionDrain {
                 int left = heirs(admitted);
                 if (left < heirsMin) {
                     return "it would leave " + left + " nodes, and " + heirsMin
-                            + " are needed: cluster.minimum-members, and one more than cluster.backup-count";
+                            + " are needed (at least cluster.minimum-members, and cluster.backup-count + 1)";
                 }
                 if (admitted.contains(nodeId)) {
                     return "";
@@ -110,7 +110,7 @@ public final class PartitionDrain {
             }
             Thread.sleep(ADMISSION_PAUSE_MILLIS);
         } while (System.nanoTime() - limit < 0);
-        return "the other nodes could not be asked whether they stay" + (last == null ? "" : ": " + last.getClass());
+        return "cannot check whether other nodes are also draining" + (last == null ? "" : ": " + last.getClass());
     }
 
     /**
@@ -193,18 +193,18 @@ public final class PartitionDrain {
             for (int tries = 0; tries < TRIES_MAX; tries++) {
                 refusal = tryToMove();
                 if (refusal.isEmpty()) {
-                    LOG.info("this member has handed over all partitions");
+                    LOG.info("drain complete: all partitions migrated to other nodes");
                     return;
                 }
-                LOG.info("the partitions cannot be handed over yet, it is tried again: {}", refusal);
+                LOG.info("drain cannot migrate partitions yet, retrying; reason={}", refusal);
                 refusals.incrementAndGet();
                 Thread.sleep(PAUSE_MILLIS);
             }
         } catch (InterruptedException | HazelcastInstanceNotActiveException ended) {
-            refusal = "the member ends";
+            refusal = "the node is stopping";
         }
         failure = refusal;
-        LOG.warn("the partitions could not be handed over: {}", refusal);
+        LOG.warn("drain failed to migrate partitions; reason={}", refusal);
     }
 
     /** Blocks until all partitions have migrated. Returns why Hazelcast rejected the request, or the empty string. */

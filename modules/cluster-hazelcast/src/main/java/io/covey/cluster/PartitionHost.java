@@ -162,7 +162,7 @@ final class PartitionHost {
 
     /**
      * Returns the term under which this member may change the buckets that it owns, or {@link ApplyContext#NO_TERM}
-     * [serves while it belongs]. When a member fails, Hazelcast transfers its partitions before {@link #setMembers} is
+     * [lease required to serve]. When a member fails, Hazelcast transfers its partitions before {@link #setMembers} is
      * called, so this method also checks Hazelcast's current member list.
      */
     private long term(HazelcastInstance hazelcast) {
@@ -302,7 +302,7 @@ final class PartitionHost {
 
     /**
      * Writes all appended batches with one system call. Returns whether they may be confirmed
-     * [written before it is answered].
+     * [write-ahead logging].
      */
     boolean flush() {
         return storage.journal().flush();
@@ -319,7 +319,7 @@ final class PartitionHost {
 
     /**
      * Returns whether the owner may confirm a batch that it applied under this assignment: the node still holds its
-     * lease, and the replicas are present and have not migrated [acknowledged means kept, serves while it belongs].
+     * lease, and the replicas are present and have not migrated [durable before ack, lease required to serve].
      */
     boolean stillStands(HazelcastInstance hazelcast, int partition, int assignmentVersion) {
         return mayOwn(hazelcast)
@@ -347,11 +347,11 @@ final class PartitionHost {
         if (nowMillis - before >= MISSING_REPORT_MILLIS
                 && missingReportedAt.compareAndSet(partition, before, nowMillis)) {
             LOG.error(
-                    "the bucket is missing, every member that had it is gone: its sessions are unavailable until {};"
-                            + " partition={}",
+                    "all replicas of a partition are offline: its sessions are unavailable until {};" + " partition={}",
                     storage.journal().isEnabled()
-                            ? "a member whose disk has it returns"
-                            : "one returns from another side of a split; storage.recovery=salvage at the oldest node begins it empty",
+                            ? "a node with a replica on disk rejoins"
+                            : "a replica rejoins after a split brain (storage.recovery=salvage on the oldest"
+                                    + " node recreates it empty)",
                     partition);
         }
     }
@@ -365,7 +365,7 @@ final class PartitionHost {
             halt(
                     partition,
                     new ReplicaDivergedException(
-                            "it had failed as a backup and was not repaired before it became the owner"));
+                            "a failed backup replica was promoted to owner before it was repaired"));
         }
     }
 
@@ -375,7 +375,7 @@ final class PartitionHost {
     }
 
     private void halt(int partition, Throwable cause) {
-        LOG.error("a bucket failed while it applied a batch, the node halts; partition={}", partition, cause);
-        haltSwitch.halt("bucket " + partition + " failed while it applied a batch", cause);
+        LOG.error("a bucket failed to apply a batch, halting the node; partition={}", partition, cause);
+        haltSwitch.halt("bucket " + partition + " failed to apply a batch", cause);
     }
 }

@@ -32,7 +32,8 @@ final class PayloadPeers implements BucketTransfer.Members {
         Member sender = here.original().getCluster().getMembers().stream()
                 .filter(each -> each.getAddress().toString().equals(name))
                 .findAny()
-                .orElseThrow(() -> new HazelcastException("the sender of a bucket has left; member=" + name));
+                .orElseThrow(() ->
+                        new HazelcastException("bucket migration failed: the sender left the cluster; member=" + name));
         try {
             return (byte[]) here.toObject(here.askOnce(sender.getAddress(), new PayloadQuery(digest, offset))
                     .get(CHUNK_SECONDS_MAX, TimeUnit.SECONDS));

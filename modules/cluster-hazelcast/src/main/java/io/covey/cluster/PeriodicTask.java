@@ -62,7 +62,7 @@ final class PeriodicTask {
                 due.drainPermits();
             }
         } catch (InterruptedException | HazelcastInstanceNotActiveException ended) {
-            LOG.debug("the member ends");
+            LOG.debug("periodic task cancelled: the node is stopping");
         }
     }
 
@@ -72,7 +72,7 @@ final class PeriodicTask {
         } catch (HazelcastInstanceNotActiveException ended) {
             throw ended;
         } catch (RuntimeException notNow) {
-            LOG.debug("{}: it is tried again soon", name, notNow);
+            LOG.debug("periodic task failed, retrying; task={}", name, notNow);
         }
     }
 }

@@ -41,7 +41,7 @@ final class ProcessExitProbe {
                 before.question.close();
             }
         } catch (IOException | RuntimeException cannotAsk) {
-            LOG.debug("a member that left cannot be asked; member={}", member.getAddress(), cannotAsk);
+            LOG.debug("cannot probe a departed node; node={}", MemberNames.of(member), cannotAsk);
         }
         look();
     }

@@ -119,7 +119,7 @@ final class RecoveredReplicas {
             if (state == CompareReplicasProcessor.ABSENT) {
                 found.missing.add(partition);
             } else if (state == CompareReplicasProcessor.BEHIND
-                    && !bring(copies.get(partition), "the newer copy of a bucket is brought by this member")) {
+                    && !bring(copies.get(partition), "recovered a partition from this node's newer replica")) {
                 found.behind.add(partition);
             }
         }
@@ -133,9 +133,9 @@ final class RecoveredReplicas {
             if (notConfirmed.getCause() instanceof IndeterminateOperationStateException) {
                 return CompareReplicasProcessor.BEHIND; // a backup is behind; the restore also updates backups
             }
-            throw new IllegalStateException("partition " + partition + " cannot be asked for now", notConfirmed);
+            throw new IllegalStateException("partition " + partition + " is temporarily unavailable", notConfirmed);
         } catch (TimeoutException late) {
-            throw new IllegalStateException("the owner of partition " + partition + " does not answer", late);
+            throw new IllegalStateException("the owner of partition " + partition + " did not respond in time", late);
         }
     }
 

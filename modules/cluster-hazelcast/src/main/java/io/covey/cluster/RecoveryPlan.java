@@ -76,10 +76,10 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
             int empty = counted.size() - holders;
             if (formation.isEmpty() && counted.values().stream().anyMatch(ReplicaInventory::isRestored)) {
                 throw new NotYet("the restore waits for all members: " + here + " of " + rules.membersNeeded()
-                        + " are here; start the others with empty directories");
+                        + " are present; start the others with empty directories");
             }
             throw new NotYet("recovery waits for the members that hold the data: " + here + " of "
-                    + rules.membersNeeded() + " are here" + (empty == 0 ? "" : ", " + empty + " with an empty disk")
+                    + rules.membersNeeded() + " are present" + (empty == 0 ? "" : ", " + empty + " with an empty disk")
                     + drained(inventories.size() - counted.size())
                     + remedy(holders, rules));
         }
@@ -101,7 +101,7 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
         if (holders == 0) {
             return start;
         }
-        return start + ". If they are gone for good, cluster.recovery-members=" + holders + " continues without them"
+        return start + ". If they are permanently lost, cluster.recovery-members=" + holders + " continues without them"
                 + (missing <= rules.backupsRequired()
                         ? " and loses no data, since every partition has a replica here"
                         : " and LOSES DATA: the sessions and acknowledged messages that only the missing members have");
@@ -125,7 +125,7 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
     }
 
     static String drained(int members) {
-        return members == 0 ? "" : ", and " + members + " that were drained, whose disks do not count";
+        return members == 0 ? "" : ", and " + members + " drained, whose disks are ignored";
     }
 
     /**
@@ -168,19 +168,19 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
             return best;
         }
         if (!best.isEmpty()) {
-            throw new NotYet("the newest copy of partition " + partition + " is damaged, an older one is whole;"
-                    + " storage.recovery=salvage goes on with that one");
+            throw new NotYet("the newest replica of partition " + partition
+                    + " is corrupt; storage.recovery=salvage recovers from an older, intact replica");
         }
         if (!damaged.isEmpty()) {
             if (!rules.salvage()) {
-                throw new NotYet("no whole copy of partition " + partition
-                        + " is left; storage.recovery=salvage goes on with a damaged one");
+                throw new NotYet("no intact replica of partition " + partition
+                        + " is left; storage.recovery=salvage recovers from a corrupt one");
             }
             return damaged;
         }
         if (!certain && !rules.salvage()) {
-            throw new NotYet("no copy of partition " + partition + " is on the disks that are here;"
-                    + " storage.recovery=salvage begins it empty");
+            throw new NotYet("no replica of partition " + partition + " is on the disks of the running nodes;"
+                    + " storage.recovery=salvage recreates it empty");
         }
         return "";
     }
@@ -196,7 +196,7 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
     private static Copy copy(Map<String, ReplicaInventory> inventories, String nodeId, int partition) {
         ReplicaInventory inventory = inventories.get(nodeId);
         if (inventory == null) {
-            throw new IllegalArgumentException("no inventory of " + nodeId);
+            throw new IllegalArgumentException("no replica inventory for node id " + nodeId);
         }
         return inventory.copies().get(partition);
     }

@@ -51,7 +51,7 @@ final class ReplicaCheck {
                     : behind + " of " + followedUnder.length() + " partitions do not have their " + host.backupCount()
                             + " backups yet";
         } catch (HazelcastInstanceNotActiveException ended) {
-            return "the cluster's member has ended";
+            return "the Hazelcast member has shut down";
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             return "interrupted";

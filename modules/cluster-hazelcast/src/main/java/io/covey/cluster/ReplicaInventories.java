@@ -53,7 +53,7 @@ final class ReplicaInventories {
             ReplicaInventory told = of(member);
             if (told == null) {
                 throw RecoveryPlan.NotYet.routine(
-                        "the member " + member.getAddress() + " has not told yet what it holds");
+                        "node " + MemberNames.of(member) + " has not reported its replicas yet");
             }
             all.put(name.apply(member), told);
         }

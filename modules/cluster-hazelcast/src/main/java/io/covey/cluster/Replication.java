@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * request.
  *
  * <p>A batch is reported as applied only if the owner's log and every backup have it, the replica assignment is
- * unchanged, and the owner's node holds its lease. [acknowledged means kept, serves while it belongs]
+ * unchanged, and the owner's node holds its lease. [durable before ack, lease required to serve]
  */
 final class Replication {
     private static final Logger LOG = LoggerFactory.getLogger(Replication.class);
@@ -110,7 +110,7 @@ final class Replication {
 
     private void backedUp(Group group, @Nullable Object held, @Nullable Throwable failure) {
         if (held == null) {
-            LOG.debug("backups did not answer; partitions={}", group.parts.size(), failure);
+            LOG.debug("backup replicas did not respond; partitions={}", group.parts.size(), failure);
         } else {
             group.held = (long) places.member().toObject(held);
         }

@@ -59,7 +59,8 @@ final class SplitBrainReplicas {
         try {
             if (!looked.await(TAKE_SECONDS_MAX, TimeUnit.SECONDS)) {
                 LOG.error(
-                        "partitions were busy for too long to keep their buckets before this side of a split gives up");
+                        "timed out saving this node's replicas before a split-brain merge: partition threads"
+                                + " were busy");
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

@@ -61,7 +61,9 @@ final class StaleFileCleaner {
         }
         buckets.onPartitionThread(partition, () -> {
             if (!host.isReplica(hazelcast, partition)) {
-                LOG.info("an old copy is deleted from this disk, its replicas have it; partition={}", partition);
+                LOG.info(
+                        "deleted a stale replica from disk, the partition is replicated on other nodes; partition={}",
+                        partition);
                 host.storage().journal().forget(partition);
             }
         });

@@ -19,7 +19,7 @@ final class SyncOperation extends MemberOperation {
         if (synced) {
             answer(true);
         } else {
-            answer(new IllegalStateException("a sync has failed"));
+            answer(new IllegalStateException("disk sync failed"));
         }
     }
 

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Checks that a bucket is fully replicated. The owner checks that all backups are assigned, and each backup compares
  * its version with the owner's. A lagging backup does not confirm, which fails the operation, and copies the whole
- * bucket from the owner. [replicas are equal]
+ * bucket from the owner. [deterministic replicas]
  */
 final class SyncReplicaProcessor extends BucketProcessor<Integer> {
     /** The owner has no bucket: it is lost, or on the disk of a member that is down. */
@@ -63,7 +63,7 @@ final class SyncReplicaProcessor extends BucketProcessor<Integer> {
 
     private int follow(@Nullable Bucket bucket, BucketVersion atLeast) {
         if (bucket == null || bucket.version().compareTo(atLeast) < 0) {
-            LOG.info("a replica is behind and copies the owner's whole bucket; partition={}", partition);
+            LOG.info("backup replica is behind, starting a full resync from the owner; partition={}", partition);
             GridMember.of(here()).copyAnew(HazelcastConfiguration.BUCKETS, partition);
             throw new ReplicaDivergedException("a replica of bucket " + partition + " is at "
                     + (bucket == null ? "nothing" : bucket.version()) + ", its owner at " + atLeast);

@@ -64,7 +64,7 @@ final class TcpProbe implements AutoCloseable {
         } catch (ConnectException refused) {
             answer = Answer.REFUSED;
         } catch (IOException broken) {
-            LOG.debug("a connection ended before it began; port={}", port, broken);
+            LOG.debug("TCP probe failed to connect; port={}", port, broken);
             answer = Answer.THERE;
         }
     }
@@ -74,7 +74,7 @@ final class TcpProbe implements AutoCloseable {
         try {
             connection.close();
         } catch (IOException lost) {
-            LOG.debug("a connection ended while it was closed; port={}", port, lost);
+            LOG.debug("TCP probe failed to close its connection; port={}", port, lost);
         }
     }
 }

@@ -43,7 +43,7 @@ final class UnreachableMembers {
             try {
                 question = new TcpProbe(member.getSocketAddress());
             } catch (IOException | RuntimeException cannotAsk) {
-                LOG.debug("a member's machine cannot be asked; member={}", member.getAddress(), cannotAsk);
+                LOG.debug("cannot probe a node's host; node={}", MemberNames.of(member), cannotAsk);
             }
         }
 
@@ -110,9 +110,10 @@ final class UnreachableMembers {
             case GIVE_UP -> {
                 watched.forget();
                 LOG.warn(
-                        "a member's machine does not answer, so the cluster goes on without it; member={}",
+                        "host unreachable, removing its node from the cluster; node={} address={}",
+                        MemberNames.of(member),
                         member.getAddress());
-                grid.suspect(member, "its machine does not answer");
+                grid.suspect(member, "host unreachable");
             }
         }
     }

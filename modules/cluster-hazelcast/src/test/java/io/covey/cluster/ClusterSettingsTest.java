@@ -33,10 +33,13 @@ class ClusterSettingsTest {
     void whatCannotWorkIsRefusedByName() {
         List<String> members = List.of("a:5701");
 
-        assertThatThrownBy(() -> settings(0, 5702, members, 1, 0, 0, 0)).hasMessageContaining("not a port: 0");
+        assertThatThrownBy(() -> settings(0, 5702, members, 1, 0, 0, 0))
+                .hasMessageContaining("port must be 1 to 65535, not 0");
         assertThatThrownBy(() -> settings(5701, 5701, members, 1, 0, 0, 0)).hasMessageContaining("different ports");
-        assertThatThrownBy(() -> settings(5701, 5702, List.of(), 1, 0, 0, 0)).hasMessageContaining("no members");
-        assertThatThrownBy(() -> settings(5701, 5702, members, 0, 0, 0, 0)).hasMessageContaining("at least 1 member");
+        assertThatThrownBy(() -> settings(5701, 5702, List.of(), 1, 0, 0, 0))
+                .hasMessageContaining("member list is empty");
+        assertThatThrownBy(() -> settings(5701, 5702, members, 0, 0, 0, 0))
+                .hasMessageContaining("member count must be at least 1");
         assertThatThrownBy(() -> settings(5701, 5702, members, 1, 0, 7, 0)).hasMessageContaining("0 to 6");
         assertThatThrownBy(() -> settings(5701, 5702, members, 1, 0, 1, 2)).hasMessageContaining("required backups");
     }

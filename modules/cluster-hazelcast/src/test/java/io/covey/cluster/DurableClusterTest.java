@@ -205,8 +205,8 @@ class DurableClusterTest {
 
         TestMember first = startOne(2);
         TestMember second = startOne(0);
-        first.await(() -> first.node.waitsFor().contains("2 of 3 are here")
-                || second.node.waitsFor().contains("2 of 3 are here"));
+        first.await(() -> first.node.waitsFor().contains("2 of 3 are present")
+                || second.node.waitsFor().contains("2 of 3 are present"));
         assertThat(first.formed).isNotDone();
         assertThat(second.formed).isNotDone();
 
@@ -271,7 +271,7 @@ class DurableClusterTest {
         startOne(4);
         startOne(0);
         members.get(0).await(() -> members.stream()
-                .anyMatch(each -> each.node.waitsFor().contains("1 of 3 are here, and 2 that were drained")));
+                .anyMatch(each -> each.node.waitsFor().contains("1 of 3 are present, and 2 drained")));
         assertThat(members).noneMatch(each -> each.formed.isDone());
         assertThat(members.get(0).storage.isWritable(0, new Bucket(BucketLimits.DEFAULT)))
                 .isFalse();

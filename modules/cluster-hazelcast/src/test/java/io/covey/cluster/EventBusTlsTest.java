@@ -163,8 +163,7 @@ class EventBusTlsTest {
         try {
             first.awaitFormed();
             assertThatThrownBy(() -> new TestMember(settings.get(1)))
-                    .hasStackTraceContaining(
-                            "cluster.event-bus.certificate-file is missing here and set at the member");
+                    .hasStackTraceContaining("cluster.event-bus.certificate-file is missing here and set on node");
         } finally {
             first.close();
         }

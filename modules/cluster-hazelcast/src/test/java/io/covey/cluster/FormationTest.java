@@ -57,7 +57,7 @@ class FormationTest {
         Answers early = first.attempt(0, first.batch(0, new Command.Tick()));
         assertThat(early).isNotInstanceOf(Answers.Confirmed.class);
         assertThat(TestCluster.hasBucket(first, 0)).isFalse();
-        first.await(() -> first.node.waitsFor().contains("1 of 2 members are here"));
+        first.await(() -> first.node.waitsFor().contains("1 of 2 nodes required for a quorum have joined"));
         assertThat(first.formed).isNotDone();
 
         TestMember second = start(settings.get(1));
@@ -76,7 +76,7 @@ class FormationTest {
     void oneThatIsToHaveABackupSaysThatItWaitsForAnother() {
         TestMember alone = start(TestMember.settings(1, 1, 1).get(0));
 
-        alone.await(() -> alone.node.waitsFor().contains("cluster.backup-count=1 needs 2 members, and 1 is here"));
+        alone.await(() -> alone.node.waitsFor().contains("cluster.backup-count=1 needs 2 nodes, but only 1 joined"));
         assertThat(alone.formed).isNotDone();
     }
 

@@ -88,7 +88,7 @@ class HazelcastConfigurationTest {
                 ClusterSettings.Timing.DEFAULT);
         assertThatThrownBy(() -> HazelcastConfiguration.address(lost))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageStartingWith("cluster.host: 'no-such-host.invalid' cannot be resolved; it takes");
+                .hasMessageStartingWith("cluster.host: 'no-such-host.invalid' cannot be resolved; expected");
     }
 
     @Test

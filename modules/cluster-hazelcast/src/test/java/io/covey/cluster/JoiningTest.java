@@ -37,7 +37,7 @@ class JoiningTest {
 
             assertThatThrownBy(() -> new TestMember(other))
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessage("cluster.lease is 4000 here and 5000 at the member [127.0.0.1]:"
+                    .hasMessage("cluster.lease is 4000 here and 5000 on node [127.0.0.1]:"
                             + first.settings.address().port() + "; it must be the same on every node");
             first.await(() -> first.view.nodes().size() == 1);
         }
@@ -124,7 +124,7 @@ class JoiningTest {
                     if (System.nanoTime() - begunNanos > DataMemberPromotion.UNLEASED_NANOS_MAX) {
                         break; // on a machine that stood still for so long it may take them without
                     }
-                    assertThat(behindThere).isEqualTo("no partition has moved here yet");
+                    assertThat(behindThere).isEqualTo("no partition has migrated to this node yet");
                     assertThat(behind).isEmpty();
                 }
 

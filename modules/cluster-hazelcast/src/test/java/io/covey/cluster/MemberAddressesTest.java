@@ -42,7 +42,7 @@ class MemberAddressesTest {
         MemberAddresses unknown = addresses("not-known.invalid");
         Thread.currentThread().interrupt();
         try {
-            assertThatThrownBy(() -> unknown.await(1, 5)).hasMessageContaining("told to stop");
+            assertThatThrownBy(() -> unknown.await(1, 5)).hasMessageContaining("interrupted while resolving");
         } finally {
             assertThat(Thread.interrupted()).isTrue();
         }

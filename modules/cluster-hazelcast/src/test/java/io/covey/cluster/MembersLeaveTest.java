@@ -386,8 +386,8 @@ class MembersLeaveTest {
         assertThat(asked.stream().map(CompletableFuture::join))
                 .containsExactlyInAnyOrder(
                         "",
-                        "it would leave 1 nodes, and 2 are needed: cluster.minimum-members, and one more than"
-                                + " cluster.backup-count");
+                        "it would leave 1 nodes, and 2 are needed (at least cluster.minimum-members, and"
+                                + " cluster.backup-count + 1)");
         assertThat(announced(cluster.members.get(0), 1)).isEmpty();
     }
 

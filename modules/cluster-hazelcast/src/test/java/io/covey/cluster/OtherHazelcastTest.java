@@ -32,7 +32,7 @@ class OtherHazelcastTest {
         try {
             assertThatThrownBy(() -> members.startInVain(null))
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessageContainingAll("the cluster refuses this node", "5.8.1", "5.7", "stop all nodes");
+                    .hasMessageContainingAll("the cluster rejected this node", "5.8.1", "5.7", "stop all nodes");
         } finally {
             System.clearProperty(VERSION);
         }

@@ -51,7 +51,8 @@ class RecoveryPlanTest {
 
         assertThatThrownBy(() -> RecoveryPlan.of(disks, 2, THREE))
                 .hasMessage(
-                        "the restore waits for all members: 2 of 3 are here; start the others with empty directories");
+                        "the restore waits for all members: 2 of 3 are present; start the others with empty"
+                                + " directories");
         disk("same", "", sound(1, 5), sound(1, 7));
         assertThat(RecoveryPlan.of(disks, 2, THREE).sources()).containsExactly("restored", "restored");
     }
@@ -86,8 +87,9 @@ class RecoveryPlanTest {
         disk("b", "f", sound(1, 2));
 
         assertThatThrownBy(() -> RecoveryPlan.of(disks, 1, THREE))
-                .hasMessage("recovery waits for the members that hold the data: 2 of 3 are here;"
-                        + " start the missing members. If they are gone for good, cluster.recovery-members=2 continues"
+                .hasMessage("recovery waits for the members that hold the data: 2 of 3 are present;"
+                        + " start the missing members. If they are permanently lost,"
+                                + " cluster.recovery-members=2 continues"
                         + " without them and loses no data, since every partition has a replica here");
         assertThat(RecoveryPlan.of(disks, 1, TWO_ARE_ENOUGH).sources()).containsExactly("b");
     }
@@ -108,7 +110,7 @@ class RecoveryPlanTest {
         disk("c", "f", ABSENT);
 
         assertThatThrownBy(() -> RecoveryPlan.of(disks, 1, THREE))
-                .hasMessageStartingWith("the newest copy of partition 0 is damaged");
+                .hasMessageStartingWith("the newest replica of partition 0 is corrupt");
         assertThat(RecoveryPlan.of(disks, 1, SALVAGE).sources()).containsExactly("b");
     }
 
@@ -119,7 +121,7 @@ class RecoveryPlanTest {
         disk("c", "f", ABSENT);
 
         assertThatThrownBy(() -> RecoveryPlan.of(disks, 1, THREE))
-                .hasMessageStartingWith("no whole copy of partition 0 is left");
+                .hasMessageStartingWith("no intact replica of partition 0 is left");
         assertThat(RecoveryPlan.of(disks, 1, SALVAGE).sources()).containsExactly("a");
     }
 
@@ -129,7 +131,7 @@ class RecoveryPlanTest {
         RecoveryPlan.Rules one = new RecoveryPlan.Rules(3, 1, 1, false);
 
         assertThatThrownBy(() -> RecoveryPlan.of(disks, 2, one))
-                .hasMessageStartingWith("no copy of partition 1 is on the disks that are here");
+                .hasMessageStartingWith("no replica of partition 1 is on the disks of the running nodes");
     }
 
     /** What it had is on those that are counted; one that comes first after a stop of all must not stand for one that is not there yet. */
@@ -141,8 +143,8 @@ class RecoveryPlanTest {
 
         assertThatThrownBy(() -> RecoveryPlan.of(disks, 2, THREE))
                 .hasMessageStartingWith(
-                        "recovery waits for the members that hold the data: 1 of 3 are here, and 2 that were drained,"
-                                + " whose disks do not count;")
+                        "recovery waits for the members that hold the data: 1 of 3 are present, and 2 drained,"
+                                + " whose disks are ignored;")
                 .hasMessageContaining("cluster.recovery-members=1 continues without them and LOSES DATA");
         disk("b", "f", ABSENT, sound(1, 3));
         disk("c", "f", sound(1, 4), sound(1, 3));
@@ -162,7 +164,7 @@ class RecoveryPlanTest {
 
         assertThatThrownBy(() -> RecoveryPlan.of(disks, 2, THREE))
                 .hasMessageStartingWith(
-                        "recovery waits for the members that hold the data: 1 of 3 are here, 2 with an empty disk;")
+                        "recovery waits for the members that hold the data: 1 of 3 are present, 2 with an empty disk;")
                 .hasMessageContaining("cluster.recovery-members=1 continues without them and LOSES DATA");
         disks.put("b", new ReplicaInventory("f", List.of(), List.of(ABSENT, sound(1, 3)), three, false, 0));
         assertThat(RecoveryPlan.of(disks, 2, THREE).sources())
