@@ -65,7 +65,7 @@ class DnsJoinTest {
             NodeProcess differs = start(4, List.of("cluster.lease=4000"));
             assertThat(differs.awaitEnd()).isEqualTo(2);
             assertThat(differs.log())
-                    .contains("covey: cluster.lease is 4000 here and 5000 at the member")
+                    .contains("covey: cluster.lease is 4000 here and 5000 on node")
                     .contains("it must be the same on every node");
             nodes.add(start(4, List.of()));
             nodes.get(3).awaitReady();
@@ -122,7 +122,7 @@ class DnsJoinTest {
     private static int agreedSize(NodeProcess node) {
         try {
             Matcher told =
-                    Pattern.compile("the cluster is made of (\\d+) nodes").matcher(node.log());
+                    Pattern.compile("cluster size agreed; nodes=(\\d+)").matcher(node.log());
             return told.results().map(line -> Integer.parseInt(line.group(1))).reduce(0, (earlier, later) -> later);
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);

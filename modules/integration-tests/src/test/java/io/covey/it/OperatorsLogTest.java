@@ -132,7 +132,7 @@ class OperatorsLogTest {
 
             assertThat(node.get("/api/v1/node/drain")).contains("a standalone node cannot be drained");
             assertThat(node.get("/health/ready")).contains("\"ready\" : true");
-            assertThat(node.log()).doesNotContain("bridge stopped here");
+            assertThat(node.log()).doesNotContain("bridge stopped on this node");
             try (Wire client = connect(new ConnectBytes(Mqtt.V311, "still-served"))) {
                 assertThat(client.next(Packet.CONNACK).code()).isZero();
             }

@@ -104,7 +104,7 @@ class RebalanceTest {
                 TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun), lags);
         assertThat(lags)
                 .as("why the node had routes, but did not listen, where it was asked at such a moment")
-                .allMatch(lag -> lag.contains("no partition has moved here yet")
+                .allMatch(lag -> lag.contains("no partition has migrated to this node yet")
                         || lag.contains("partitions do not have their 1 backups yet")
                         || lag.contains("not joined yet"));
     }

@@ -103,7 +103,7 @@ class ReleasedDataTest {
             if (i == 0) {
                 Waiting.until(
                         "the first node waits for the others",
-                        () -> nodes.get(0).get("/health/ready").contains("1 of 2 members are here"));
+                        () -> nodes.get(0).get("/health/ready").contains("1 of 2 nodes required for a quorum have joined"));
             }
         }
     }

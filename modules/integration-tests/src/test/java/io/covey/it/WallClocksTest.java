@@ -139,7 +139,7 @@ class WallClocksTest {
             cluster.launch(0);
             Waiting.untilDone("the first node waits for others", () -> assertThat(
                             cluster.node(0).conditions().get("storage").detail())
-                    .contains("members are here"));
+                    .contains("nodes required for a quorum have joined"));
             cluster.launch(1);
             cluster.launch(2);
             for (int index = 0; index < cluster.size(); index++) {

@@ -80,9 +80,10 @@ record ServerSettings(
         int configured = configuration.get(ClusterKeys.PARTITIONS);
         int partitions = configured > 0 ? configured : DEFAULT_PARTITIONS;
         BucketLimits buckets = LimitReader.buckets(configuration, partitions);
+        String nodeName = name.isEmpty() ? defaultName(configuration) : name;
         return new ServerSettings(
                 configuration,
-                name.isEmpty() ? defaultName(configuration) : name,
+                nodeName,
                 loops,
                 // A standalone node has no inter-node messages to batch, so it gains nothing from a minimum interval.
                 configuration.get(ClusterKeys.ENABLED) ? configuration.micros(ClusterKeys.BATCH_TURN_INTERVAL) : 0,
@@ -99,7 +100,9 @@ record ServerSettings(
                 ManagementSettings.of(configuration),
                 AuthSettings.of(configuration, passwords),
                 storage(configuration),
-                configuration.get(ClusterKeys.ENABLED) ? ClusterReader.read(configuration, partitions, buckets) : null,
+                configuration.get(ClusterKeys.ENABLED)
+                        ? ClusterReader.read(configuration, partitions, buckets).withNodeName(nodeName)
+                        : null,
                 BridgeSettings.all(configuration, ""));
     }
 
