@@ -26,31 +26,31 @@ public final class AccessRules implements AccessControl {
 
     private static final String FILE_KIND = "ACL file";
 
-    private volatile Source source;
+    private volatile RuleSource source;
     private final @Nullable HttpAclService service;
     private final boolean endsRefusedPublisher;
-    private final DenialListener refusals;
+    private final DenialListener denials;
 
     /**
      * The source of the rules that apply to all clients.
      *
      * @param file the watched ACL file, or null if none is configured
      */
-    private record Source(Rules configured, @Nullable WatchedFile<Rules> file) {
+    private record RuleSource(Rules configured, @Nullable WatchedFile<Rules> file) {
         /** Reads the rules. Blocks. */
-        static Source of(Configuration configuration) {
+        static RuleSource of(Configuration configuration) {
             List<Rule> configured = AccessRules.configured(configuration);
             String path = configuration.get(AccessKeys.FILE);
             if (path.isEmpty()) {
-                return new Source(configured.isEmpty() ? Rules.NOT_CONFIGURED : new Rules(configured), null);
+                return new RuleSource(configured.isEmpty() ? Rules.NOT_CONFIGURED : new Rules(configured), null);
             }
             try {
-                return new Source(
+                return new RuleSource(
                         new Rules(List.of()),
                         WatchedFile.open(
                                 Path.of(path), FILE_KIND, BYTES_MAX, (lines, file) -> read(configured, lines, file)));
-            } catch (UnusableFileException mistake) {
-                throw configuration.unusable(AccessKeys.FILE, mistake);
+            } catch (UnusableFileException error) {
+                throw configuration.unusable(AccessKeys.FILE, error);
             }
         }
 
@@ -59,12 +59,12 @@ public final class AccessRules implements AccessControl {
         }
     }
 
-    private AccessRules(Source source, Configuration configuration, DenialListener refusals) {
+    private AccessRules(RuleSource source, Configuration configuration, DenialListener denials) {
         this.source = source;
         this.service = configuration.get(AccessKeys.HTTP_URL).isEmpty() ? null : new HttpAclService(configuration);
         this.endsRefusedPublisher =
                 configuration.get(AccessKeys.REFUSED_PUBLISH).equals("disconnect");
-        this.refusals = refusals;
+        this.denials = denials;
     }
 
     /**
@@ -73,13 +73,13 @@ public final class AccessRules implements AccessControl {
      * @return the access control; without configured rules it restricts only clients that have per-client rules
      * @throws ConfigurationException if a rule is invalid
      */
-    public static AccessControl open(Configuration configuration, DenialListener refusals) {
-        return new AccessRules(Source.of(configuration), configuration, refusals);
+    public static AccessControl open(Configuration configuration, DenialListener denials) {
+        return new AccessRules(RuleSource.of(configuration), configuration, denials);
     }
 
     @Override
     public void change(Configuration configuration) {
-        source = Source.of(configuration);
+        source = RuleSource.of(configuration);
     }
 
     /**
@@ -87,22 +87,22 @@ public final class AccessRules implements AccessControl {
      *
      * @param rule the deciding rule and its location, or the empty string if no rule matches
      */
-    public record Answer(boolean allowed, String rule) {
-        private static Answer of(ClientRules.Decision decision) {
+    public record CheckResult(boolean allowed, String rule) {
+        private static CheckResult of(ClientRules.Decision decision) {
             Rule rule = decision.rule();
-            return new Answer(decision.allowed(), rule == null ? "" : rule.told());
+            return new CheckResult(decision.allowed(), rule == null ? "" : rule.describe());
         }
     }
 
     /** Loads the rules and checks whether a client may publish. Throws like {@link #open}. */
-    public static Answer askPublish(
+    public static CheckResult checkPublish(
             Configuration configuration, ClientIdentity client, String topic, QoS qos, boolean retain) {
-        return Answer.of(rulesOf(configuration).of(client).decide(topic, Operation.publish(qos, retain)));
+        return CheckResult.of(rulesOf(configuration).of(client).decide(topic, Operation.publish(qos, retain)));
     }
 
     /** Loads the rules and checks whether a client may subscribe. Throws like {@link #open}. */
-    public static Answer askSubscribe(Configuration configuration, ClientIdentity client, String filter, QoS qos) {
-        return Answer.of(rulesOf(configuration)
+    public static CheckResult checkSubscribe(Configuration configuration, ClientIdentity client, String filter, QoS qos) {
+        return CheckResult.of(rulesOf(configuration)
                 .of(client)
                 .decideSubscribe(TopicFilters.plainFilter(filter), qos, TopicFilters.isShared(filter)));
     }
@@ -123,8 +123,8 @@ public final class AccessRules implements AccessControl {
                     ? new Rules(configured)
                     : WatchedFile.read(
                             Path.of(path), FILE_KIND, BYTES_MAX, (lines, file) -> read(configured, lines, file));
-        } catch (UnusableFileException mistake) {
-            throw configuration.unusable(AccessKeys.FILE, mistake);
+        } catch (UnusableFileException error) {
+            throw configuration.unusable(AccessKeys.FILE, error);
         }
     }
 
@@ -142,8 +142,8 @@ public final class AccessRules implements AccessControl {
         List<Rule> all = new ArrayList<>(configured);
         try {
             all.addAll(rulesOf(lines, file));
-        } catch (ConfigurationException mistake) {
-            throw new UnusableFileException(String.valueOf(mistake.getMessage()));
+        } catch (ConfigurationException error) {
+            throw new UnusableFileException(String.valueOf(error.getMessage()));
         }
         boolean fromMosquittoFile = lines.stream()
                 .map(TextFile::strip)
@@ -193,14 +193,14 @@ public final class AccessRules implements AccessControl {
     private Permissions permissions(ClientIdentity client, @Nullable RuleTree own) {
         // Never Permissions.ALL: the first rule may be added while the client is connected.
         return new RulePermissions(
-                () -> source.rules(), client, own, own == null && service == null, refusals, endsRefusedPublisher);
+                () -> source.rules(), client, own, own == null && service == null, denials, endsRefusedPublisher);
     }
 
     @Override
     public void refresh() {
         WatchedFile<Rules> file = source.file();
         if (file != null) {
-            file.refreshWhenQuiet();
+            file.refreshWhenStable();
         }
     }
 

@@ -32,7 +32,7 @@ public final class CircuitBreaker {
     }
 
     /** Returns whether the next request may be sent to the service. */
-    public synchronized boolean mayAsk(long nowNanos) {
+    public synchronized boolean allowsRequest(long nowNanos) {
         if (failures < FAILURES_MAX) {
             return true;
         }

@@ -35,8 +35,8 @@ final class ClientAclParser {
         try {
             Object acl = JsonUtil.parseJson(json).get(ClientIdentity.ACL);
             return acl == null ? null : tree(rules(acl), client);
-        } catch (JoseException | ConfigurationException mistake) {
-            String why = String.valueOf(mistake.getMessage());
+        } catch (JoseException | ConfigurationException error) {
+            String why = String.valueOf(error.getMessage());
             return tree(
                     List.of(new Rule(
                             new RuleLocation(PLACE + " cannot be used", 0, ""),
@@ -54,7 +54,7 @@ final class ClientAclParser {
         RuleTree tree = new RuleTree();
         for (int i = 0; i < rules.size(); i++) {
             Rule rule = rules.get(i);
-            for (TopicPattern topics : rule.who().matches(client) ? rule.topics() : List.<TopicPattern>of()) {
+            for (TopicPattern topics : rule.clients().matches(client) ? rule.topics() : List.<TopicPattern>of()) {
                 tree.add(new Entry(i - rules.size(), rule.operations(), rule), topics);
             }
         }
@@ -71,7 +71,7 @@ final class ClientAclParser {
         } else {
             for (Object rule : list(acl)) {
                 if (!(rule instanceof Map<?, ?> fields)) {
-                    throw mistake("a list of rules, each an object");
+                    throw error("a list of rules, each an object");
                 }
                 add(fields, rules);
             }
@@ -89,16 +89,16 @@ final class ClientAclParser {
     private static void add(Map<?, ?> rule, List<Rule> rules) {
         for (Object field : rule.keySet()) {
             if (!FIELDS.contains(String.valueOf(field))) {
-                throw mistake("no field '" + field + "', only " + String.join(", ", FIELDS));
+                throw error("no field '" + field + "', only " + String.join(", ", FIELDS));
             }
         }
         String action = normalized(rule.get("action"), ACTIONS);
         if (!List.of("publish", "subscribe", "all").contains(action)) {
-            throw mistake("publish, subscribe or all as action");
+            throw error("publish, subscribe or all as action");
         }
         String permission = String.valueOf(rule.get("permission"));
         if (!List.of("allow", "deny").contains(permission)) {
-            throw mistake("allow or deny as permission");
+            throw error("allow or deny as permission");
         }
         if (rule.get("topic") == null && List.of().equals(rule.get("topics"))) {
             return; // matches nothing, as in EMQX
@@ -141,7 +141,7 @@ final class ClientAclParser {
         List<String> quoted = new ArrayList<>();
         for (Object topic : topics) {
             if (!(topic instanceof String text)) {
-                throw mistake("strings as topics");
+                throw error("strings as topics");
             }
             quoted.add(text.startsWith("eq ") ? "eq " + quoted(text.substring("eq ".length())) : quoted(text));
         }
@@ -151,7 +151,7 @@ final class ClientAclParser {
     /** Quotes a value, so that it cannot inject other parts of a rule. */
     private static String quoted(String value) {
         if (value.indexOf('"') >= 0) {
-            throw mistake("no double quotes in values");
+            throw error("no double quotes in values");
         }
         return '"' + value + '"';
     }
@@ -164,7 +164,7 @@ final class ClientAclParser {
         return RuleParser.parse(text, PLACE);
     }
 
-    private static ConfigurationException mistake(String allowed) {
+    private static ConfigurationException error(String allowed) {
         return new ConfigurationException("expected " + allowed);
     }
 }

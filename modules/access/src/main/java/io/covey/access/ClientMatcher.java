@@ -18,10 +18,10 @@ record ClientMatcher(
         @Nullable String userName,
         @Nullable String clientId,
         @Nullable AddressRange addresses,
-        Names names,
+        NameCondition names,
         List<NamePattern> patterns) {
 
-    static final ClientMatcher ANYBODY = new ClientMatcher(null, null, null, Names.ANY, List.of());
+    static final ClientMatcher ANYBODY = new ClientMatcher(null, null, null, NameCondition.ANY, List.of());
 
     /** @param ofUser true to match the user name, false to match the client id */
     record NamePattern(boolean ofUser, Pattern pattern) {
@@ -32,7 +32,7 @@ record ClientMatcher(
     }
 
     /** The conditions on user name and client id that Mosquitto's ACL semantics require. */
-    enum Names {
+    enum NameCondition {
         ANY,
         /** The client has no User Name. */
         ANONYMOUS,

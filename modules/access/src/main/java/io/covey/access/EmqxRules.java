@@ -29,39 +29,39 @@ final class EmqxRules {
             for (Term term : ErlangTerms.read(lines)) {
                 rules.addAll(rules(term, begin.at(term.line())));
             }
-        } catch (IllegalArgumentException mistake) {
-            throw new ConfigurationException(file + mistake.getMessage());
+        } catch (IllegalArgumentException error) {
+            throw new ConfigurationException(file + error.getMessage());
         }
         return rules;
     }
 
-    private static List<Rule> rules(Term term, RuleLocation place) {
+    private static List<Rule> rules(Term term, RuleLocation location) {
         if (!(term.value() instanceof Tuple rule)
                 || rule.parts().size() < 2
                 || rule.parts().size() > 4
                 || !List.of("allow", "deny").contains(rule.parts().get(0))) {
             throw new ConfigurationException(
-                    place + ": not an ACL rule; expected tuples such as {allow, {username, \"ann\"}, subscribe,"
+                    location + ": not an ACL rule; expected tuples such as {allow, {username, \"ann\"}, subscribe,"
                             + " [\"news/#\"]}.");
         }
         List<Object> parts = rule.parts();
         boolean allTopics = parts.size() < 4 || parts.get(3).equals("all");
-        String topics = allTopics ? " #" : " " + topics(parts.get(3), term, place);
+        String topics = allTopics ? " #" : " " + topics(parts.get(3), term, location);
         List<Rule> rules = new ArrayList<>();
-        for (String who : who(parts.get(1), term, place)) {
-            for (String action : actions(parts.size() < 3 ? "all" : parts.get(2), term, place)) {
-                Rule read = RuleParser.parse(parts.get(0) + who + action + topics, place);
+        for (String who : who(parts.get(1), term, location)) {
+            for (String action : actions(parts.size() < 3 ? "all" : parts.get(2), term, location)) {
+                Rule read = RuleParser.parse(parts.get(0) + who + action + topics, location);
                 // A rule without topics covers all topics, including those that start with $.
                 List<TopicPattern> meant =
                         allTopics ? List.of(new TopicPattern("#", false, false, true)) : read.topics();
-                rules.add(new Rule(place, term.text(), read.allow(), read.who(), read.operations(), meant, false));
+                rules.add(new Rule(location, term.text(), read.allow(), read.clients(), read.operations(), meant, false));
             }
         }
         return rules;
     }
 
     /** Translates a client condition into a list of alternatives, any of which may match. */
-    private static List<String> who(Object who, Term term, RuleLocation place) {
+    private static List<String> who(Object who, Term term, RuleLocation location) {
         if (who.equals("all")) {
             return List.of("");
         }
@@ -72,24 +72,24 @@ final class EmqxRules {
                 List<String> any = new ArrayList<>(kind.equals("and") ? List.of("") : List.of());
                 for (Object each : list) {
                     List<String> next =
-                            who(kind.equals("ipaddrs") ? new Tuple(List.of("ipaddr", each)) : each, term, place);
+                            who(kind.equals("ipaddrs") ? new Tuple(List.of("ipaddr", each)) : each, term, location);
                     any = kind.equals("and") ? both(any, next) : joined(any, next);
                 }
                 return any;
             }
             String condition = WHO.get(String.valueOf(kind));
             if (condition != null && value instanceof String text) {
-                return List.of(" " + condition + " " + quoted(text, term, place));
+                return List.of(" " + condition + " " + quoted(text, term, location));
             }
             boolean isPattern = value instanceof Tuple given
                     && given.parts().size() == 2
                     && given.parts().get(0).equals("re");
             if (condition != null && isPattern && !condition.equals("address")) {
                 String pattern = String.valueOf(((Tuple) value).parts().get(1));
-                return List.of(" " + condition + " matching " + quoted(pattern, term, place));
+                return List.of(" " + condition + " matching " + quoted(pattern, term, location));
             }
         }
-        throw mistake(term, place, "all, username, clientid, ipaddr, ipaddrs, 'and' or 'or' as the client condition");
+        throw error(term, location, "all, username, clientid, ipaddr, ipaddrs, 'and' or 'or' as the client condition");
     }
 
     private static List<String> both(List<String> some, List<String> others) {
@@ -104,7 +104,7 @@ final class EmqxRules {
         return all;
     }
 
-    private static List<String> actions(Object action, Term term, RuleLocation place) {
+    private static List<String> actions(Object action, Term term, RuleLocation location) {
         if (action instanceof Tuple limited
                 && limited.parts().size() == 2
                 && limited.parts().get(1) instanceof List<?> limits) {
@@ -123,14 +123,14 @@ final class EmqxRules {
                 } else if (pair.size() == 2 && pair.get(0).equals("retain") && !name.equals("subscribe")) {
                     retain = pair.get(1).equals("all") ? "" : " retain " + pair.get(1);
                 } else {
-                    throw mistake(term, place, "qos, and retain for publish, as conditions of an action");
+                    throw error(term, location, "qos, and retain for publish, as conditions of an action");
                 }
             }
-            return limited(actions(name, term, place), limitsQos ? levels : List.of(""), retain);
+            return limited(actions(name, term, location), limitsQos ? levels : List.of(""), retain);
         }
         String known = ACTIONS.get(String.valueOf(action));
         if (known == null) {
-            throw mistake(term, place, "publish, subscribe or all for the action");
+            throw error(term, location, "publish, subscribe or all for the action");
         }
         return List.of(known);
     }
@@ -142,9 +142,9 @@ final class EmqxRules {
                 : joined(limited(List.of(" publish"), levels, retain), both(List.of(" subscribe"), levels));
     }
 
-    private static String topics(Object topics, Term term, RuleLocation place) {
+    private static String topics(Object topics, Term term, RuleLocation location) {
         if (!(topics instanceof List<?> list) || list.isEmpty()) {
-            throw mistake(term, place, "a list of topics at the end");
+            throw error(term, location, "a list of topics at the end");
         }
         List<String> texts = new ArrayList<>();
         for (Object topic : list) {
@@ -153,23 +153,23 @@ final class EmqxRules {
                     && tuple.parts().get(0).equals("eq");
             Object filter = exact ? ((Tuple) topic).parts().get(1) : topic;
             if (!(filter instanceof String text)) {
-                throw mistake(term, place, "strings and {eq, \"...\"} as topics");
+                throw error(term, location, "strings and {eq, \"...\"} as topics");
             }
             boolean prefixed = !exact && text.startsWith("eq ");
             texts.add((exact || prefixed ? "eq " : "")
-                    + quoted(prefixed ? text.substring("eq ".length()) : text, term, place));
+                    + quoted(prefixed ? text.substring("eq ".length()) : text, term, location));
         }
         return String.join(", ", texts);
     }
 
-    private static String quoted(String value, Term term, RuleLocation place) {
+    private static String quoted(String value, Term term, RuleLocation location) {
         if (value.indexOf('"') >= 0) {
-            throw mistake(term, place, "names and topics without double quotes");
+            throw error(term, location, "names and topics without double quotes");
         }
         return '"' + value + '"';
     }
 
-    private static ConfigurationException mistake(Term term, RuleLocation place, String takes) {
-        return new ConfigurationException(place + ": '" + term.text() + "' is not allowed; expected " + takes);
+    private static ConfigurationException error(Term term, RuleLocation location, String takes) {
+        return new ConfigurationException(location + ": '" + term.text() + "' is not allowed; expected " + takes);
     }
 }

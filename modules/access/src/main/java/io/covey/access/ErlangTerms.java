@@ -62,7 +62,7 @@ final class ErlangTerms {
     private boolean next() {
         while (from < text.length()) {
             if (!token.find(from) || token.start() != from) {
-                throw mistake("a tuple such as {allow, all}. instead of '" + text.charAt(from) + "'");
+                throw error("a tuple such as {allow, all}. instead of '" + text.charAt(from) + "'");
             }
             from = token.end();
             line += (int) token.group().chars().filter(c -> c == '\n').count();
@@ -85,19 +85,19 @@ final class ErlangTerms {
 
     private void expect(String wanted) {
         if (!next() || !sign.equals(wanted)) {
-            throw mistake("'" + wanted + "' before " + shown());
+            throw error("'" + wanted + "' before " + shown());
         }
     }
 
     private Object term(int depth) {
         if (depth > DEPTH_MAX) {
-            throw mistake("less deeply nested terms");
+            throw error("less deeply nested terms");
         }
         return switch (sign) {
             case "" -> value;
             case "{" -> new Tuple(parts("}", depth));
             case "[" -> parts("]", depth);
-            default -> throw mistake("a term before '" + sign + "'");
+            default -> throw error("a term before '" + sign + "'");
         };
     }
 
@@ -106,18 +106,18 @@ final class ErlangTerms {
         while (next() && !sign.equals(end)) {
             if (!parts.isEmpty()) {
                 if (!sign.equals(",") || !next()) {
-                    throw mistake("',' or '" + end + "' before " + shown());
+                    throw error("',' or '" + end + "' before " + shown());
                 }
             }
             parts.add(term(depth + 1));
         }
         if (!sign.equals(end)) {
-            throw mistake("'" + end + "' before the end");
+            throw error("'" + end + "' before the end");
         }
         return parts;
     }
 
-    private IllegalArgumentException mistake(String takes) {
+    private IllegalArgumentException error(String takes) {
         return new IllegalArgumentException(" line " + line + ": expected " + takes);
     }
 }

@@ -24,14 +24,14 @@ final class HttpAclService {
     private static final int NO_CONTENT = 204;
 
     /** The sentinel result of a failed request. */
-    private static final Found UNKNOWN = new Found(null);
+    private static final LookupResult UNKNOWN = new LookupResult(null);
 
     private final JsonService service;
-    private final ResponseCache<ClientIdentity, Found> known;
+    private final ResponseCache<ClientIdentity, LookupResult> cache;
     private boolean failing;
 
     /** @param rules the client's own rules, or null if the service has none for it */
-    record Found(@Nullable RuleTree rules) {}
+    record LookupResult(@Nullable RuleTree rules) {}
 
     HttpAclService(Configuration configuration) {
         service = new JsonService(
@@ -39,7 +39,7 @@ final class HttpAclService {
                 HttpSettings.read(configuration, AccessKeys.HTTP),
                 configuration.get(AccessKeys.HTTP_CONNECTIONS),
                 Map.of());
-        known = new ResponseCache<>(configuration.get(AccessKeys.HTTP_CACHE).toSeconds());
+        cache = new ResponseCache<>(configuration.get(AccessKeys.HTTP_CACHE).toSeconds());
     }
 
     /**
@@ -48,13 +48,13 @@ final class HttpAclService {
      * @param answer receives the result, or null if the request failed
      */
     @SuppressWarnings("ReferenceEquality") // UNKNOWN is a sentinel
-    void find(ClientIdentity client, Consumer<@Nullable Found> answer) {
-        Found kept = known.find(client, System.nanoTime());
+    void find(ClientIdentity client, Consumer<@Nullable LookupResult> answer) {
+        LookupResult kept = cache.find(client, System.nanoTime());
         if (kept != null) {
             answer.accept(kept);
         } else {
-            service.ask(
-                    question(client),
+            service.send(
+                    request(client),
                     (status, body) -> read(client, status, body),
                     (code, why) -> failed(why),
                     found -> {
@@ -66,7 +66,7 @@ final class HttpAclService {
         }
     }
 
-    private static Map<String, Object> question(ClientIdentity client) {
+    private static Map<String, Object> request(ClientIdentity client) {
         Map<String, Object> fields = new HashMap<>();
         fields.put("clientid", client.clientId());
         fields.put("username", Objects.requireNonNullElse(client.userName(), ""));
@@ -75,14 +75,14 @@ final class HttpAclService {
         return fields;
     }
 
-    private static Found read(ClientIdentity client, int status, String body) throws IOException {
+    private static LookupResult read(ClientIdentity client, int status, String body) throws IOException {
         if (status != OK && status != NO_CONTENT) {
             throw new IOException("it responded with status " + status);
         }
         if (status == OK && isOtherObject(body)) {
             throw new IOException("its response has no field acl; use status 204 for a client without rules");
         }
-        return new Found(status == NO_CONTENT ? null : ClientAclParser.of(body, client));
+        return new LookupResult(status == NO_CONTENT ? null : ClientAclParser.of(body, client));
     }
 
     /** Detects a response such as {"error": "..."}, which must not count as "no rules for this client". */
@@ -96,7 +96,7 @@ final class HttpAclService {
     }
 
     /** Logs only the first of consecutive failures, because every connecting client causes another one. */
-    private synchronized Found failed(String why) {
+    private synchronized LookupResult failed(String why) {
         if (!failing) {
             LOG.warn("the authorization service failed, refusing clients; setting=access.http.url reason={}", why);
         }
@@ -108,10 +108,10 @@ final class HttpAclService {
         service.close();
     }
 
-    private void keep(ClientIdentity client, Found found) {
+    private void keep(ClientIdentity client, LookupResult found) {
         synchronized (this) {
             failing = false;
         }
-        known.add(client, found, System.nanoTime());
+        cache.add(client, found, System.nanoTime());
     }
 }

@@ -27,7 +27,7 @@ public final class JsonService implements AutoCloseable {
      * @param <T> what the response means
      */
     @FunctionalInterface
-    public interface Reader<T> {
+    public interface ResponseParser<T> {
         /** @throws IOException if the response is invalid, or reports a failure of the service */
         T read(int status, String body) throws IOException;
     }
@@ -53,16 +53,16 @@ public final class JsonService implements AutoCloseable {
      * @param answer takes the result of {@code reader} or {@code failed} exactly once, on any thread
      */
     @SuppressWarnings("FutureReturnValueIgnored") // the last stage logs failures
-    public <T> void ask(
-            Map<String, Object> question,
-            Reader<T> reader,
+    public <T> void send(
+            Map<String, Object> request,
+            ResponseParser<T> reader,
             BiFunction<ReasonCode, String, T> failed,
             Consumer<T> answer) {
-        if (!breaker.mayAsk(System.nanoTime())) {
+        if (!breaker.allowsRequest(System.nanoTime())) {
             answer.accept(failed.apply(ReasonCode.SERVER_UNAVAILABLE, breaker.reason()));
             return;
         }
-        endpoint.post(headers, JsonUtil.toJson(question))
+        endpoint.post(headers, JsonUtil.toJson(request))
                 .handle((response, failure) ->
                         failure == null ? read(response, reader, failed) : failed(failure, failed))
                 .thenAccept(answer)
@@ -72,7 +72,7 @@ public final class JsonService implements AutoCloseable {
                 });
     }
 
-    private <T> T read(HttpEndpoint.Response response, Reader<T> reader, BiFunction<ReasonCode, String, T> failed) {
+    private <T> T read(HttpEndpoint.Response response, ResponseParser<T> reader, BiFunction<ReasonCode, String, T> failed) {
         try {
             if (response.status() / 100 == 3) {
                 throw new IOException("it redirects with status " + response.status() + "; set " + section

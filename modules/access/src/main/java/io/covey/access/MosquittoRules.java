@@ -22,7 +22,7 @@ final class MosquittoRules {
             "deny",
             Operation.ALL);
 
-    private static final String FOR_NOBODY_ELSE =
+    private static final String ANONYMOUS_ONLY_HINT =
             " (a 'topic' line before the first 'user' applies only to anonymous clients; use"
                     + " 'pattern' for all clients)";
 
@@ -77,37 +77,37 @@ final class MosquittoRules {
         return TextFile.strip(text.substring(word(text).length()));
     }
 
-    private void add(String line, RuleLocation place) {
+    private void add(String line, RuleLocation location) {
         String given = afterWord(line);
         switch (word(line)) {
             case "user" -> {
                 if (given.isEmpty()) {
-                    throw mistake(place, line, "expected a user name after 'user'");
+                    throw error(location, line, "expected a user name after 'user'");
                 }
                 user = given;
             }
-            case "topic" -> add(line, place, given, false);
-            case "pattern" -> add(line, place, given, true);
+            case "topic" -> add(line, location, given, false);
+            case "pattern" -> add(line, location, given, true);
             default -> // do not quote the line: the key may point to a file with secrets by mistake
                 throw new ConfigurationException(
-                        place + ": not an ACL rule; expected lines that begin with user, topic, pattern or #, as"
+                        location + ": not an ACL rule; expected lines that begin with user, topic, pattern or #, as"
                                 + " Mosquitto does");
         }
     }
 
-    private void add(String line, RuleLocation place, String given, boolean pattern) {
+    private void add(String line, RuleLocation location, String given, boolean pattern) {
         boolean hasAccess = !afterWord(given).isEmpty();
         String access = hasAccess ? word(given) : "readwrite";
         String filter = hasAccess ? afterWord(given) : given;
         Integer operations = ACCESS.get(access);
         if (operations == null) {
-            throw mistake(place, line, "expected read, write, readwrite or deny before the topic");
+            throw error(location, line, "expected read, write, readwrite or deny before the topic");
         }
         if (!TopicPattern.isFilter(filter)) {
-            throw mistake(place, line, "expected " + TopicPattern.ALLOWED + "; a comment needs its own line");
+            throw error(location, line, "expected " + TopicPattern.ALLOWED + "; a comment needs its own line");
         }
         if (pattern && List.of(filter.split("/")).contains("%m")) {
-            throw mistake(place, line, "expected %c and %u; %m was VerneMQ's mountpoint, which is empty by default");
+            throw error(location, line, "expected %c and %u; %m was VerneMQ's mountpoint, which is empty by default");
         }
         boolean allow = !access.equals("deny");
         ClientMatcher who = pattern
@@ -115,25 +115,25 @@ final class MosquittoRules {
                         null,
                         null,
                         null,
-                        allow ? ClientMatcher.Names.WITHOUT_WILDCARDS : ClientMatcher.Names.ANY,
+                        allow ? ClientMatcher.NameCondition.WITHOUT_WILDCARDS : ClientMatcher.NameCondition.ANY,
                         List.of())
                 : new ClientMatcher(
                         user,
                         null,
                         null,
-                        user == null ? ClientMatcher.Names.ANONYMOUS : ClientMatcher.Names.ANY,
+                        user == null ? ClientMatcher.NameCondition.ANONYMOUS : ClientMatcher.NameCondition.ANY,
                         List.of());
         List<TopicPattern> topic = List.of(new TopicPattern(filter, pattern, false, false));
         Rule rule =
-                new Rule(place, line, allow, who, operations, topic, allow && (operations & Operation.RECEIVE) != 0);
+                new Rule(location, line, allow, who, operations, topic, allow && (operations & Operation.RECEIVE) != 0);
         (pattern ? allow ? patterns : patternDenials : allow ? topics : topicDenials).add(rule);
-        if (allow && who.names() == ClientMatcher.Names.ANONYMOUS) {
+        if (allow && who.names() == ClientMatcher.NameCondition.ANONYMOUS) {
             notForUsers.add(
-                    new Rule(place, line + FOR_NOBODY_ELSE, false, ClientMatcher.ANYBODY, operations, topic, false));
+                    new Rule(location, line + ANONYMOUS_ONLY_HINT, false, ClientMatcher.ANYBODY, operations, topic, false));
         }
     }
 
-    private static ConfigurationException mistake(RuleLocation place, String line, String allowed) {
-        return new ConfigurationException(place + ": '" + line + "' is not allowed; " + allowed);
+    private static ConfigurationException error(RuleLocation location, String line, String allowed) {
+        return new ConfigurationException(location + ": '" + line + "' is not allowed; " + allowed);
     }
 }

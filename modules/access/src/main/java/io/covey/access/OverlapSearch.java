@@ -2,7 +2,7 @@ package io.covey.access;
 
 import io.covey.access.RuleTree.Entry;
 import io.covey.access.RuleTree.Node;
-import io.covey.access.RuleTree.Templated;
+import io.covey.access.RuleTree.TemplateEdge;
 import io.covey.routing.LevelKey;
 import java.util.List;
 import java.util.Map;
@@ -17,12 +17,12 @@ final class OverlapSearch {
 
     private final String filter;
     private final PlaceholderValues values;
-    private final Sink sink;
+    private final OverlapListener sink;
     private final LevelKey probe = new LevelKey();
     private int nodes;
 
     /** Receives the overlapping rules. */
-    interface Sink {
+    interface OverlapListener {
         /**
          * @param common a filter for the intersection of the rule's topics and the searched filter
          * @return true to stop the search
@@ -30,7 +30,7 @@ final class OverlapSearch {
         boolean found(Entry entry, String common);
     }
 
-    OverlapSearch(String filter, PlaceholderValues values, Sink sink) {
+    OverlapSearch(String filter, PlaceholderValues values, OverlapListener sink) {
         this.filter = filter;
         this.values = values;
         this.sink = sink;
@@ -83,7 +83,7 @@ final class OverlapSearch {
         if (child != null && visit(child, end + 1, longer)) {
             return true;
         }
-        for (Templated templated : node.templates) {
+        for (TemplateEdge templated : node.templates) {
             if (RuleTree.isLevel(templated.template(), filter, from, end, values)
                     && visit(templated.node(), end + 1, longer)) {
                 return true;
@@ -102,11 +102,11 @@ final class OverlapSearch {
                 || children(node, path, this::below);
     }
 
-    private interface Next {
+    private interface ChildVisitor {
         boolean visit(Node child, String path);
     }
 
-    private boolean children(Node node, String path, Next next) {
+    private boolean children(Node node, String path, ChildVisitor next) {
         if (node.plus != null && next.visit(node.plus, path + "+/")) {
             return true;
         }
@@ -116,7 +116,7 @@ final class OverlapSearch {
                 return true;
             }
         }
-        for (Templated templated : node.templates) {
+        for (TemplateEdge templated : node.templates) {
             String level = templated.template().with(values);
             if (level != null && mayFollow(path, level) && next.visit(templated.node(), path + level + '/')) {
                 return true;

@@ -11,16 +11,16 @@ import java.util.List;
  *     the other topics are then dropped at delivery
  */
 record Rule(
-        RuleLocation place,
+        RuleLocation location,
         String text,
         boolean allow,
-        ClientMatcher who,
+        ClientMatcher clients,
         int operations,
         List<TopicPattern> topics,
         boolean partial) {
 
     /** Returns the rule with its location, for the log and the command line. */
-    String told() {
-        return place + ": " + text;
+    String describe() {
+        return location + ": " + text;
     }
 }

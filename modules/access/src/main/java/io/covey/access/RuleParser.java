@@ -30,7 +30,7 @@ final class RuleParser {
 
     private static final Pattern LEVELS = Pattern.compile("(?<min>[0-2])(?:-(?<max>[0-2]))?");
 
-    private final RuleLocation place;
+    private final RuleLocation location;
     private final String text;
     private final List<Token> tokens = new ArrayList<>();
     private int next;
@@ -45,8 +45,8 @@ final class RuleParser {
         }
     }
 
-    private RuleParser(RuleLocation place, String text) {
-        this.place = place;
+    private RuleParser(RuleLocation location, String text) {
+        this.location = location;
         this.text = text;
         Matcher found = TOKEN.matcher(text);
         int end = 0;
@@ -56,18 +56,18 @@ final class RuleParser {
             tokens.add(quoted != null ? new Token(quoted, true) : new Token(found.group("word"), false));
         }
         if (!text.substring(end).isBlank()) {
-            throw mistake("balanced double quotes around a whole name or topic");
+            throw error("balanced double quotes around a whole name or topic");
         }
     }
 
     /**
      * Parses a rule.
      *
-     * @param place the location of the rule, for error messages
+     * @param location the location of the rule, for error messages
      * @throws ConfigurationException if the rule is invalid
      */
-    static Rule parse(String text, RuleLocation place) {
-        return new RuleParser(place, TextFile.strip(text)).rule();
+    static Rule parse(String text, RuleLocation location) {
+        return new RuleParser(location, TextFile.strip(text)).rule();
     }
 
     /** Returns whether a line starts like a rule. The line must not be empty or a comment. */
@@ -76,11 +76,11 @@ final class RuleParser {
     }
 
     private Rule rule() {
-        boolean allow = takes("allow");
-        if (!allow && !takes("deny")) {
-            throw mistake(FORM);
+        boolean allow = accept("allow");
+        if (!allow && !accept("deny")) {
+            throw error(FORM);
         }
-        boolean everybody = takes("all");
+        boolean everybody = accept("all");
         while (!everybody && readCondition()) {
             // Each condition narrows the clients.
         }
@@ -92,16 +92,16 @@ final class RuleParser {
         List<TopicPattern> topics = readTopics(allow);
         if (topics.isEmpty()) {
             if (limited || !everybody && who.equals(ClientMatcher.ANYBODY)) {
-                throw mistake("topics at the end; in YAML, put a rule with # into single quotes");
+                throw error("topics at the end; in YAML, put a rule with # into single quotes");
             }
             topics.add(pattern("#", false, allow));
         }
-        return new Rule(place, text, allow, who, operations, List.copyOf(topics), false);
+        return new Rule(location, text, allow, who, operations, List.copyOf(topics), false);
     }
 
     private boolean readCondition() {
-        if (takes("user")) {
-            who = takes("matching")
+        if (accept("user")) {
+            who = accept("matching")
                     ? withPattern(true)
                     : new ClientMatcher(
                             only(who.userName(), "a user name"),
@@ -109,8 +109,8 @@ final class RuleParser {
                             who.addresses(),
                             who.names(),
                             who.patterns());
-        } else if (takes("client")) {
-            who = takes("matching")
+        } else if (accept("client")) {
+            who = accept("matching")
                     ? withPattern(false)
                     : new ClientMatcher(
                             who.userName(),
@@ -118,13 +118,13 @@ final class RuleParser {
                             who.addresses(),
                             who.names(),
                             who.patterns());
-        } else if (takes("address")) {
+        } else if (accept("address")) {
             String range = only(who.addresses(), "an address");
             try {
                 who = new ClientMatcher(
                         who.userName(), who.clientId(), AddressRange.of(range), who.names(), who.patterns());
             } catch (IllegalArgumentException noRange) {
-                throw mistake("an address such as 192.168.0.7, or a range such as 10.0.0.0/8, after 'address'");
+                throw error("an address such as 192.168.0.7, or a range such as 10.0.0.0/8, after 'address'");
             }
         } else {
             return false;
@@ -135,7 +135,7 @@ final class RuleParser {
     /** Reads a condition's value. A second one would replace the first and widen the rule. */
     private String only(@Nullable Object earlier, String what) {
         if (earlier != null) {
-            throw mistake(what + " only once; write a rule for each");
+            throw error(what + " only once; write a rule for each");
         }
         return value(what);
     }
@@ -148,36 +148,36 @@ final class RuleParser {
             return new ClientMatcher(
                     who.userName(), who.clientId(), who.addresses(), who.names(), List.copyOf(patterns));
         } catch (PatternSyntaxException malformed) {
-            throw mistake("a regular expression after 'matching': " + malformed.getDescription());
+            throw error("a regular expression after 'matching': " + malformed.getDescription());
         }
     }
 
     /** Reads the action and its limits. Returns whether there was any. */
     private boolean readOperation() {
         int before = next;
-        boolean publish = takes("publish");
+        boolean publish = accept("publish");
         if (publish) {
             operations = Operation.PUBLISH;
-        } else if (takes("subscribe")) {
+        } else if (accept("subscribe")) {
             operations = Operation.SUBSCRIBE | Operation.RECEIVE;
         }
-        if (takes("qos")) {
+        if (accept("qos")) {
             Matcher levels = LEVELS.matcher(value("a QoS or a QoS range"));
             if (!levels.matches()) {
-                throw mistake("0, 1, 2 or a range such as 0-1 after 'qos'");
+                throw error("0, 1, 2 or a range such as 0-1 after 'qos'");
             }
             limitedQos = true;
             String max = levels.group("max");
             int min = Integer.parseInt(levels.group("min"));
             if (max != null && Integer.parseInt(max) < min) {
-                throw mistake("the lower level first after 'qos'");
+                throw error("the lower level first after 'qos'");
             }
             operations = Operation.ofQos(operations, min, max == null ? min : Integer.parseInt(max));
         }
-        if (takes("retain")) {
+        if (accept("retain")) {
             String flag = value("true or false").toLowerCase(Locale.ROOT);
             if (!publish || !flag.equals("true") && !flag.equals("false")) {
-                throw mistake("true or false after 'retain', and 'publish' before it");
+                throw error("true or false after 'retain', and 'publish' before it");
             }
             operations = Operation.ofRetain(operations, flag.equals("true"));
         }
@@ -187,20 +187,20 @@ final class RuleParser {
     private List<TopicPattern> readTopics(boolean allow) {
         List<TopicPattern> topics = new ArrayList<>();
         while (next < tokens.size()) {
-            boolean exact = takes("eq");
+            boolean exact = accept("eq");
             String filter = value("a topic");
             if (!TopicPattern.isFilter(filter)) {
-                throw mistake(TopicPattern.ALLOWED + ", instead of '" + filter + "'");
+                throw error(TopicPattern.ALLOWED + ", instead of '" + filter + "'");
             }
             topics.add(pattern(filter, exact && TopicFilters.hasWildcard(filter), allow));
             if (next < tokens.size()) {
                 if (!tokens.get(next).isComma()) {
-                    throw mistake("a comma between topics, and quotes around a topic with spaces, before '"
+                    throw error("a comma between topics, and quotes around a topic with spaces, before '"
                             + tokens.get(next).text + "'");
                 }
                 next++;
                 if (next == tokens.size()) {
-                    throw mistake("a topic after the last comma; in YAML, put a rule with # into single quotes");
+                    throw error("a topic after the last comma; in YAML, put a rule with # into single quotes");
                 }
             }
         }
@@ -214,15 +214,15 @@ final class RuleParser {
                 placeholders |= LevelTemplate.of(level) != null;
             }
             if (exact && placeholders) {
-                throw mistake("no placeholders after 'eq'");
+                throw error("no placeholders after 'eq'");
             }
             return new TopicPattern(filter, placeholders, exact, !allow && TopicPattern.beginsWithWildcard(filter));
         } catch (IllegalArgumentException unknown) {
-            throw mistake(String.valueOf(unknown.getMessage()));
+            throw error(String.valueOf(unknown.getMessage()));
         }
     }
 
-    private boolean takes(String keyword) {
+    private boolean accept(String keyword) {
         boolean taken = next < tokens.size()
                 && !tokens.get(next).quoted
                 && tokens.get(next).text.equalsIgnoreCase(keyword);
@@ -233,13 +233,13 @@ final class RuleParser {
     private String value(String what) {
         @Nullable Token token = next < tokens.size() ? tokens.get(next) : null;
         if (token == null || token.isComma() || token.text.isEmpty()) {
-            throw mistake(what + (next == 0 ? "" : " after '" + tokens.get(next - 1).text + "'"));
+            throw error(what + (next == 0 ? "" : " after '" + tokens.get(next - 1).text + "'"));
         }
         next++;
         return token.text;
     }
 
-    private ConfigurationException mistake(String allowed) {
-        return new ConfigurationException(place + ": '" + text + "' is not allowed; expected " + allowed);
+    private ConfigurationException error(String allowed) {
+        return new ConfigurationException(location + ": '" + text + "' is not allowed; expected " + allowed);
     }
 }

@@ -18,9 +18,9 @@ final class RulePermissions implements Permissions {
 
     private final Supplier<Rules> source;
     private final ClientIdentity client;
-    private final DenialListener refusals;
+    private final DenialListener denials;
     private final boolean endsRefusedPublisher;
-    private final @Nullable RuleTree brought;
+    private final @Nullable RuleTree perClientRules;
     private final boolean openWithoutRules;
     private Rules rules;
 
@@ -33,28 +33,28 @@ final class RulePermissions implements Permissions {
 
     /**
      * @param source supplies the active rules
-     * @param brought the per-client rules, or null
+     * @param perClientRules the per-client rules, or null
      * @param openWithoutRules whether the client is unrestricted while no rules are configured
      */
     RulePermissions(
             Supplier<Rules> source,
             ClientIdentity client,
-            @Nullable RuleTree brought,
+            @Nullable RuleTree perClientRules,
             boolean openWithoutRules,
-            DenialListener refusals,
+            DenialListener denials,
             boolean endsRefusedPublisher) {
-        this.brought = brought;
+        this.perClientRules = perClientRules;
         this.openWithoutRules = openWithoutRules;
         this.source = source;
         this.client = client;
-        this.refusals = refusals;
+        this.denials = denials;
         this.endsRefusedPublisher = endsRefusedPublisher;
         this.rules = source.get();
         this.own = select(rules);
     }
 
     private @Nullable ClientRules select(Rules all) {
-        return openWithoutRules && all == Rules.NOT_CONFIGURED ? null : all.of(client, brought);
+        return openWithoutRules && all == Rules.NOT_CONFIGURED ? null : all.of(client, perClientRules);
     }
 
     private @Nullable ClientRules own() {
@@ -77,7 +77,7 @@ final class RulePermissions implements Permissions {
             return true;
         }
         if (!current.allow(topic, operation)) {
-            tell("publish", topic, current.decide(topic, operation));
+            reportDenial("publish", topic, current.decide(topic, operation));
             return false;
         }
         published = kept(topic);
@@ -93,7 +93,7 @@ final class RulePermissions implements Permissions {
         }
         Decision decision = current.decideSubscribe(filter, qos, shared);
         if (!decision.allowed()) {
-            tell("subscribe", filter, decision);
+            reportDenial("subscribe", filter, decision);
         }
         return decision.allowed();
     }
@@ -129,11 +129,11 @@ final class RulePermissions implements Permissions {
 
     private static @Nullable String why(Decision decision) {
         Rule rule = decision.rule();
-        return decision.allowed() ? null : rule == null ? "" : rule.told();
+        return decision.allowed() ? null : rule == null ? "" : rule.describe();
     }
 
     @Override
-    public boolean endsRefusedPublisher() {
+    public boolean disconnectsOnDeniedPublish() {
         return endsRefusedPublisher;
     }
 
@@ -146,8 +146,8 @@ final class RulePermissions implements Permissions {
         return topic.length() <= KEPT_TOPIC_CHARACTERS_MAX ? topic : "";
     }
 
-    private void tell(String action, String topic, Decision decision) {
+    private void reportDenial(String action, String topic, Decision decision) {
         @Nullable Rule rule = decision.rule();
-        refusals.refused(client, action, topic, rule == null ? "" : rule.told());
+        denials.refused(client, action, topic, rule == null ? "" : rule.describe());
     }
 }

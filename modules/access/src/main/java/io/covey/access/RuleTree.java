@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RuleTree {
     private static final Entry[] NONE = {};
-    private static final Templated[] NO_TEMPLATES = {};
+    private static final TemplateEdge[] NO_TEMPLATES = {};
 
     final Node root = new Node();
 
@@ -60,7 +60,7 @@ final class RuleTree {
         private @Nullable Map<LevelKey, Node> several;
 
         /** The children for levels with placeholders. */
-        Templated[] templates = NO_TEMPLATES;
+        TemplateEdge[] templates = NO_TEMPLATES;
 
         /** Returns whether this node has no children. */
         private boolean isLast() {
@@ -99,7 +99,7 @@ final class RuleTree {
         }
     }
 
-    record Templated(LevelTemplate template, Node node) {}
+    record TemplateEdge(LevelTemplate template, Node node) {}
 
     /** Adds a rule. Rules must be added in ACL order. */
     void add(Entry entry, TopicPattern topics) {
@@ -188,12 +188,12 @@ final class RuleTree {
     }
 
     private static Node behind(Node node, LevelTemplate template) {
-        for (Templated templated : node.templates) {
+        for (TemplateEdge templated : node.templates) {
             if (templated.template.equals(template)) {
                 return templated.node;
             }
         }
-        Templated added = new Templated(template, new Node());
+        TemplateEdge added = new TemplateEdge(template, new Node());
         node.templates = Arrays.copyOf(node.templates, node.templates.length + 1);
         node.templates[node.templates.length - 1] = added;
         return added.node;
@@ -251,7 +251,7 @@ final class RuleTree {
         int end = LevelKey.endOfLevel(topic, from);
         Node child = node.child(topic, from, end, probe);
         Entry found = child == null ? best : match(child, topic, end + 1, operation, values, best, probe);
-        for (Templated templated : node.templates) {
+        for (TemplateEdge templated : node.templates) {
             if (isLevel(templated.template, topic, from, end, values)) {
                 found = match(templated.node, topic, end + 1, operation, values, found, probe);
             }

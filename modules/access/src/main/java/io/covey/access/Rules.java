@@ -36,7 +36,7 @@ final class Rules {
         size = rules.size();
         for (int i = 0; i < rules.size(); i++) {
             Rule rule = rules.get(i);
-            RuleTree tree = treeOf(rule.who());
+            RuleTree tree = treeOf(rule.clients());
             for (TopicPattern topics : rule.topics()) {
                 tree.add(new Entry(i, rule.operations(), rule), topics);
             }

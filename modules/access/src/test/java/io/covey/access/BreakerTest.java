@@ -9,16 +9,16 @@ class BreakerTest {
     void afterAPauseOneClientTriesAgain() {
         CircuitBreaker breaker = new CircuitBreaker("auth.http.url");
         for (int i = 0; i < CircuitBreaker.FAILURES_MAX; i++) {
-            assertThat(breaker.mayAsk(i)).isTrue();
+            assertThat(breaker.allowsRequest(i)).isTrue();
             breaker.failed("timed out", i);
         }
         long later = CircuitBreaker.PAUSE_NANOS + 100;
 
-        assertThat(breaker.mayAsk(100)).isFalse();
+        assertThat(breaker.allowsRequest(100)).isFalse();
         assertThat(breaker.reason()).endsWith("last error: timed out");
-        assertThat(breaker.mayAsk(later)).isTrue();
-        assertThat(breaker.mayAsk(later + 1)).isFalse();
+        assertThat(breaker.allowsRequest(later)).isTrue();
+        assertThat(breaker.allowsRequest(later + 1)).isFalse();
         breaker.succeeded();
-        assertThat(breaker.mayAsk(later + 3)).isTrue();
+        assertThat(breaker.allowsRequest(later + 3)).isTrue();
     }
 }

@@ -57,7 +57,7 @@ class EmqxRulesTest {
         assertThat(publish(ann, "$own/topic", QoS.AT_MOST_ONCE, false)).isTrue();
         assertThat(ann.decideSubscribe("#", QoS.AT_MOST_ONCE, false).rule())
                 .hasToString(ann.decideSubscribe("+/#", QoS.AT_MOST_ONCE, false).rule() + "")
-                .extracting(Rule::told)
+                .extracting(Rule::describe)
                 .isEqualTo("acl.conf line 8: {deny, all, subscribe, [\"$SYS/#\", {eq, \"#\"}, {eq, \"+/#\"}]}");
     }
 

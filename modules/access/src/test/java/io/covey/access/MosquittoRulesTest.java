@@ -113,7 +113,7 @@ class MosquittoRulesTest {
 
         assertThat(ann.decide("news/a", Operation.RECEIVE).allowed()).isFalse();
         assertThat(ann.decide("news/a", Operation.RECEIVE).rule())
-                .extracting(Rule::told)
+                .extracting(Rule::describe)
                 .asString()
                 .startsWith(
                         "acl line 1: topic read news/# (a 'topic' line before the first 'user' applies only to anonymous clients");

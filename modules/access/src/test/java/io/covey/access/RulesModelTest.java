@@ -94,14 +94,14 @@ class RulesModelTest {
                     (allow ? "allow " : "deny ") + who + action + filter(true) + ", " + filter(true),
                     RuleLocation.line("rules", i + 1));
             rules.add(new Rule(
-                    rule.place(), rule.text(), allow, rule.who(), rule.operations(), rule.topics(), partial && allow));
+                    rule.location(), rule.text(), allow, rule.clients(), rule.operations(), rule.topics(), partial && allow));
         }
     }
 
     /** The first rule for a topic, found in the plainest way. */
     private @Nullable Rule decides(ClientIdentity client, String topic, int operation) {
         for (Rule rule : rules) {
-            if (rule.who().matches(client)
+            if (rule.clients().matches(client)
                     && (rule.operations() & operation) != 0
                     && rule.topics().stream()
                             .anyMatch(pattern ->
@@ -198,7 +198,7 @@ class RulesModelTest {
     private boolean allowsBySubstitution(ClientIdentity client, String topic, int operation) {
         String name = client.clientId();
         for (Rule rule : rules) {
-            if (!rule.who().matches(client) || (rule.operations() & operation) == 0) {
+            if (!rule.clients().matches(client) || (rule.operations() & operation) == 0) {
                 continue;
             }
             String value = rule.allow() ? name.replaceAll("[+#]", "none") : name;

@@ -32,7 +32,7 @@ public final class ApiTokenFile {
     private record Token(byte[] sha256, boolean mayOperate) {}
 
     /** What a token allows. */
-    public enum Right {
+    public enum AccessLevel {
         NONE,
         READ,
         OPERATE
@@ -99,12 +99,12 @@ public final class ApiTokenFile {
     }
 
     /** Returns what a token allows. Compares it with every known token, to avoid a timing side channel. */
-    public Right rightOf(byte[] token) {
+    public AccessLevel accessLevelOf(byte[] token) {
         byte[] given = Digest.of("SHA-256", token);
-        Right right = Right.NONE;
+        AccessLevel right = AccessLevel.NONE;
         for (Token known : tokens) {
             if (MessageDigest.isEqual(known.sha256, given)) {
-                right = known.mayOperate ? Right.OPERATE : Right.READ;
+                right = known.mayOperate ? AccessLevel.OPERATE : AccessLevel.READ;
             }
         }
         return right;

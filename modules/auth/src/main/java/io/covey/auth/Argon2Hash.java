@@ -55,7 +55,7 @@ final class Argon2Hash {
     }
 
     /** Returns whether a heap of this size is large enough to verify the hash. */
-    static boolean hasRoom(String hash, long heapBytes) {
+    static boolean hasCapacity(String hash, long heapBytes) {
         return number(parts(hash), "memory") <= room(heapBytes);
     }
 

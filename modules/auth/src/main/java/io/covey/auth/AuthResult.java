@@ -16,7 +16,7 @@ sealed interface AuthResult {
      *
      * @param userName the user for ACLs, or null
      * @param attributes further values for ACLs, by name
-     * @param validMillis how long the authentication lasts, or {@link AuthenticationStep#FOR_EVER}
+     * @param validMillis how long the authentication lasts, or {@link AuthenticationStep#NO_EXPIRY}
      * @param credential reports a later revocation
      */
     record Accepted(@Nullable String userName, Map<String, String> attributes, long validMillis, Credential credential)
@@ -40,12 +40,12 @@ sealed interface AuthResult {
 
     /** Returns a successful result for this user. */
     static AuthResult accepted(@Nullable String userName) {
-        return new Accepted(userName, Map.of(), AuthenticationStep.FOR_EVER);
+        return new Accepted(userName, Map.of(), AuthenticationStep.NO_EXPIRY);
     }
 
     /** Returns a successful result that holds until the credential is revoked. */
     static AuthResult accepted(@Nullable String userName, Credential credential) {
-        return new Accepted(userName, Map.of(), AuthenticationStep.FOR_EVER, credential);
+        return new Accepted(userName, Map.of(), AuthenticationStep.NO_EXPIRY, credential);
     }
 
     static AuthResult refused(ReasonCode reason) {

@@ -18,11 +18,11 @@ final class AuthResultCache {
     /** Returns the cached result for the same client and credentials, or null. */
     @Nullable
     AuthResult find(AuthRequest client, long nowNanos) {
-        return known.areKept() ? known.find(key(client), nowNanos) : null;
+        return known.isEnabled() ? known.find(key(client), nowNanos) : null;
     }
 
     void add(AuthRequest client, AuthResult.Accepted verdict, long nowNanos) {
-        if (known.areKept() && verdict.validMillis() == AuthenticationStep.FOR_EVER) {
+        if (known.isEnabled() && verdict.validMillis() == AuthenticationStep.NO_EXPIRY) {
             known.add(key(client), verdict, nowNanos);
         }
     }

@@ -96,27 +96,27 @@ public final class AuthSettings {
     }
 
     private List<Method> chain() {
-        List<Method> there = new ArrayList<>();
+        List<Method> configured = new ArrayList<>();
         for (Method method : Method.values()) {
             if (isSet(method)) {
-                there.add(method);
+                configured.add(method);
             }
         }
-        List<String> asked = configuration.get(AuthKeys.CHAIN);
-        if (asked.isEmpty()) {
-            return List.copyOf(there);
+        List<String> requested = configuration.get(AuthKeys.CHAIN);
+        if (requested.isEmpty()) {
+            return List.copyOf(configured);
         }
         List<Method> chain = new ArrayList<>();
-        for (String name : asked) {
+        for (String name : requested) {
             Method method = named(name);
-            if (!there.contains(method)) {
-                throw mistake("'" + name + "' needs " + method.condition);
+            if (!configured.contains(method)) {
+                throw error("'" + name + "' needs " + method.condition);
             }
             chain.add(method);
         }
-        there.removeAll(chain);
-        if (!there.isEmpty()) {
-            throw mistake("'" + there.get(0).text() + "' is missing, although " + there.get(0).condition + " is set");
+        configured.removeAll(chain);
+        if (!configured.isEmpty()) {
+            throw error("'" + configured.get(0).text() + "' is missing, although " + configured.get(0).condition + " is set");
         }
         return List.copyOf(chain);
     }
@@ -127,11 +127,11 @@ public final class AuthSettings {
                 return method;
             }
         }
-        throw mistake("'" + name + "' is not allowed; expected a list of "
+        throw error("'" + name + "' is not allowed; expected a list of "
                 + Arrays.stream(Method.values()).map(Method::text).collect(Collectors.joining(", ")));
     }
 
-    private ConfigurationException mistake(String what) {
+    private ConfigurationException error(String what) {
         return new ConfigurationException(
                 AuthKeys.CHAIN + ": " + what + " (from " + configuration.source(AuthKeys.CHAIN) + ")");
     }
@@ -220,21 +220,21 @@ public final class AuthSettings {
         check(AuthKeys.JWT_KEY_FILE, () -> JwtKeys.read(path(AuthKeys.JWT_KEY_FILE)));
     }
 
-    private void check(Key<String> key, Reading<?> reading) {
+    private void check(Key<String> key, FileLoader<?> reading) {
         if (has(key)) {
             opened(key, reading);
         }
     }
 
-    private interface Reading<T> {
+    private interface FileLoader<T> {
         T read() throws UnusableFileException;
     }
 
-    private <T> T opened(Key<String> key, Reading<T> reading) {
+    private <T> T opened(Key<String> key, FileLoader<T> reading) {
         try {
             return reading.read();
-        } catch (UnusableFileException mistake) {
-            throw configuration.unusable(key, mistake);
+        } catch (UnusableFileException error) {
+            throw configuration.unusable(key, error);
         }
     }
 
@@ -269,8 +269,8 @@ public final class AuthSettings {
     }
 
     private int passwordThreads() {
-        int asked = configuration.get(AuthKeys.PASSWORD_THREADS);
-        return asked > 0 ? asked : Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+        int requested = configuration.get(AuthKeys.PASSWORD_THREADS);
+        return requested > 0 ? requested : Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
     }
 
     private AuthProvider open(Method method, AuthThreadPool threads, VerifiedPasswordCache verified, boolean isLast) {

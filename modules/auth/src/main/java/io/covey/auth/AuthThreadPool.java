@@ -22,7 +22,7 @@ final class AuthThreadPool implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AuthThreadPool.class);
 
     private final ThreadPoolExecutor workers;
-    private final long patienceNanos;
+    private final long timeoutNanos;
 
     /**
      * @param threads the number of threads
@@ -32,10 +32,10 @@ final class AuthThreadPool implements AutoCloseable {
         this(threads, waitingMax, PATIENCE_MILLIS);
     }
 
-    AuthThreadPool(int threads, int waitingMax, long patienceMillis) {
+    AuthThreadPool(int threads, int waitingMax, long timeoutMillis) {
         workers = new ThreadPoolExecutor(
                 threads, threads, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(waitingMax), named("covey-auth"));
-        patienceNanos = TimeUnit.MILLISECONDS.toNanos(patienceMillis);
+        timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     }
 
     static ThreadFactory named(String name) {
@@ -51,7 +51,7 @@ final class AuthThreadPool implements AutoCloseable {
         long sinceNanos = System.nanoTime();
         try {
             workers.execute(() -> answer.accept(
-                    System.nanoTime() - sinceNanos > patienceNanos
+                    System.nanoTime() - sinceNanos > timeoutNanos
                             ? new AuthResult.Refused(
                                     ReasonCode.SERVER_BUSY, "too many clients are waiting for authentication")
                             : found(verdict)));
@@ -63,8 +63,8 @@ final class AuthThreadPool implements AutoCloseable {
     private static AuthResult found(Supplier<AuthResult> verdict) {
         try {
             return verdict.get();
-        } catch (RuntimeException defect) {
-            LOG.error("internal error while verifying credentials; refusing the client", defect);
+        } catch (RuntimeException bug) {
+            LOG.error("internal error while verifying credentials; refusing the client", bug);
             return AuthResult.refused(ReasonCode.UNSPECIFIED_ERROR);
         }
     }

@@ -151,9 +151,9 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
                 () -> {
                     try {
                         refresh();
-                    } catch (RuntimeException defect) {
+                    } catch (RuntimeException bug) {
                         // An uncaught exception would cancel the timer.
-                        LOG.error("failed to reload the user and ACL files", defect);
+                        LOG.error("failed to reload the user and ACL files", bug);
                     }
                 },
                 REFRESH_SECONDS,

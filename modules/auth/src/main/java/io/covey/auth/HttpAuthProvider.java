@@ -60,8 +60,8 @@ final class HttpAuthProvider implements AuthProvider {
         if (known != null) {
             answer.accept(known);
         } else {
-            service.ask(
-                    dialect == Dialect.VERNEMQ ? webhookQuestion(client) : question(client),
+            service.send(
+                    dialect == Dialect.VERNEMQ ? webhookRequest(client) : request(client),
                     (status, body) -> verdict(client, status, body),
                     HttpAuthProvider::unreachable,
                     verdict -> {
@@ -73,7 +73,7 @@ final class HttpAuthProvider implements AuthProvider {
         }
     }
 
-    private static Map<String, Object> question(AuthRequest client) {
+    private static Map<String, Object> request(AuthRequest client) {
         Map<String, Object> fields = new HashMap<>();
         fields.put("clientid", client.clientId());
         fields.put("username", client.userName() == null ? "" : client.userName());
@@ -83,7 +83,7 @@ final class HttpAuthProvider implements AuthProvider {
         return fields;
     }
 
-    private static Map<String, Object> webhookQuestion(AuthRequest client) {
+    private static Map<String, Object> webhookRequest(AuthRequest client) {
         Map<String, Object> fields = new HashMap<>();
         fields.put("client_id", client.clientId());
         fields.put("mountpoint", "");
@@ -136,7 +136,7 @@ final class HttpAuthProvider implements AuthProvider {
 
     private static long validMillis(@Nullable Object expireAt) throws IOException {
         if (expireAt == null) {
-            return AuthenticationStep.FOR_EVER;
+            return AuthenticationStep.NO_EXPIRY;
         }
         try {
             long seconds = expireAt instanceof Number number ? number.longValue() : Long.parseLong(expireAt.toString());

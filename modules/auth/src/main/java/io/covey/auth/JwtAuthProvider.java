@@ -164,7 +164,7 @@ final class JwtAuthProvider implements AuthProvider {
 
     private static long validMillis(@Nullable NumericDate end) {
         return end == null
-                ? AuthenticationStep.FOR_EVER
+                ? AuthenticationStep.NO_EXPIRY
                 : Math.max(
                         0,
                         end.getValueInMillis()

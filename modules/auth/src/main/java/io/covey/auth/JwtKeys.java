@@ -76,8 +76,8 @@ final class JwtKeys {
             }
             SubjectPublicKeyInfo bare = barePublicKey(text);
             return bare == null ? ofSecret(text) : new JwtKeys(List.of(jwk(bare)));
-        } catch (IOException | JoseException mistake) {
-            throw unusable(file, mistake);
+        } catch (IOException | JoseException error) {
+            throw unusable(file, error);
         }
     }
 

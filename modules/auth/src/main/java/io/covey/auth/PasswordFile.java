@@ -114,9 +114,9 @@ public final class PasswordFile {
      * Rejects a hash that needs more memory to verify than this heap allows. Tools that only edit the file skip this
      * check.
      */
-    void requireRoom(String name, long heapBytes) throws PasswordFileException {
+    void requireCapacity(String name, long heapBytes) throws PasswordFileException {
         for (Map.Entry<String, String> user : hashes.entrySet()) {
-            if (!PasswordHash.hasRoom(user.getValue(), heapBytes)) {
+            if (!PasswordHash.hasCapacity(user.getValue(), heapBytes)) {
                 throw new PasswordFileException(name + ": verifying the password of '" + user.getKey()
                         + "' against its Argon2id hash needs more than a quarter of the node's heap; give the node"
                         + " more memory, or set a new" + " password with `covey passwd`");

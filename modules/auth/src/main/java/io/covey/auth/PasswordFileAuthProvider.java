@@ -26,7 +26,7 @@ final class PasswordFileAuthProvider implements AuthProvider {
     private record Users(PasswordFile file, String slowest, boolean hasScram) {
         static Users parse(List<String> lines, String name) throws UnusableFileException {
             PasswordFile file = PasswordFile.parse(lines, name);
-            file.requireRoom(name, Runtime.getRuntime().maxMemory());
+            file.requireCapacity(name, Runtime.getRuntime().maxMemory());
             return new Users(file, file.slowestHash(), file.hasScram());
         }
 

@@ -80,8 +80,8 @@ final class PasswordHash {
     }
 
     /** Returns whether a heap of this size is large enough to verify the hash. */
-    static boolean hasRoom(String hash, long heapBytes) {
-        return !Argon2Hash.isOne(hash) || Argon2Hash.hasRoom(hash, heapBytes);
+    static boolean hasCapacity(String hash, long heapBytes) {
+        return !Argon2Hash.isOne(hash) || Argon2Hash.hasCapacity(hash, heapBytes);
     }
 
     /** Returns the relative cost of verifying the hash. */

@@ -115,7 +115,7 @@ final class SqlAuthProvider implements AuthProvider {
             return;
         }
         boolean isTrial = database.breaker().isOpen();
-        if (!database.breaker().mayAsk(now)) {
+        if (!database.breaker().allowsRequest(now)) {
             answer.accept(away());
             return;
         }
@@ -184,7 +184,7 @@ final class SqlAuthProvider implements AuthProvider {
         AuthResult wrong = AuthResult.refused("auth.sql.query rejected the password");
         boolean named = user.names().contains(AUTHENTICATED);
         if (filtersByPassword && !named) {
-            return user.saysNo() ? wrong : accepted(client, user);
+            return user.isDenied() ? wrong : accepted(client, user);
         }
         String column = named ? AUTHENTICATED : user.names().get(0);
         if (named || user.names().size() == 1) {
@@ -282,7 +282,7 @@ final class SqlAuthProvider implements AuthProvider {
             attributes.put(ClientIdentity.ACL, rules);
         }
         return new AuthResult.Accepted(
-                name == null ? client.userName() : name, attributes, AuthenticationStep.FOR_EVER);
+                name == null ? client.userName() : name, attributes, AuthenticationStep.NO_EXPIRY);
     }
 
     private @Nullable String rules(AuthRequest client, SqlRow user) throws SQLException {

@@ -77,7 +77,7 @@ record SqlRow(List<String> names, Map<String, Object> values) {
      * Returns whether the row is a single false or zero, as from a count or comparison. A single ACL column does not
      * count.
      */
-    boolean saysNo() {
+    boolean isDenied() {
         return names.size() == 1 && !SqlRules.COLUMNS.contains(names.get(0)) && isFalse(names.get(0));
     }
 

@@ -69,7 +69,7 @@ final class StoredPassword {
         }
         String text = new String(value, StandardCharsets.ISO_8859_1).strip();
         if (PasswordHash.isHash(text)
-                && PasswordHash.hasRoom(text, Runtime.getRuntime().maxMemory())) {
+                && PasswordHash.hasCapacity(text, Runtime.getRuntime().maxMemory())) {
             return new StoredPassword(
                     text, PasswordHash.duration(text), password -> PasswordHash.matches(password, text));
         }

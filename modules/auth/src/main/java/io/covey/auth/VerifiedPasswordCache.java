@@ -29,7 +29,7 @@ public final class VerifiedPasswordCache {
     private final List<SecretMac> macs;
     private final boolean isShared;
     private final long youngMax;
-    private final BlockingQueue<Entry> untold = new ArrayBlockingQueue<>(TOLD_MAX);
+    private final BlockingQueue<Entry> unreported = new ArrayBlockingQueue<>(TOLD_MAX);
 
     /** The generation of recently used entries. When it is full, it replaces the old generation, which is evicted. */
     private volatile Set<Entry> young = ConcurrentHashMap.newKeySet();
@@ -72,10 +72,10 @@ public final class VerifiedPasswordCache {
 
     /** Returns whether this password is cached as matching this hash. */
     boolean isKnown(byte[] password, String hash) {
-        if (isRemembered(entry(macs.get(0), password, hash))) {
+        if (isCached(entry(macs.get(0), password, hash))) {
             return true;
         }
-        boolean byFormerKey = macs.size() > 1 && isRemembered(entry(macs.get(1), password, hash));
+        boolean byFormerKey = macs.size() > 1 && isCached(entry(macs.get(1), password, hash));
         if (byFormerKey) {
             add(password, hash); // nodes that join later do not have the previous key
         }
@@ -86,9 +86,9 @@ public final class VerifiedPasswordCache {
     void add(byte[] password, String hash) {
         for (SecretMac mac : macs) {
             Entry entry = entry(mac, password, hash);
-            remember(entry);
+            cache(entry);
             if (isShared) {
-                untold.offer(entry);
+                unreported.offer(entry);
             }
         }
     }
@@ -98,18 +98,18 @@ public final class VerifiedPasswordCache {
         return new Entry(made.getLong(), made.getLong());
     }
 
-    private boolean isRemembered(Entry entry) {
+    private boolean isCached(Entry entry) {
         if (young.contains(entry)) {
             return true;
         }
         boolean isOld = old.contains(entry);
         if (isOld) {
-            remember(entry);
+            cache(entry);
         }
         return isOld;
     }
 
-    private void remember(Entry entry) {
+    private void cache(Entry entry) {
         Set<Entry> into = young;
         into.add(entry);
         if (into.size() >= youngMax) {
@@ -125,10 +125,10 @@ public final class VerifiedPasswordCache {
     }
 
     /** Removes and returns the entries added since the last call, for the other nodes. Empty if there are none. */
-    public byte[] takeNews() {
-        List<Entry> news = new ArrayList<>();
-        untold.drainTo(news);
-        return written(news);
+    public byte[] takeNewEntries() {
+        List<Entry> newEntries = new ArrayList<>();
+        unreported.drainTo(newEntries);
+        return written(newEntries);
     }
 
     /** Returns the whole cache in message-sized chunks, for a joining node. */
@@ -149,10 +149,10 @@ public final class VerifiedPasswordCache {
     }
 
     /** Adds entries from another node. */
-    public void learn(byte[] told) {
-        ByteBuffer in = ByteBuffer.wrap(told);
+    public void learn(byte[] logged) {
+        ByteBuffer in = ByteBuffer.wrap(logged);
         while (in.remaining() >= MAC_BYTES) {
-            remember(new Entry(in.getLong(), in.getLong()));
+            cache(new Entry(in.getLong(), in.getLong()));
         }
     }
 }

@@ -64,8 +64,8 @@ class Argon2HashTest {
     void aHashForWhichTheNodeHasNoMemoryEndsTheStart() throws Exception {
         PasswordFile file = PasswordFile.parse(List.of("anna:" + OF_MOSQUITTO), "file");
 
-        file.requireRoom("file", 256 << 20);
-        assertThatThrownBy(() -> file.requireRoom("file", 108 << 20))
+        file.requireCapacity("file", 256 << 20);
+        assertThatThrownBy(() -> file.requireCapacity("file", 108 << 20))
                 .hasMessageStartingWith(
                         "file: verifying the password of 'anna' against its Argon2id hash needs more than a"
                                 + " quarter of the node's heap; give the node more memory");

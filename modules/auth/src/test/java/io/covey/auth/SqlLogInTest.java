@@ -168,17 +168,17 @@ class SqlLogInTest {
         VerifiedPasswordCache second = VerifiedPasswordCache.of(List.of(new byte[] {1}));
         verified = first;
         assertThat(ask(logIn(true, 0), "ben", "old")).isInstanceOf(AuthResult.Accepted.class);
-        second.learn(first.takeNews());
+        second.learn(first.takeNewEntries());
         verified = second;
         SqlAuthProvider logIn = logIn(true, 0);
 
         assertThat(ask(logIn, "ben", "old")).isInstanceOf(AuthResult.Accepted.class);
-        assertThat(second.takeNews()).isEmpty();
+        assertThat(second.takeNewEntries()).isEmpty();
         execute("UPDATE mqtt_user SET password_hash = '" + PasswordHash.of(TestLogIn.bytes("new"), 4)
                 + "' WHERE username = 'ben'");
         assertThat(refusal(ask(logIn, "ben", "old"))).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
         assertThat(ask(logIn, "ben", "new")).isInstanceOf(AuthResult.Accepted.class);
-        assertThat(second.takeNews()).isNotEmpty();
+        assertThat(second.takeNewEntries()).isNotEmpty();
     }
 
     @Test

@@ -3,7 +3,7 @@ package io.covey.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.covey.auth.ApiTokenFile.Right;
+import io.covey.auth.ApiTokenFile.AccessLevel;
 import io.covey.config.UnusableFileException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,8 +21,8 @@ class TokenFileTest {
         return Files.writeString(directory.resolve("tokens"), content);
     }
 
-    private static Right right(ApiTokenFile tokens, String token) {
-        return tokens.rightOf(token.getBytes(StandardCharsets.UTF_8));
+    private static AccessLevel right(ApiTokenFile tokens, String token) {
+        return tokens.accessLevelOf(token.getBytes(StandardCharsets.UTF_8));
     }
 
     @Test
@@ -32,10 +32,10 @@ class TokenFileTest {
                 + "Operate\tsha256:379ed9e93d15339e176334c2941321428513a1646d19705da0732955e5221ac2\r\n"));
 
         assertThat(tokens).hasToString("tokens=2");
-        assertThat(right(tokens, TOKEN)).isEqualTo(Right.READ);
-        assertThat(right(tokens, "the-hook-of-the-cluster")).isEqualTo(Right.OPERATE);
-        assertThat(right(tokens, TOKEN + "x")).isEqualTo(Right.NONE);
-        assertThat(right(tokens, "")).isEqualTo(Right.NONE);
+        assertThat(right(tokens, TOKEN)).isEqualTo(AccessLevel.READ);
+        assertThat(right(tokens, "the-hook-of-the-cluster")).isEqualTo(AccessLevel.OPERATE);
+        assertThat(right(tokens, TOKEN + "x")).isEqualTo(AccessLevel.NONE);
+        assertThat(right(tokens, "")).isEqualTo(AccessLevel.NONE);
     }
 
     @Test

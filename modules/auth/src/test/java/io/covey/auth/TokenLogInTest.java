@@ -170,7 +170,7 @@ class TokenLogInTest {
             AuthenticationStep step = logIn.step("c", token(claims, "HS512", HMAC, null), null);
 
             assertThat(step.reason()).isEqualTo(ReasonCode.SUCCESS);
-            assertThat(step.validMillis()).isEqualTo(AuthenticationStep.FOR_EVER);
+            assertThat(step.validMillis()).isEqualTo(AuthenticationStep.NO_EXPIRY);
         }
     }
 

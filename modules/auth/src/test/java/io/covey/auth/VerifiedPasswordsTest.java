@@ -20,14 +20,14 @@ class VerifiedPasswordsTest {
         VerifiedPasswordCache second = node(KEY);
         first.add(PASSWORD, "hash");
 
-        second.learn(first.takeNews());
+        second.learn(first.takeNewEntries());
 
         assertThat(second.isKnown(PASSWORD, "hash")).isTrue();
         assertThat(second.isKnown(bytes("other"), "hash")).isFalse();
         assertThat(second.isKnown(PASSWORD, "hash of the same password, set again"))
                 .isFalse();
-        assertThat(first.takeNews()).as("told once").isEmpty();
-        assertThat(second.takeNews()).as("not told on").isEmpty();
+        assertThat(first.takeNewEntries()).as("told once").isEmpty();
+        assertThat(second.takeNewEntries()).as("not told on").isEmpty();
     }
 
     /** What travels is of no use to whoever does not know the secret. */
@@ -35,7 +35,7 @@ class VerifiedPasswordsTest {
     void nodesWithOtherKeysLearnNothing() {
         VerifiedPasswordCache told = node(KEY);
         told.add(PASSWORD, "hash");
-        byte[] news = told.takeNews();
+        byte[] news = told.takeNewEntries();
 
         for (VerifiedPasswordCache other : List.of(node(OTHER_KEY), node(), new VerifiedPasswordCache())) {
             other.learn(news);
@@ -50,7 +50,7 @@ class VerifiedPasswordsTest {
 
         assertThat(alone.areShared()).isFalse();
         assertThat(alone.isKnown(PASSWORD, "hash")).isTrue();
-        assertThat(alone.takeNews()).isEmpty();
+        assertThat(alone.takeNewEntries()).isEmpty();
     }
 
     /** Nodes get the new key one by one, and then lose the former one in the same way. */
@@ -62,8 +62,8 @@ class VerifiedPasswordsTest {
         before.add(PASSWORD, "hash");
         between.add(PASSWORD, "later hash");
 
-        between.learn(before.takeNews());
-        before.learn(between.takeNews());
+        between.learn(before.takeNewEntries());
+        before.learn(between.takeNewEntries());
         assertThat(before.isKnown(PASSWORD, "later hash")).isTrue();
         assertThat(between.isKnown(PASSWORD, "hash")).isTrue();
         between.all().forEach(after::learn);
@@ -81,7 +81,7 @@ class VerifiedPasswordsTest {
 
         for (int i = 0; i < 5_000; i++) {
             other.add(PASSWORD, "of a file that this node does not have " + i);
-            small.learn(other.takeNews());
+            small.learn(other.takeNewEntries());
             assertThat(small.isKnown(PASSWORD, "used")).isTrue();
         }
 
@@ -96,7 +96,7 @@ class VerifiedPasswordsTest {
         IntStream.range(0, MANY).forEach(i -> first.add(PASSWORD, "hash " + i));
         VerifiedPasswordCache late = VerifiedPasswordCache.of(List.of(KEY), 4 * MANY);
 
-        assertThat(first.takeNews()).hasSize(16 * VerifiedPasswordCache.TOLD_MAX);
+        assertThat(first.takeNewEntries()).hasSize(16 * VerifiedPasswordCache.TOLD_MAX);
         assertThat(first.all()).allMatch(part -> part.length <= 16 * VerifiedPasswordCache.TOLD_MAX);
         first.all().forEach(late::learn);
 
@@ -107,7 +107,7 @@ class VerifiedPasswordsTest {
     void halfAMessageTeachesWhatIsWhole() {
         VerifiedPasswordCache first = node(KEY);
         first.add(PASSWORD, "hash");
-        byte[] news = first.takeNews();
+        byte[] news = first.takeNewEntries();
         VerifiedPasswordCache second = node(KEY);
 
         second.learn(Arrays.copyOf(news, news.length + 5));

@@ -17,12 +17,12 @@ record ClientSpec(String clientId, boolean clean, boolean kept, @Nullable String
     }
 
     /** Returns a clean-session variant, used to delete this client's session. */
-    ClientSpec eraser() {
+    ClientSpec cleanSession() {
         return new ClientSpec(clientId, true, false, null, 0, version);
     }
 
     /** Returns a variant that resumes this session without subscribing again. */
-    ClientSpec returning() {
+    ClientSpec resuming() {
         return new ClientSpec(clientId, false, kept, null, qos, version);
     }
 }

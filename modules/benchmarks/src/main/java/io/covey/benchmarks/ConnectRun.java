@@ -25,14 +25,14 @@ final class ConnectRun {
     /**
      * Connects, disconnects after CONNACK, and reconnects when the broker has closed the connection. Owned by the loop.
      */
-    private final class Line implements Role {
+    private final class ConnectWorker implements ClientBehavior {
         private final EventLoop loop;
         private final int number;
         private int visits;
         private long openedNanos;
         private boolean over;
 
-        Line(EventLoop loop, int number) {
+        ConnectWorker(EventLoop loop, int number) {
             this.loop = loop;
             this.number = number;
         }
@@ -49,7 +49,7 @@ final class ConnectRun {
                 loop.stats.acknowledgement.record(System.nanoTime() - openedNanos);
             }
             LoopStats.add(loop.stats.acknowledged, 1);
-            connection.leave();
+            connection.disconnect();
         }
 
         @Override
@@ -77,28 +77,28 @@ final class ConnectRun {
     }
 
     Report run() throws InterruptedException {
-        List<Line> all = new ArrayList<>();
-        try (Fleet fleet = new Fleet(target)) {
+        List<ConnectWorker> all = new ArrayList<>();
+        try (LoopGroup loopGroup = new LoopGroup(target)) {
             for (int i = 0; i < lines; i++) {
-                Line line = new Line(fleet.loop(i), i);
+                ConnectWorker line = new ConnectWorker(loopGroup.loop(i), i);
                 all.add(line);
                 line.loop.submit(line::next);
             }
-            Measurement measured = Measurement.take(fleet, target.pids, run, () -> false);
-            fleet.onEachLoop(loop -> all.forEach(line -> line.over |= line.loop == loop));
-            return report(fleet, measured);
+            Measurement measured = Measurement.take(loopGroup, target.pids, run, () -> false);
+            loopGroup.onEachLoop(loop -> all.forEach(line -> line.over |= line.loop == loop));
+            return report(loopGroup, measured);
         }
     }
 
-    private Report report(Fleet fleet, Measurement measured) {
+    private Report report(LoopGroup loopGroup, Measurement measured) {
         return target.report("connect")
                 .put("qos", 1)
                 .put("lines", lines)
                 .put("perSecond", measured.acknowledged() / measured.seconds())
                 .put("cpuMicrosPerClient", measured.cpuMicrosEach(measured.acknowledged()))
                 .put("othersCpuShare", measured.othersCpuShare())
-                .put("connack", fleet.merged(stats -> stats.acknowledgement))
-                .requireNone(fleet.sum(stats -> stats.faults), "unexpected packets")
-                .requireNone(fleet.sum(stats -> stats.lostConnections), "connections lost");
+                .put("connack", loopGroup.merged(stats -> stats.acknowledgement))
+                .requireNone(loopGroup.sum(stats -> stats.faults), "unexpected packets")
+                .requireNone(loopGroup.sum(stats -> stats.lostConnections), "connections lost");
     }
 }

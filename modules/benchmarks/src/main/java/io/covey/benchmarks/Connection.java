@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client's TCP connection and its handshake: CONNECT, CONNACK, and optionally SUBSCRIBE and SUBACK. Owned by one
- * loop; {@link #state()} and {@link #trouble()} may be read from any thread.
+ * loop; {@link #state()} and {@link #closeReason()} may be read from any thread.
  */
 final class Connection implements PacketHandler {
 
@@ -24,7 +24,7 @@ final class Connection implements PacketHandler {
         CLOSED
     }
 
-    /** The back-pressure threshold: with more unwritten bytes, a publisher waits for {@link Role#onWritable()}. */
+    /** The back-pressure threshold: with more unwritten bytes, a publisher waits for {@link ClientBehavior#onWritable()}. */
     private static final int CONGESTED_BYTES = EventLoop.WRITE_BUFFER_BYTES / 2;
 
     /** The maximum unwritten bytes. The run fails if the broker stops reading until this is exceeded. */
@@ -38,9 +38,9 @@ final class Connection implements PacketHandler {
     private final NodeAddress node;
     private final @Nullable InetSocketAddress source;
     private final ClientSpec spec;
-    private final Role role;
+    private final ClientBehavior role;
     private volatile State state = State.NEW;
-    private volatile @Nullable String trouble;
+    private volatile @Nullable String closeReason;
     private @Nullable SocketChannel channel;
     private @Nullable SelectionKey key;
     private @Nullable ByteBuffer out;
@@ -51,7 +51,7 @@ final class Connection implements PacketHandler {
     private int receiveMaximum = 65_535;
 
     /** @param source the local address to connect from, or null for the system's choice */
-    Connection(EventLoop loop, NodeAddress node, @Nullable InetSocketAddress source, ClientSpec spec, Role role) {
+    Connection(EventLoop loop, NodeAddress node, @Nullable InetSocketAddress source, ClientSpec spec, ClientBehavior role) {
         this.loop = loop;
         this.node = node;
         this.source = source;
@@ -65,8 +65,8 @@ final class Connection implements PacketHandler {
 
     /** Returns why the connection closed unexpectedly, or null. */
     @Nullable
-    String trouble() {
-        return trouble;
+    String closeReason() {
+        return closeReason;
     }
 
     void open() {
@@ -82,7 +82,7 @@ final class Connection implements PacketHandler {
             boolean connected = opened.connect(node.socketAddress());
             key = opened.register(loop.selector(), connected ? 0 : SelectionKey.OP_CONNECT, this);
             if (connected) {
-                greet();
+                sendConnect();
             }
         } catch (IOException e) {
             close("cannot connect to " + node + ": " + e.getMessage());
@@ -90,7 +90,7 @@ final class Connection implements PacketHandler {
     }
 
     /** Sends DISCONNECT; the broker then closes the connection. */
-    void leave() {
+    void disconnect() {
         if (state != State.CLOSED && state != State.LEAVING) {
             write(WireFormat.disconnect());
             state = State.LEAVING;
@@ -183,14 +183,14 @@ final class Connection implements PacketHandler {
     private void finishConnect() {
         try {
             if (channel != null && channel.finishConnect()) {
-                greet();
+                sendConnect();
             }
         } catch (IOException e) {
             close("cannot connect to " + node + ": " + e.getMessage());
         }
     }
 
-    private void greet() {
+    private void sendConnect() {
         state = State.AWAITING_CONNACK;
         interest(SelectionKey.OP_READ);
         write(WireFormat.connect(spec.clientId(), spec.clean(), spec.kept(), role.keepAliveSeconds(), spec.version()));
@@ -240,7 +240,7 @@ final class Connection implements PacketHandler {
             return;
         }
         if (state != State.LEAVING) {
-            trouble = spec.clientId() + ": " + why;
+            closeReason = spec.clientId() + ": " + why;
             LoopStats.add(loop.stats.lostConnections, 1);
         }
         state = State.CLOSED;
@@ -253,7 +253,7 @@ final class Connection implements PacketHandler {
             try {
                 channel.close();
             } catch (IOException e) {
-                trouble = spec.clientId() + ": close: " + e.getMessage();
+                closeReason = spec.clientId() + ": close: " + e.getMessage();
             }
         }
         role.onClosed();

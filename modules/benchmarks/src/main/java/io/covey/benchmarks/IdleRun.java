@@ -26,7 +26,7 @@ final class IdleRun {
     }
 
     /** A client that pings. Its loop counts a PINGREQ as published and a PINGRESP as acknowledged. */
-    private final class Pinger implements Role {
+    private final class Pinger implements ClientBehavior {
         private final LoopStats stats;
         private @Nullable Connection connection;
         private long sentNanos;
@@ -76,41 +76,41 @@ final class IdleRun {
     Report run() throws InterruptedException {
         HostLimits.requireDescriptors(clients);
         List<@Nullable InetSocketAddress> sources = HostLimits.sources(target.node(0), clients);
-        try (Fleet fleet = new Fleet(target)) {
+        try (LoopGroup loopGroup = new LoopGroup(target)) {
             List<Pinger> pingers = new ArrayList<>();
             List<Connection> connections = new ArrayList<>();
             for (int i = 0; i < clients; i++) {
-                EventLoop loop = fleet.loop(i);
+                EventLoop loop = loopGroup.loop(i);
                 Pinger pinger = new Pinger(loop.stats);
                 ClientSpec spec = ClientSpec.publisher("bench-" + runId + "-" + i, target.version);
                 pingers.add(pinger);
                 connections.add(new Connection(loop, target.node(i), sources.get(i % sources.size()), spec, pinger));
             }
-            beginPings(fleet, pingers); // the first clients must ping while the last ones connect
-            fleet.connect(connections, target.connectRate, target.connectTimeoutSeconds);
-            Measurement measured = Measurement.take(fleet, target.pids, run, () -> false);
-            fleet.onEachLoop(EventLoop::clearTickers);
-            fleet.awaitQuiet(run.quietSeconds, () -> unanswered(fleet) == 0);
-            Report report = report(fleet, measured);
-            fleet.leave(connections, target.connectTimeoutSeconds);
+            beginPings(loopGroup, pingers); // the first clients must ping while the last ones connect
+            loopGroup.connect(connections, target.connectRate, target.connectTimeoutSeconds);
+            Measurement measured = Measurement.take(loopGroup, target.pids, run, () -> false);
+            loopGroup.onEachLoop(EventLoop::clearTickers);
+            loopGroup.awaitQuiet(run.quietSeconds, () -> unanswered(loopGroup) == 0);
+            Report report = report(loopGroup, measured);
+            loopGroup.disconnect(connections, target.connectTimeoutSeconds);
             return report;
         }
     }
 
-    private void beginPings(Fleet fleet, List<Pinger> pingers) {
-        for (int i = 0; i < Math.min(clients, fleet.loops().size()); i++) {
-            EventLoop loop = fleet.loop(i);
-            List<Pinger> own = fleet.clientsOf(i, pingers);
+    private void beginPings(LoopGroup loopGroup, List<Pinger> pingers) {
+        for (int i = 0; i < Math.min(clients, loopGroup.loops().size()); i++) {
+            EventLoop loop = loopGroup.loop(i);
+            List<Pinger> own = loopGroup.clientsOf(i, pingers);
             loop.submit(() ->
                     loop.add(new Pacer<>(loop.stats, own, Pinger::ping, 1.0 / intervalSeconds, System.nanoTime())));
         }
     }
 
-    private static long unanswered(Fleet fleet) {
-        return fleet.sum(stats -> stats.published) - fleet.sum(stats -> stats.acknowledged);
+    private static long unanswered(LoopGroup loopGroup) {
+        return loopGroup.sum(stats -> stats.published) - loopGroup.sum(stats -> stats.acknowledged);
     }
 
-    private Report report(Fleet fleet, Measurement measured) {
+    private Report report(LoopGroup loopGroup, Measurement measured) {
         return target.report("idle")
                 .put("qos", 1)
                 .put("clients", clients)
@@ -118,9 +118,9 @@ final class IdleRun {
                 .put("cpuMicrosPerPing", measured.cpuMicrosEach(measured.acknowledged()))
                 .put("othersCpuShare", measured.othersCpuShare())
                 .put("brokerResidentBytes", measured.brokerResidentBytes())
-                .put("pingresp", fleet.merged(stats -> stats.acknowledgement))
-                .requireNone(unanswered(fleet), "pings without a response")
-                .requireNone(fleet.sum(stats -> stats.faults), "unexpected packets")
-                .requireNone(fleet.sum(stats -> stats.lostConnections), "connections lost");
+                .put("pingresp", loopGroup.merged(stats -> stats.acknowledgement))
+                .requireNone(unanswered(loopGroup), "pings without a response")
+                .requireNone(loopGroup.sum(stats -> stats.faults), "unexpected packets")
+                .requireNone(loopGroup.sum(stats -> stats.lostConnections), "connections lost");
     }
 }

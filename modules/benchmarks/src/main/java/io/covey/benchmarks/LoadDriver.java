@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
             BridgeCommand.class,
             SparseCommand.class,
             OfflineCommand.class,
-            CrowdCommand.class,
+            ReconnectStormCommand.class,
             ConnectCommand.class,
             IdleCommand.class,
             RetainedCommand.class

@@ -4,7 +4,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The statistics of one event loop, written only by that loop. Counters may be read from any thread; histograms only on
- * the loop or after {@link Fleet#settle()}.
+ * the loop or after {@link LoopGroup#settle()}.
  */
 final class LoopStats {
 

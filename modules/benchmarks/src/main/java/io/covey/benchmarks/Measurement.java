@@ -22,7 +22,7 @@ record Measurement(
     private static final long POLL_MILLIS = 10;
 
     /** A snapshot of the counters and clocks. */
-    record Moment(
+    record Snapshot(
             long nanos,
             long published,
             long acknowledged,
@@ -31,16 +31,16 @@ record Measurement(
             long driverCpuMicros,
             long hostCpuMicros) {
 
-        static Moment now(Fleet fleet, List<Long> pids) {
+        static Snapshot now(LoopGroup loopGroup, List<Long> pids) {
             List<Long> cpuMicros = new ArrayList<>();
             for (long pid : pids) {
                 cpuMicros.add(ProcessMeter.cpuMicros(pid));
             }
-            return new Moment(
+            return new Snapshot(
                     System.nanoTime(),
-                    fleet.sum(stats -> stats.published),
-                    fleet.sum(stats -> stats.acknowledged),
-                    fleet.sum(stats -> stats.delivered),
+                    loopGroup.sum(stats -> stats.published),
+                    loopGroup.sum(stats -> stats.acknowledged),
+                    loopGroup.sum(stats -> stats.delivered),
                     cpuMicros,
                     ProcessMeter.cpuMicros(ProcessHandle.current().pid()),
                     ProcessMeter.hostBusyMicros());
@@ -51,7 +51,7 @@ record Measurement(
         }
 
         /** Returns the measurement from this snapshot to {@code end}. */
-        Measurement until(Moment end, List<Long> pids) {
+        Measurement until(Snapshot end, List<Long> pids) {
             List<Long> used = new ArrayList<>();
             List<Long> residentBytes = new ArrayList<>();
             for (int i = 0; i < pids.size(); i++) {
@@ -75,24 +75,24 @@ record Measurement(
      *
      * @throws DriverFailure if the load finished during the warm-up
      */
-    static Measurement take(Fleet fleet, List<Long> pids, RunOptions run, BooleanSupplier finished)
+    static Measurement take(LoopGroup loopGroup, List<Long> pids, RunOptions run, BooleanSupplier finished)
             throws InterruptedException {
-        pause(fleet, run.warmupSeconds, finished);
+        pause(loopGroup, run.warmupSeconds, finished);
         if (finished.getAsBoolean()) {
             throw new DriverFailure("--messages was used up in the warm-up: raise it, or shorten --warmup");
         }
-        fleet.onEachLoop(loop -> loop.stats.measureFrom(System.nanoTime()));
-        Moment start = Moment.now(fleet, pids);
-        pause(fleet, run.seconds, finished);
-        Moment end = Moment.now(fleet, pids);
-        fleet.onEachLoop(loop -> loop.stats.measureTo(System.nanoTime()));
+        loopGroup.onEachLoop(loop -> loop.stats.measureFrom(System.nanoTime()));
+        Snapshot start = Snapshot.now(loopGroup, pids);
+        pause(loopGroup, run.seconds, finished);
+        Snapshot end = Snapshot.now(loopGroup, pids);
+        loopGroup.onEachLoop(loop -> loop.stats.measureTo(System.nanoTime()));
         return start.until(end, pids);
     }
 
-    private static void pause(Fleet fleet, int seconds, BooleanSupplier finished) throws InterruptedException {
+    private static void pause(LoopGroup loopGroup, int seconds, BooleanSupplier finished) throws InterruptedException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         while (System.nanoTime() < end && !finished.getAsBoolean()) {
-            fleet.requireLoops();
+            loopGroup.requireLoops();
             Thread.sleep(POLL_MILLIS);
         }
     }

@@ -81,8 +81,8 @@ final class OfflineCommand extends LoadCommand {
 
     @Override
     Report run() throws InterruptedException {
-        OfflineRun.Shape shape =
-                new OfflineRun.Shape(sessions, messagesEach, publishers, window, warmupCycles, returnRate, storeOnly);
-        return new OfflineRun(target, pair, shape, quietSeconds).run();
+        OfflineRun.Parameters parameters =
+                new OfflineRun.Parameters(sessions, messagesEach, publishers, window, warmupCycles, returnRate, storeOnly);
+        return new OfflineRun(target, pair, parameters, quietSeconds).run();
     }
 }

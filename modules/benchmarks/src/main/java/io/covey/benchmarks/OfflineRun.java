@@ -14,7 +14,7 @@ final class OfflineRun {
      * @param perConnectSecond reconnects per second, 0 for no limit
      * @param storeOnly whether to skip the drain phase and leave the sessions and messages in the broker
      */
-    record Shape(
+    record Parameters(
             int sessions,
             int messagesEach,
             int publishers,
@@ -24,25 +24,25 @@ final class OfflineRun {
             boolean storeOnly) {}
 
     /** The number of concurrent connections used to create or delete sessions. */
-    private static final int VISITS_AT_ONCE = 5_000;
+    private static final int CONCURRENT_CONNECTS = 5_000;
 
     private final TargetOptions target;
     private final PairOptions options;
-    private final Shape shape;
+    private final Parameters parameters;
     private final int quietSeconds;
 
-    OfflineRun(TargetOptions target, PairOptions options, Shape shape, int quietSeconds) {
+    OfflineRun(TargetOptions target, PairOptions options, Parameters parameters, int quietSeconds) {
         this.target = target;
         this.options = options;
-        this.shape = shape;
+        this.parameters = parameters;
         this.quietSeconds = quietSeconds;
     }
 
     /** @return one report for the store and the drain of the last cycle */
     Report run() throws InterruptedException {
-        int atOnce = shape.storeOnly ? Math.min(shape.sessions, VISITS_AT_ONCE) : shape.sessions;
-        HostLimits.requireDescriptors(atOnce + shape.publishers);
-        for (int i = 0; i < shape.warmupCycles; i++) {
+        int concurrent = parameters.storeOnly ? Math.min(parameters.sessions, CONCURRENT_CONNECTS) : parameters.sessions;
+        HostLimits.requireDescriptors(concurrent + parameters.publishers);
+        for (int i = 0; i < parameters.warmupCycles; i++) {
             Report warmup = new Cycle().run();
             if (!warmup.isGood()) {
                 return warmup;
@@ -63,65 +63,65 @@ final class OfflineRun {
         private double drainSeconds;
 
         Report run() throws InterruptedException {
-            try (Fleet fleet = new Fleet(target)) {
-                createSessions(fleet);
-                Measurement store = store(fleet);
-                if (shape.storeOnly) {
-                    return stored(fleet, store);
+            try (LoopGroup loopGroup = new LoopGroup(target)) {
+                createSessions(loopGroup);
+                Measurement store = store(loopGroup);
+                if (parameters.storeOnly) {
+                    return stored(loopGroup, store);
                 }
-                Measurement drain = drain(fleet);
-                fleet.settle();
-                Report report = report(fleet, store, drain);
-                visit(fleet, specs.stream().map(ClientSpec::eraser).toList());
+                Measurement drain = drain(loopGroup);
+                loopGroup.settle();
+                Report report = report(loopGroup, store, drain);
+                visit(loopGroup, specs.stream().map(ClientSpec::cleanSession).toList());
                 return report;
             }
         }
 
-        private void createSessions(Fleet fleet) throws InterruptedException {
-            for (int i = 0; i < shape.sessions; i++) {
+        private void createSessions(LoopGroup loopGroup) throws InterruptedException {
+            for (int i = 0; i < parameters.sessions; i++) {
                 specs.add(new ClientSpec(
                         "bench-" + runId + "-s" + i, false, true, topic(i), options.qos, target.version));
             }
-            visit(fleet, specs);
+            visit(loopGroup, specs);
         }
 
-        private void visit(Fleet fleet, List<ClientSpec> clients) throws InterruptedException {
-            for (int i = 0; i < clients.size(); i += VISITS_AT_ONCE) {
-                visitAtOnce(fleet, clients.subList(i, Math.min(clients.size(), i + VISITS_AT_ONCE)));
+        private void visit(LoopGroup loopGroup, List<ClientSpec> clients) throws InterruptedException {
+            for (int i = 0; i < clients.size(); i += CONCURRENT_CONNECTS) {
+                connectBatch(loopGroup, clients.subList(i, Math.min(clients.size(), i + CONCURRENT_CONNECTS)));
             }
         }
 
-        private void visitAtOnce(Fleet fleet, List<ClientSpec> clients) throws InterruptedException {
+        private void connectBatch(LoopGroup loopGroup, List<ClientSpec> clients) throws InterruptedException {
             List<Connection> connections = new ArrayList<>();
             for (int i = 0; i < clients.size(); i++) {
-                connections.add(new Connection(fleet.loop(i), target.node(i), null, clients.get(i), new Visitor()));
+                connections.add(new Connection(loopGroup.loop(i), target.node(i), null, clients.get(i), new ConnectOnlyClient()));
             }
-            fleet.connect(connections, target.connectRate, target.connectTimeoutSeconds);
-            fleet.leave(connections, target.connectTimeoutSeconds);
+            loopGroup.connect(connections, target.connectRate, target.connectTimeoutSeconds);
+            loopGroup.disconnect(connections, target.connectTimeoutSeconds);
         }
 
-        private Measurement store(Fleet fleet) throws InterruptedException {
+        private Measurement store(LoopGroup loopGroup) throws InterruptedException {
             List<Connection> connections = new ArrayList<>();
-            for (int p = 0; p < shape.publishers; p++) {
-                EventLoop loop = fleet.loop(p);
+            for (int p = 0; p < parameters.publishers; p++) {
+                EventLoop loop = loopGroup.loop(p);
                 PublishTemplate[] streams = streams(p);
-                long budget = (long) streams.length * shape.messagesEach;
+                long budget = (long) streams.length * parameters.messagesEach;
                 Publisher publisher =
-                        new Publisher(loop.stats, streams, options.qos, shape.window, Integer.MAX_VALUE, budget);
+                        new Publisher(loop.stats, streams, options.qos, parameters.window, Integer.MAX_VALUE, budget);
                 publishers.add(publisher);
                 ClientSpec spec = ClientSpec.publisher("bench-" + runId + "-p" + p, target.version);
                 connections.add(new Connection(loop, target.node(p), null, spec, publisher));
             }
-            fleet.connect(connections, target.connectRate, target.connectTimeoutSeconds);
-            long wanted = (long) shape.sessions * shape.messagesEach;
-            fleet.onEachLoop(loop -> loop.stats.measureFrom(System.nanoTime()));
-            Measurement.Moment start = Measurement.Moment.now(fleet, target.pids);
-            for (int p = 0; p < shape.publishers; p++) {
-                fleet.loop(p).submit(publishers.get(p)::start);
+            loopGroup.connect(connections, target.connectRate, target.connectTimeoutSeconds);
+            long wanted = (long) parameters.sessions * parameters.messagesEach;
+            loopGroup.onEachLoop(loop -> loop.stats.measureFrom(System.nanoTime()));
+            Measurement.Snapshot start = Measurement.Snapshot.now(loopGroup, target.pids);
+            for (int p = 0; p < parameters.publishers; p++) {
+                loopGroup.loop(p).submit(publishers.get(p)::start);
             }
-            fleet.awaitQuiet(quietSeconds, () -> fleet.sum(stats -> stats.acknowledged) >= wanted);
-            Measurement store = start.until(Measurement.Moment.now(fleet, target.pids), target.pids);
-            fleet.leave(connections, target.connectTimeoutSeconds);
+            loopGroup.awaitQuiet(quietSeconds, () -> loopGroup.sum(stats -> stats.acknowledged) >= wanted);
+            Measurement store = start.until(Measurement.Snapshot.now(loopGroup, target.pids), target.pids);
+            loopGroup.disconnect(connections, target.connectTimeoutSeconds);
             return store;
         }
 
@@ -129,67 +129,67 @@ final class OfflineRun {
         private PublishTemplate[] streams(int p) {
             byte[] padding = options.padding();
             List<PublishTemplate> streams = new ArrayList<>();
-            for (int i = p; i < shape.sessions; i += shape.publishers) {
+            for (int i = p; i < parameters.sessions; i += parameters.publishers) {
                 streams.add(new PublishTemplate(topic(i), i, options.qos, padding, target.version));
             }
             return streams.toArray(PublishTemplate[]::new);
         }
 
-        private Measurement drain(Fleet fleet) throws InterruptedException {
+        private Measurement drain(LoopGroup loopGroup) throws InterruptedException {
             List<Connection> connections = new ArrayList<>();
-            for (int i = 0; i < shape.sessions; i++) {
-                EventLoop loop = fleet.loop(i);
+            for (int i = 0; i < parameters.sessions; i++) {
+                EventLoop loop = loopGroup.loop(i);
                 Subscriber subscriber = new Subscriber(loop.stats, i, options.qos, null);
                 subscribers.add(subscriber);
                 // In a cluster, reconnect to a different node than the one that created the session.
                 connections.add(new Connection(
-                        loop, target.node(i + 1), null, specs.get(i).returning(), subscriber));
+                        loop, target.node(i + 1), null, specs.get(i).resuming(), subscriber));
             }
-            long wanted = (long) shape.sessions * shape.messagesEach;
-            Measurement.Moment start = Measurement.Moment.now(fleet, target.pids);
+            long wanted = (long) parameters.sessions * parameters.messagesEach;
+            Measurement.Snapshot start = Measurement.Snapshot.now(loopGroup, target.pids);
             for (Subscriber subscriber : subscribers) {
-                subscriber.expect(shape.messagesEach);
+                subscriber.expect(parameters.messagesEach);
             }
-            fleet.connect(connections, shape.perConnectSecond, target.connectTimeoutSeconds);
-            fleet.awaitQuiet(
+            loopGroup.connect(connections, parameters.perConnectSecond, target.connectTimeoutSeconds);
+            loopGroup.awaitQuiet(
                     quietSeconds,
-                    () -> fleet.sum(stats -> stats.delivered) >= wanted
-                            && (options.qos < 2 || fleet.sum(stats -> stats.completed) >= wanted));
+                    () -> loopGroup.sum(stats -> stats.delivered) >= wanted
+                            && (options.qos < 2 || loopGroup.sum(stats -> stats.completed) >= wanted));
             drainSeconds = start.secondsAgo();
             // Include the broker's work on the last acknowledgements, which is done once it has closed the connections.
-            fleet.leave(connections, target.connectTimeoutSeconds);
-            return start.until(Measurement.Moment.now(fleet, target.pids), target.pids);
+            loopGroup.disconnect(connections, target.connectTimeoutSeconds);
+            return start.until(Measurement.Snapshot.now(loopGroup, target.pids), target.pids);
         }
 
-        private Report stored(Fleet fleet, Measurement store) {
-            long wanted = (long) shape.sessions * shape.messagesEach;
+        private Report stored(LoopGroup loopGroup, Measurement store) {
+            long wanted = (long) parameters.sessions * parameters.messagesEach;
             Report report = new Report()
                     .put("scenario", "offline")
                     .put("label", target.label)
                     .put("qos", options.qos)
-                    .put("sessions", shape.sessions)
-                    .put("messagesEach", shape.messagesEach)
+                    .put("sessions", parameters.sessions)
+                    .put("messagesEach", parameters.messagesEach)
                     .put("payloadBytes", options.payloadBytes);
             putPhase(report, "store", store.seconds(), store, Math.max(1, store.acknowledged()));
             return report.requireNone(wanted - store.acknowledged(), "not acknowledged")
-                    .requireNone(fleet.sum(stats -> stats.refused), "rejected by the broker")
-                    .requireNone(fleet.sum(stats -> stats.lostConnections), "connections lost");
+                    .requireNone(loopGroup.sum(stats -> stats.refused), "rejected by the broker")
+                    .requireNone(loopGroup.sum(stats -> stats.lostConnections), "connections lost");
         }
 
-        private Report report(Fleet fleet, Measurement store, Measurement drain) {
+        private Report report(LoopGroup loopGroup, Measurement store, Measurement drain) {
             Report report = target.report("offline")
                     .put("roundMicros", target.roundMicros)
                     .put("qos", options.qos)
-                    .put("sessions", shape.sessions)
-                    .put("messagesEach", shape.messagesEach)
-                    .put("publishers", shape.publishers)
-                    .put("window", shape.window)
+                    .put("sessions", parameters.sessions)
+                    .put("messagesEach", parameters.messagesEach)
+                    .put("publishers", parameters.publishers)
+                    .put("window", parameters.window)
                     .put("payloadBytes", options.payloadBytes);
             putPhase(report, "store", store.seconds(), store, store.acknowledged());
-            report.put("ack", fleet.merged(stats -> stats.acknowledgement));
+            report.put("ack", loopGroup.merged(stats -> stats.acknowledgement));
             putPhase(report, "drain", drainSeconds, drain, drain.delivered());
-            report.put("sessionDrain", fleet.merged(stats -> stats.drain));
-            return verdict(fleet, report);
+            report.put("sessionDrain", loopGroup.merged(stats -> stats.drain));
+            return verdict(loopGroup, report);
         }
 
         private static void putPhase(Report report, String phase, double seconds, Measurement measured, long messages) {
@@ -201,13 +201,13 @@ final class OfflineRun {
                     .put(phase + "ResidentBytes", measured.brokerResidentBytes());
         }
 
-        private Report verdict(Fleet fleet, Report report) {
+        private Report verdict(LoopGroup loopGroup, Report report) {
             long lost = 0;
             long duplicates = 0;
             long reordered = 0;
             long sessionsMissing = 0;
             for (Subscriber subscriber : subscribers) {
-                lost += shape.messagesEach - subscriber.check().distinct();
+                lost += parameters.messagesEach - subscriber.check().distinct();
                 duplicates += subscriber.check().duplicates();
                 reordered += subscriber.check().reordered();
                 sessionsMissing += subscriber.sessionPresent() ? 0 : 1;
@@ -219,9 +219,9 @@ final class OfflineRun {
                     .requireNone(duplicates, "duplicates")
                     .requireNone(reordered, "reordered")
                     .requireNone(sessionsMissing, "sessions not present")
-                    .requireNone(fleet.sum(stats -> stats.refused), "rejected by the broker")
-                    .requireNone(fleet.sum(stats -> stats.faults), "unexpected packets")
-                    .requireNone(fleet.sum(stats -> stats.lostConnections), "connections lost");
+                    .requireNone(loopGroup.sum(stats -> stats.refused), "rejected by the broker")
+                    .requireNone(loopGroup.sum(stats -> stats.faults), "unexpected packets")
+                    .requireNone(loopGroup.sum(stats -> stats.lostConnections), "connections lost");
         }
 
         private String topic(int session) {

@@ -22,7 +22,7 @@ final class PairRun {
      * @param oneWay whether all publishers use the first node and all subscribers the second
      * @param perSecond messages per second per publisher; 0 for as many as the window allows
      */
-    record Shape(
+    record Parameters(
             String scenario,
             int pairs,
             int window,
@@ -36,48 +36,48 @@ final class PairRun {
     private final TargetOptions target;
     private final RunOptions run;
     private final PairOptions options;
-    private final Shape shape;
+    private final Parameters parameters;
     private final String runId = UUID.randomUUID().toString().substring(0, 8);
     private final List<Publisher> publishers = new ArrayList<>();
     private final List<Subscriber> subscribers = new ArrayList<>();
     private final List<ClientSpec> persistentSpecs = new ArrayList<>();
 
-    PairRun(TargetOptions target, RunOptions run, PairOptions options, Shape shape) {
+    PairRun(TargetOptions target, RunOptions run, PairOptions options, Parameters parameters) {
         this.target = target;
         this.run = run;
         this.options = options;
-        this.shape = shape;
+        this.parameters = parameters;
     }
 
     Report run() throws InterruptedException {
-        int clients = shape.pairs * (shape.duplex ? 1 : 2);
+        int clients = parameters.pairs * (parameters.duplex ? 1 : 2);
         HostLimits.requireDescriptors(clients);
         List<@Nullable InetSocketAddress> sources =
                 HostLimits.sources(target.node(0), clients / target.nodes.size() + 1);
-        try (Fleet fleet = new Fleet(target)) {
-            List<Connection> connections = build(fleet, sources);
+        try (LoopGroup loopGroup = new LoopGroup(target)) {
+            List<Connection> connections = build(loopGroup, sources);
             long connectStart = System.nanoTime();
-            fleet.connect(connections, target.connectRate, target.connectTimeoutSeconds);
+            loopGroup.connect(connections, target.connectRate, target.connectTimeoutSeconds);
             double connectSeconds = (System.nanoTime() - connectStart) / 1e9;
-            start(fleet);
+            start(loopGroup);
             Measurement measurement = Measurement.take(
-                    fleet, target.pids, run, () -> fleet.sum(stats -> stats.finishedPublishers) == shape.pairs);
-            stop(fleet);
-            Report report = report(fleet, connectSeconds, measurement);
-            fleet.leave(connections, target.connectTimeoutSeconds);
-            eraseSessions(fleet, sources);
+                    loopGroup, target.pids, run, () -> loopGroup.sum(stats -> stats.finishedPublishers) == parameters.pairs);
+            stop(loopGroup);
+            Report report = report(loopGroup, connectSeconds, measurement);
+            loopGroup.disconnect(connections, target.connectTimeoutSeconds);
+            eraseSessions(loopGroup, sources);
             return report;
         }
     }
 
-    private List<Connection> build(Fleet fleet, List<@Nullable InetSocketAddress> sources) {
+    private List<Connection> build(LoopGroup loopGroup, List<@Nullable InetSocketAddress> sources) {
         byte[] padding = options.padding();
-        long budgetEach = Math.max(1, run.messages / shape.pairs);
-        for (int i = 0; i < shape.pairs; i++) {
-            LoopStats stats = fleet.loop(i).stats;
+        long budgetEach = Math.max(1, run.messages / parameters.pairs);
+        for (int i = 0; i < parameters.pairs; i++) {
+            LoopStats stats = loopGroup.loop(i).stats;
             PublishTemplate[] stream = {new PublishTemplate(topic(i), i, options.qos, padding, target.version)};
-            Publisher publisher = new Publisher(stats, stream, options.qos, shape.window, shape.lagMax, budgetEach);
-            boolean followed = shape.perSecond == 0;
+            Publisher publisher = new Publisher(stats, stream, options.qos, parameters.window, parameters.lagMax, budgetEach);
+            boolean followed = parameters.perSecond == 0;
             if (followed) {
                 publisher.followDelivery();
             }
@@ -86,26 +86,26 @@ final class PairRun {
         }
         // Connect subscribers first, or QoS 0 messages would be lost.
         List<Connection> connections = new ArrayList<>();
-        int receivers = shape.gathered ? 1 : shape.pairs;
+        int receivers = parameters.gathered ? 1 : parameters.pairs;
         for (int i = 0; i < receivers; i++) {
-            Role role = shape.gathered ? new Gatherer(subscribers) : subscribers.get(i);
-            if (shape.duplex) {
-                role = new Duplex(publishers.get((i + 1) % shape.pairs), subscribers.get(i));
+            ClientBehavior role = parameters.gathered ? new FanInSubscriber(subscribers) : subscribers.get(i);
+            if (parameters.duplex) {
+                role = new DuplexClient(publishers.get((i + 1) % parameters.pairs), subscribers.get(i));
             }
-            String filter = shape.gathered ? "bench/" + runId + "/+" : topic(i);
+            String filter = parameters.gathered ? "bench/" + runId + "/+" : topic(i);
             ClientSpec spec = new ClientSpec(
-                    clientId("s", i), !shape.persistent, shape.persistent, filter, options.qos, target.version);
-            if (shape.persistent) {
+                    clientId("s", i), !parameters.persistent, parameters.persistent, filter, options.qos, target.version);
+            if (parameters.persistent) {
                 persistentSpecs.add(spec);
             }
             connections.add(
-                    new Connection(fleet.loop(i), subscribersNode(i), sources.get(i % sources.size()), spec, role));
+                    new Connection(loopGroup.loop(i), subscribersNode(i), sources.get(i % sources.size()), spec, role));
         }
-        for (int i = 0; i < shape.pairs && !shape.duplex; i++) {
+        for (int i = 0; i < parameters.pairs && !parameters.duplex; i++) {
             ClientSpec spec = ClientSpec.publisher(clientId("p", i), target.version);
             connections.add(new Connection(
-                    fleet.loop(i),
-                    target.node(shape.oneWay ? 0 : i),
+                    loopGroup.loop(i),
+                    target.node(parameters.oneWay ? 0 : i),
                     sources.get(i % sources.size()),
                     spec,
                     publishers.get(i)));
@@ -113,16 +113,16 @@ final class PairRun {
         return connections;
     }
 
-    private void start(Fleet fleet) throws InterruptedException {
-        for (int index = 0; index < fleet.loops().size(); index++) {
-            EventLoop loop = fleet.loop(index);
-            List<Publisher> own = fleet.clientsOf(index, publishers);
+    private void start(LoopGroup loopGroup) throws InterruptedException {
+        for (int index = 0; index < loopGroup.loops().size(); index++) {
+            EventLoop loop = loopGroup.loop(index);
+            List<Publisher> own = loopGroup.clientsOf(index, publishers);
             if (own.isEmpty()) {
                 continue;
             }
             loop.submit(() -> {
-                if (shape.perSecond > 0) {
-                    loop.add(new Pacer<>(loop.stats, own, Publisher::publishOne, shape.perSecond, System.nanoTime()));
+                if (parameters.perSecond > 0) {
+                    loop.add(new Pacer<>(loop.stats, own, Publisher::publishOne, parameters.perSecond, System.nanoTime()));
                     return;
                 }
                 own.forEach(Publisher::start);
@@ -131,7 +131,7 @@ final class PairRun {
                 }
             });
         }
-        fleet.settle();
+        loopGroup.settle();
     }
 
     private static long checkStalls(List<Publisher> publishers, long nowNanos) {
@@ -141,55 +141,55 @@ final class PairRun {
         return nowNanos + Publisher.STALL_NANOS / 4;
     }
 
-    private void stop(Fleet fleet) throws InterruptedException {
-        fleet.onEachLoop(EventLoop::clearTickers);
-        fleet.onEachLoop(loop -> {
+    private void stop(LoopGroup loopGroup) throws InterruptedException {
+        loopGroup.onEachLoop(EventLoop::clearTickers);
+        loopGroup.onEachLoop(loop -> {
             for (int i = 0; i < publishers.size(); i++) {
-                if (fleet.loop(i) == loop) {
+                if (loopGroup.loop(i) == loop) {
                     publishers.get(i).stop();
                 }
             }
         });
-        long published = fleet.sum(stats -> stats.published);
-        fleet.awaitQuiet(
+        long published = loopGroup.sum(stats -> stats.published);
+        loopGroup.awaitQuiet(
                 run.quietSeconds,
-                () -> fleet.sum(stats -> stats.delivered) >= published
-                        && (options.qos == 0 || fleet.sum(stats -> stats.acknowledged) >= published)
-                        && (options.qos < 2 || fleet.sum(stats -> stats.completed) >= published));
-        fleet.settle();
+                () -> loopGroup.sum(stats -> stats.delivered) >= published
+                        && (options.qos == 0 || loopGroup.sum(stats -> stats.acknowledged) >= published)
+                        && (options.qos < 2 || loopGroup.sum(stats -> stats.completed) >= published));
+        loopGroup.settle();
     }
 
-    private Report report(Fleet fleet, double connectSeconds, Measurement measurement) {
-        Report report = target.report(shape.scenario)
+    private Report report(LoopGroup loopGroup, double connectSeconds, Measurement measurement) {
+        Report report = target.report(parameters.scenario)
                 .put("roundMicros", target.roundMicros)
                 .put("qos", options.qos)
-                .put("pairs", shape.pairs)
+                .put("pairs", parameters.pairs)
                 .put("payloadBytes", options.payloadBytes)
-                .put("persistent", shape.persistent)
-                .put("oneSubscriber", shape.gathered);
-        if (shape.perSecond > 0) {
-            report.put("perSecondEach", shape.perSecond).put("duplex", shape.duplex);
+                .put("persistent", parameters.persistent)
+                .put("oneSubscriber", parameters.gathered);
+        if (parameters.perSecond > 0) {
+            report.put("perSecondEach", parameters.perSecond).put("duplex", parameters.duplex);
         } else {
-            report.put("window", shape.window);
+            report.put("window", parameters.window);
         }
         report.put("connectSeconds", connectSeconds);
         measurement.report(report, measurement.delivered());
         if (options.qos > 0) {
-            report.put("ack", fleet.merged(stats -> stats.acknowledgement));
+            report.put("ack", loopGroup.merged(stats -> stats.acknowledgement));
         }
-        report.put("delivery", fleet.merged(stats -> stats.delivery));
-        if (shape.perSecond > 0) {
-            report.put("sendLag", fleet.merged(stats -> stats.sendLag))
-                    .put("skipped", fleet.sum(stats -> stats.skipped));
+        report.put("delivery", loopGroup.merged(stats -> stats.delivery));
+        if (parameters.perSecond > 0) {
+            report.put("sendLag", loopGroup.merged(stats -> stats.sendLag))
+                    .put("skipped", loopGroup.sum(stats -> stats.skipped));
         }
-        return verdict(fleet, report);
+        return verdict(loopGroup, report);
     }
 
-    private Report verdict(Fleet fleet, Report report) {
+    private Report verdict(LoopGroup loopGroup, Report report) {
         long lost = 0;
         long duplicates = 0;
         long reordered = 0;
-        for (int i = 0; i < shape.pairs; i++) {
+        for (int i = 0; i < parameters.pairs; i++) {
             SequenceCheck check = subscribers.get(i).check();
             lost += publishers.get(i).sent() - check.distinct();
             duplicates += check.duplicates();
@@ -197,8 +197,8 @@ final class PairRun {
         }
         long unacknowledged =
                 publishers.stream().filter(publisher -> !publisher.idle()).count();
-        return report.put("totalPublished", fleet.sum(stats -> stats.published))
-                .put("totalDelivered", fleet.sum(stats -> stats.delivered))
+        return report.put("totalPublished", loopGroup.sum(stats -> stats.published))
+                .put("totalDelivered", loopGroup.sum(stats -> stats.delivered))
                 .put("lost", lost)
                 .put("duplicates", duplicates)
                 .put("reordered", reordered)
@@ -206,27 +206,27 @@ final class PairRun {
                 .requireNone(duplicates, "duplicates")
                 .requireNone(reordered, "reordered")
                 .requireNone(unacknowledged, "publishers without all acknowledgements")
-                .requireNone(fleet.sum(stats -> stats.refused), "rejected by the broker")
-                .requireNone(fleet.sum(stats -> stats.faults), "unexpected packets")
-                .requireNone(fleet.sum(stats -> stats.lostConnections), "connections lost");
+                .requireNone(loopGroup.sum(stats -> stats.refused), "rejected by the broker")
+                .requireNone(loopGroup.sum(stats -> stats.faults), "unexpected packets")
+                .requireNone(loopGroup.sum(stats -> stats.lostConnections), "connections lost");
     }
 
-    private void eraseSessions(Fleet fleet, List<@Nullable InetSocketAddress> sources) throws InterruptedException {
+    private void eraseSessions(LoopGroup loopGroup, List<@Nullable InetSocketAddress> sources) throws InterruptedException {
         List<Connection> visitors = new ArrayList<>();
         for (int i = 0; i < persistentSpecs.size(); i++) {
             visitors.add(new Connection(
-                    fleet.loop(i),
+                    loopGroup.loop(i),
                     subscribersNode(i),
                     sources.get(i % sources.size()),
-                    persistentSpecs.get(i).eraser(),
-                    new Visitor()));
+                    persistentSpecs.get(i).cleanSession(),
+                    new ConnectOnlyClient()));
         }
-        fleet.connect(visitors, target.connectRate, target.connectTimeoutSeconds);
-        fleet.leave(visitors, target.connectTimeoutSeconds);
+        loopGroup.connect(visitors, target.connectRate, target.connectTimeoutSeconds);
+        loopGroup.disconnect(visitors, target.connectTimeoutSeconds);
     }
 
     private NodeAddress subscribersNode(int pair) {
-        return target.node(shape.oneWay ? 1 : pair + 1);
+        return target.node(parameters.oneWay ? 1 : pair + 1);
     }
 
     private String topic(int pair) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * <p>At QoS 1 and 2 the window counts messages that the broker has not acknowledged (at QoS 2: completed). QoS 0 has no
  * acknowledgements, so there it counts messages that the paired subscriber has not received.
  */
-final class Publisher implements Role {
+final class Publisher implements ClientBehavior {
 
     /** At QoS 0, how long a full window may stall before its messages count as lost and publishing resumes. */
     static final long STALL_NANOS = 1_000_000_000L;

@@ -67,7 +67,7 @@ final class RetainedCommand extends LoadCommand {
 
     @Override
     Report run() throws InterruptedException {
-        RetainedRun.Shape shape = new RetainedRun.Shape(topics, publishers, window, warmupSeconds, storeOnly);
-        return new RetainedRun(target, pair, shape, quietSeconds).run();
+        RetainedRun.Parameters parameters = new RetainedRun.Parameters(topics, publishers, window, warmupSeconds, storeOnly);
+        return new RetainedRun(target, pair, parameters, quietSeconds).run();
     }
 }

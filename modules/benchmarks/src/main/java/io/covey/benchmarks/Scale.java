@@ -45,16 +45,16 @@ public final class Scale implements Callable<Integer> {
     String only = "";
 
     /** One row of the result table: its name and its workload. */
-    private record Case(String name, Fill fill) {}
+    private record Case(String name, Workload fill) {}
 
     /**
      * Adds {@code count} items to a node. Returns topics that match some of them, or none if there is nothing to match.
      */
-    private interface Fill {
+    private interface Workload {
         List<String> into(ScaleNode node, int count);
     }
 
-    private record Figures(double bytesEach, double microsEach, double matchNanos) {}
+    private record Results(double bytesEach, double microsEach, double matchNanos) {}
 
     /** Prints the table, and exits with code 0. */
     public static void main(String[] args) {
@@ -92,8 +92,8 @@ public final class Scale implements Callable<Integer> {
         measure(cases.get(0), Math.min(count, 100_000)); // warm-up
         for (Case each : cases) {
             if (each.name.contains(only)) {
-                Figures few = measure(each, count);
-                Figures many = measure(each, Math.multiplyExact(count, TIMES));
+                Results few = measure(each, count);
+                Results many = measure(each, Math.multiplyExact(count, TIMES));
                 System.out.printf(
                         Locale.ROOT,
                         "%-34s %10.0f %10.0f %10.2f %10.2f %10.0f %10.0f%n",
@@ -110,8 +110,8 @@ public final class Scale implements Callable<Integer> {
 
     private void printConnections() throws InterruptedException {
         ScaleConnections.measure(Math.min(count, 100_000), 1); // warm-up
-        ScaleConnections.Figures few = ScaleConnections.measure(count, QUIET_MILLIS);
-        ScaleConnections.Figures many = ScaleConnections.measure(Math.multiplyExact(count, TIMES), QUIET_MILLIS);
+        ScaleConnections.Results few = ScaleConnections.measure(count, QUIET_MILLIS);
+        ScaleConnections.Results many = ScaleConnections.measure(Math.multiplyExact(count, TIMES), QUIET_MILLIS);
         printRow("bytes each, with a subscription", few.bytes(), many.bytes());
         printRow("us to connect", few.connectMicros(), many.connectMicros());
         printRow("us to subscribe", few.subscribeMicros(), many.subscribeMicros());
@@ -124,14 +124,14 @@ public final class Scale implements Callable<Integer> {
         System.out.printf(Locale.ROOT, "  %-32s %10.2f %10.2f%n", name, few, many);
     }
 
-    private static Figures measure(Case each, int count) {
+    private static Results measure(Case each, int count) {
         long before = usedBytes();
         long start = cpuNanos();
         ScaleNode node = new ScaleNode();
         List<String> topics = each.fill.into(node, count);
         double micros = (cpuNanos() - start) / 1e3;
         double bytes = usedBytes() - before - 100.0 * topics.size();
-        return new Figures(bytes / count, micros / count, topics.isEmpty() ? 0 : matchNanos(node, topics));
+        return new Results(bytes / count, micros / count, topics.isEmpty() ? 0 : matchNanos(node, topics));
     }
 
     private static double matchNanos(ScaleNode node, List<String> topics) {
@@ -168,7 +168,7 @@ public final class Scale implements Callable<Integer> {
     }
 
     /** Generates the filter of a numbered subscription, or a topic that matches it. */
-    private interface Naming {
+    private interface TopicGenerator {
         String name(int number, boolean filter);
     }
 
@@ -188,7 +188,7 @@ public final class Scale implements Callable<Integer> {
         return "site/" + number % 1_000 + "/device/" + (filter ? "+" : number) + "/temperature";
     }
 
-    private static List<String> subscribe(ScaleNode node, int count, int each, boolean persistent, Naming naming) {
+    private static List<String> subscribe(ScaleNode node, int count, int each, boolean persistent, TopicGenerator naming) {
         List<String> topics = new ArrayList<>();
         int step = Math.max(1, count / 10_000);
         for (int from = 0; from < count; from += each) {
@@ -235,7 +235,7 @@ public final class Scale implements Callable<Integer> {
 
     private static List<String> retain(ScaleNode node, int count) {
         for (int i = 0; i < count; i++) {
-            node.retain(new Command.Retain(message(own(i, false), true), null));
+            node.retain(new Command.StoreRetained(message(own(i, false), true), null));
         }
         return List.of();
     }

@@ -5,7 +5,7 @@ import io.covey.broker.NodeSettings;
 import io.covey.connection.AuthenticationStep;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeLifecycle;
-import io.covey.local.BucketLoad;
+import io.covey.local.BucketMemoryTracker;
 import io.covey.local.LocalBuckets;
 import io.covey.observability.BrokerMetrics;
 import io.covey.wire.VertxEventLoops;
@@ -23,10 +23,10 @@ final class ScaleConnections implements AutoCloseable, NodeLifecycle {
     private static final long INCARNATION = 1;
 
     /** The number of clients that send a packet in one event loop turn. */
-    private static final int AT_ONCE = 500;
+    private static final int BATCH_SIZE = 500;
 
-    private static final int PATIENCE_SECONDS = 120;
-    private static final int LOOK_MILLIS = 10;
+    private static final int TIMEOUT_SECONDS = 120;
+    private static final int PROBE_MILLIS = 10;
 
     private final Vertx vertx =
             Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1).setMaxEventLoopExecuteTime(Long.MAX_VALUE));
@@ -43,7 +43,7 @@ final class ScaleConnections implements AutoCloseable, NodeLifecycle {
      * @param quietMicros the CPU time per second for an idle connection
      * @param longestWorkMillis the longest uninterrupted work of the loop while all connections were idle
      */
-    record Figures(
+    record Results(
             double bytes,
             double connectMicros,
             double subscribeMicros,
@@ -56,7 +56,7 @@ final class ScaleConnections implements AutoCloseable, NodeLifecycle {
                 .await()
                 .loops()
                 .get(0);
-        BucketLoad load = new BucketLoad(ScaleNode.PARTITIONS, Long.MAX_VALUE / 2, (reason, count) -> {});
+        BucketMemoryTracker load = new BucketMemoryTracker(ScaleNode.PARTITIONS, Long.MAX_VALUE / 2, (reason, count) -> {});
         buckets = new LocalBuckets(
                 ScaleNode.PARTITIONS,
                 ScaleNode.LIMITS,
@@ -76,13 +76,13 @@ final class ScaleConnections implements AutoCloseable, NodeLifecycle {
     }
 
     /** @param quietMillis how long the connections stay idle */
-    static Figures measure(int count, int quietMillis) throws InterruptedException {
+    static Results measure(int count, int quietMillis) throws InterruptedException {
         try (ScaleConnections connections = new ScaleConnections()) {
             return connections.run(count, quietMillis);
         }
     }
 
-    private Figures run(int count, int quietMillis) throws InterruptedException {
+    private Results run(int count, int quietMillis) throws InterruptedException {
         node.start(buckets.begin(INCARNATION));
         node.ownedPartitions(buckets.ownedPartitions());
         await(1);
@@ -97,14 +97,14 @@ final class ScaleConnections implements AutoCloseable, NodeLifecycle {
         long start = Scale.cpuNanos();
         Thread.sleep(quietMillis);
         double quiet = (Scale.cpuNanos() - start) / (double) quietMillis / count;
-        return new Figures(bytes / count, connect, subscribe, ping, quiet, longestWorkMillis(quietMillis));
+        return new Results(bytes / count, connect, subscribe, ping, quiet, longestWorkMillis(quietMillis));
     }
 
     /** Makes each client send a packet, waits for the responses, and returns the CPU time per client. */
     private double microsEach(Consumer<ScaleClient> send) throws InterruptedException {
         long start = Scale.cpuNanos();
-        for (int from = 0; from < clients.size(); from += AT_ONCE) {
-            List<ScaleClient> some = clients.subList(from, Math.min(clients.size(), from + AT_ONCE));
+        for (int from = 0; from < clients.size(); from += BATCH_SIZE) {
+            List<ScaleClient> some = clients.subList(from, Math.min(clients.size(), from + BATCH_SIZE));
             loop.submit(() -> some.forEach(send));
             await(some.size());
         }
@@ -117,8 +117,8 @@ final class ScaleConnections implements AutoCloseable, NodeLifecycle {
     private double longestWorkMillis(int millis) throws InterruptedException {
         long longest = 0;
         long before = loopNanos();
-        for (int waited = 0; waited < millis; waited += LOOK_MILLIS) {
-            Thread.sleep(LOOK_MILLIS);
+        for (int waited = 0; waited < millis; waited += PROBE_MILLIS) {
+            Thread.sleep(PROBE_MILLIS);
             long now = loopNanos();
             longest = Math.max(longest, now - before);
             before = now;
@@ -137,8 +137,8 @@ final class ScaleConnections implements AutoCloseable, NodeLifecycle {
     }
 
     private void await(int count) throws InterruptedException {
-        if (!answers.tryAcquire(count, PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-            throw new DriverFailure("the node did not respond within " + PATIENCE_SECONDS + " s");
+        if (!answers.tryAcquire(count, TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+            throw new DriverFailure("the node did not respond within " + TIMEOUT_SECONDS + " s");
         }
     }
 

@@ -11,7 +11,7 @@ import io.covey.bucket.Result;
 import io.covey.bucket.RouteDelta;
 import io.covey.protocol.QoS;
 import io.covey.routing.LocalSubscriptions;
-import io.covey.routing.Matches;
+import io.covey.routing.MatchScratch;
 import io.covey.routing.RouteSink;
 import io.covey.routing.RouteTableWriter;
 import io.covey.routing.ShardAddress;
@@ -30,8 +30,8 @@ final class ScaleNode {
     private static final int HANDED_AHEAD = 128;
     private static final long NEVER_EXPIRES = 0xFFFF_FFFFL;
     private static final long TIME_MILLIS = 1_000_000;
-    private static final ApplyContext STANDING =
-            new ApplyContext(1, ApplyContext.ALONE, true, node -> true, TIME_MILLIS);
+    private static final ApplyContext CONTEXT =
+            new ApplyContext(1, ApplyContext.STANDALONE_TERM, true, node -> true, TIME_MILLIS);
     static final BucketLimits LIMITS =
             new BucketLimits(Integer.MAX_VALUE, Long.MAX_VALUE / 2, Long.MAX_VALUE / 2, HANDED_AHEAD);
 
@@ -41,8 +41,8 @@ final class ScaleNode {
     private final LocalSubscriptions<Client> connected = new LocalSubscriptions<>();
     private final RouteTableWriter routes = new RouteTableWriter();
 
-    private final Matches scratch = new Matches();
-    private final RouteSink sink = new Counting();
+    private final MatchScratch scratch = new MatchScratch();
+    private final RouteSink sink = new CountingSink();
     private int found;
 
     /** A connected client. */
@@ -58,7 +58,7 @@ final class ScaleNode {
     Client connect(String clientId, boolean persistent) {
         Command open = new Command.OpenSession(
                 clientId, shard, false, persistent ? NEVER_EXPIRES : 0, 1_024, null, Command.OpenSession.NO_TICKET);
-        Result.Opened opened = (Result.Opened) apply(Partitions.ofClient(clientId, PARTITIONS), open);
+        Result.SessionOpened opened = (Result.SessionOpened) apply(Partitions.ofClient(clientId, PARTITIONS), open);
         return new Client(clientId, persistent, opened.epoch());
     }
 
@@ -91,7 +91,7 @@ final class ScaleNode {
     }
 
     /** Stores a retained message. */
-    void retain(Command.Retain retain) {
+    void retain(Command.StoreRetained retain) {
         apply(Partitions.ofTopic(retain.message().topic(), PARTITIONS), retain);
     }
 
@@ -102,7 +102,7 @@ final class ScaleNode {
 
     private Result apply(int partition, Command command) {
         Batch batch = new Batch(shard, ++sequences[partition], TIME_MILLIS, List.of(command));
-        BatchOutcome outcome = buckets[partition].apply(batch, STANDING);
+        BatchOutcome outcome = buckets[partition].apply(batch, CONTEXT);
         if (!(outcome instanceof BatchOutcome.Applied applied)) {
             throw new DriverFailure("unexpected bucket result: " + outcome);
         }
@@ -112,7 +112,7 @@ final class ScaleNode {
             routes.current();
         }
         Result result = applied.result().results().get(0);
-        if (result instanceof Result.Refused || result instanceof Result.Fenced) {
+        if (result instanceof Result.QuotaExceeded || result instanceof Result.Fenced) {
             throw new DriverFailure("unexpected bucket result: " + result);
         }
         return result;
@@ -129,7 +129,7 @@ final class ScaleNode {
     }
 
     /** Counts the targets of a publish. */
-    private final class Counting implements RouteSink {
+    private final class CountingSink implements RouteSink {
         @Override
         public void partition(int partition) {
             found++;

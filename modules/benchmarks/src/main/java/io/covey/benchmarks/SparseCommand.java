@@ -63,7 +63,7 @@ final class SparseCommand extends LoadCommand {
                         target,
                         run,
                         pair,
-                        new PairRun.Shape(
+                        new PairRun.Parameters(
                                 "sparse", pairs, window, Integer.MAX_VALUE, !clean, duplex, false, false, rate))
                 .run();
     }

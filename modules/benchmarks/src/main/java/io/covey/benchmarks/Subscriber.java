@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * Receives, checks and acknowledges one stream, over one connection or successive ones on the same loop. At QoS 2 it
  * deduplicates as the specification requires: a message whose Packet Identifier awaits PUBREL is not delivered again.
  */
-final class Subscriber implements Role {
+final class Subscriber implements ClientBehavior {
 
     private final LoopStats stats;
     private final int streamId;

@@ -59,7 +59,7 @@ final class AddressReader {
         boolean anySecure = written.stream().anyMatch(this::isSecure);
         RemoteTls tls = anySecure ? tls() : null;
         if (!anySecure) {
-            refuseFilesWithoutTls();
+            rejectFilesWithoutTls();
         }
         List<RemoteAddress> addresses = new ArrayList<>();
         for (String each : written) {
@@ -109,7 +109,7 @@ final class AddressReader {
         return new RemoteAddress(host.startsWith("[") ? host.substring(1, host.length() - 1) : host, port, tls);
     }
 
-    private void refuseFilesWithoutTls() {
+    private void rejectFilesWithoutTls() {
         for (Key<String> template : List.of(BridgeKeys.CA_FILE, BridgeKeys.CERTIFICATE_FILE, BridgeKeys.KEY_FILE)) {
             Key<String> key = template.named(name);
             String file = configuration.get(key);
@@ -121,15 +121,15 @@ final class AddressReader {
     }
 
     private RemoteTls tls() {
-        return new RemoteTls(authorities(), certificate(), configuration.get(BridgeKeys.VERIFY_HOST.named(name)));
+        return new RemoteTls(trustManager(), certificate(), configuration.get(BridgeKeys.VERIFY_HOST.named(name)));
     }
 
-    private @Nullable RemoteTrustManager authorities() {
+    private @Nullable RemoteTrustManager trustManager() {
         String file = configuration.get(BridgeKeys.CA_FILE.named(name));
         try {
             return file.isEmpty() ? null : RemoteTrustManager.read(Path.of(file));
-        } catch (CertificateException mistake) {
-            throw configuration.unusable(BridgeKeys.CA_FILE.named(name), mistake);
+        } catch (CertificateException error) {
+            throw configuration.unusable(BridgeKeys.CA_FILE.named(name), error);
         }
     }
 
@@ -149,10 +149,10 @@ final class AddressReader {
                     Path.of(certificate),
                     key.isEmpty() ? null : Path.of(key),
                     configuration.text(BridgeKeys.KEY_PASSWORD.named(name))));
-        } catch (CertificateException mistake) {
-            boolean ofKey = mistake.isOfKeyFile() && !key.isEmpty();
+        } catch (CertificateException error) {
+            boolean ofKey = error.isOfKeyFile() && !key.isEmpty();
             throw configuration.unusable(
-                    (ofKey ? BridgeKeys.KEY_FILE : BridgeKeys.CERTIFICATE_FILE).named(name), mistake);
+                    (ofKey ? BridgeKeys.KEY_FILE : BridgeKeys.CERTIFICATE_FILE).named(name), error);
         }
     }
 }

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * any other node. It then connects to the remote broker and forwards messages until either connection closes, and
  * reconnects. Owned by one event loop unless a method says otherwise.
  */
-final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
+final class Bridge implements LocalSession.Listener, RemoteSession.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(Bridge.class);
     private static final long TICK_MICROS = 500_000;
 
@@ -43,7 +43,7 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
 
     private final BridgeSettings settings;
     private final Credentials credentials;
-    private final Surroundings around;
+    private final Dependencies environment;
     private final EventLoop loop;
     private final BridgeContext context;
     private final ReconnectPolicy reconnectPolicy;
@@ -64,7 +64,7 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
     private String connection = BridgeState.STARTING.connection();
     private volatile BridgeState state = BridgeState.STARTING;
     private volatile boolean subscribed;
-    private volatile boolean over;
+    private volatile boolean stopped;
 
     /**
      * The node services that a bridge depends on.
@@ -74,16 +74,16 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
      * @param retained this cluster's retained messages
      * @param packetBytesMax the maximum packet size of this cluster
      */
-    record Surroundings(
+    record Dependencies(
             EventLoop loop,
             Function<ClientConnection, ClientInput> cluster,
             Network network,
             RetainedMessages retained,
-            Buckets buckets,
+            BucketCommands buckets,
             int packetBytesMax,
-            LoopDetector trail,
+            LoopDetector loopDetector,
             BridgeEvents events) {
-        /** Like {@link Buckets#command}, but responds on the bridge's loop. */
+        /** Like {@link BucketCommands#command}, but responds on the bridge's loop. */
         void command(String clientId, Command command, Consumer<@Nullable Result> response) {
             buckets.command(clientId, command, result -> loop.submit(() -> response.accept(result)));
         }
@@ -91,21 +91,21 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
 
     /** Opens connections to remote brokers. */
     interface Network {
-        void connect(RemoteAddress address, ConnectVariant greeting, RemoteInput input);
+        void connect(RemoteAddress address, ConnectVariant variant, RemoteInput input);
     }
 
     /** Sends commands to the bucket of a client id. */
-    interface Buckets {
+    interface BucketCommands {
         /** @param response runs on any thread; gets null if the bucket is unavailable */
         void command(String clientId, Command command, Consumer<@Nullable Result> response);
     }
 
-    Bridge(BridgeSettings settings, Credentials credentials, Surroundings around) {
+    Bridge(BridgeSettings settings, Credentials credentials, Dependencies environment) {
         this.settings = settings;
         this.credentials = credentials;
-        this.around = around;
-        loop = around.loop();
-        context = new BridgeContext(settings, credentials, around);
+        this.environment = environment;
+        loop = environment.loop();
+        context = new BridgeContext(settings, credentials, environment);
         reconnectPolicy = new ReconnectPolicy(settings.remote(), loop::uniqueLong);
         queues = new QueueMonitor(context, credentials.clientId());
     }
@@ -115,8 +115,8 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
     }
 
     /** Returns whether the bridge has stopped on this node. Thread-safe. */
-    boolean isOver() {
-        return over;
+    boolean isStopped() {
+        return stopped;
     }
 
     /** Returns whether messages that this cluster acknowledges from now on are queued for the bridge. Thread-safe. */
@@ -140,7 +140,7 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
     /** Stops the bridge on this node and keeps its sessions. Thread-safe. */
     void stop() {
         loop.submit(() -> {
-            if (!over) {
+            if (!stopped) {
                 end();
                 LOG.info("bridge stopped on this node; name={}", settings.name());
             }
@@ -148,19 +148,19 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
     }
 
     private void end() {
-        over = true;
+        stopped = true;
         RemoteSession connected = remote;
         remote = null;
         if (connected != null) {
-            connected.leave();
+            connected.disconnect();
         }
         closeLocal();
         context.log.flush(true);
-        around.events().deadLetters(0);
+        environment.events().deadLetters(0);
     }
 
     private void tick() {
-        if (over) {
+        if (stopped) {
             return;
         }
         long now = loop.monotonicMillis();
@@ -179,16 +179,16 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
 
     private void publishState() {
         state = queues.state(connection, remote == null ? "" : remote.problem());
-        around.events().deadLetters(state.deadLetters());
+        environment.events().deadLetters(state.deadLetters());
     }
 
     // The session in this cluster.
 
     private void openLocal() {
-        if (!over) {
+        if (!stopped) {
             LocalSession session = new LocalSession(loop, settings.queue(), this);
             local = session;
-            session.open(around.cluster(), credentials, settings.session().receiveMaximum());
+            session.open(environment.cluster(), credentials, settings.session().receiveMaximum());
         }
     }
 
@@ -196,7 +196,7 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
         LocalSession session = local;
         local = null;
         if (session != null) {
-            session.leave();
+            session.disconnect();
         }
     }
 
@@ -207,7 +207,7 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
         }
         if (answer.sessionPresent()) {
             String clientId = credentials.clientId();
-            around.command(clientId, new Command.Describe(clientId), result -> forgetRules(session, result));
+            environment.command(clientId, new Command.DescribeSession(clientId), result -> removeStaleSubscriptions(session, result));
         }
         if (context.names.out().isEmpty()) {
             ready(session);
@@ -217,8 +217,8 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
     }
 
     /** Removes local subscriptions left over from an earlier configuration of this bridge. */
-    private void forgetRules(LocalSession session, @Nullable Result result) {
-        if (session == local && result instanceof Result.Described described && described.session() != null) {
+    private void removeStaleSubscriptions(LocalSession session, @Nullable Result result) {
+        if (session == local && result instanceof Result.SessionDescribed described && described.session() != null) {
             List<String> wanted = context.names.localFilters();
             List<String> old = described.session().subscriptions().stream()
                     .map(Subscription::filter)
@@ -279,11 +279,11 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
     }
 
     @Override
-    public void ended(LocalSession session, String why) {
+    public void ended(LocalSession session, String reason) {
         if (session == local) {
             local = null;
             end();
-            LOG.info("bridge lost its local session and stopped on this node; name={} reason={}", settings.name(), why);
+            LOG.info("bridge lost its local session and stopped on this node; name={} reason={}", settings.name(), reason);
         }
     }
 
@@ -294,15 +294,15 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
         var unused = loop.schedule(Math.max(connectNotBeforeMicros, now) - now, () -> {
             if (session == local) {
                 RemoteSession opening = new RemoteSession(
-                        context, reconnectPolicy.greeting(), session, reconnectPolicy.address(), this);
+                        context, reconnectPolicy.variant(), session, reconnectPolicy.address(), this);
                 remote = opening;
-                around.network().connect(reconnectPolicy.address(), opening.greeting(), opening);
+                environment.network().connect(reconnectPolicy.address(), opening.variant(), opening);
             }
         });
     }
 
     @Override
-    public void greeted(RemoteSession session, ConnAck answer) {
+    public void onConnAck(RemoteSession session, ConnAck answer) {
         reconnectPolicy.accepted();
         connectedMillis = loop.monotonicMillis();
         connection = "connected to " + reconnectPolicy.address();
@@ -310,7 +310,7 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
                 "bridge connected; name={} remote={} protocol={} sessionPresent={}",
                 settings.name(),
                 reconnectPolicy.address(),
-                session.greeting(),
+                session.variant(),
                 answer.sessionPresent());
         if (settings.retained().compared()) {
             context.syncState.afterConnect(answer.sessionPresent() && !sessionUncertain);
@@ -318,7 +318,7 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
         boolean expected = connectedBefore || Objects.requireNonNull(local).wasPresent();
         if (expected
                 && !answer.sessionPresent()
-                && settings.session().isResumable(session.greeting().version())) {
+                && settings.session().isResumable(session.variant().version())) {
             context.log.warn(
                     "bridge found no session at the remote broker",
                     BridgeLog.MESSAGE_LINES,
@@ -329,7 +329,7 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
         connectedBefore = true;
         sessionUncertain = false;
         publishState();
-        around.events().connected(true);
+        environment.events().connected(true);
     }
 
     @Override
@@ -339,21 +339,21 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
             return;
         }
         remote = null;
-        RemoteSession.End end = outcome.end();
-        sessionUncertain |= end == RemoteSession.End.NO_CONNACK
-                || (end == RemoteSession.End.CLOSED && !reconnectPolicy.isKnownToFail());
+        RemoteSession.CloseStage end = outcome.end();
+        sessionUncertain |= end == RemoteSession.CloseStage.NO_CONNACK
+                || (end == RemoteSession.CloseStage.CLOSED && !reconnectPolicy.isKnownToFail());
         if (reconnectPolicy.fallBack(end)) {
             connectLater(open);
             return;
         }
-        boolean connected = end == RemoteSession.End.AFTER_CONNACK;
-        report(connected, outcome.why());
+        boolean connected = end == RemoteSession.CloseStage.AFTER_CONNACK;
+        report(connected, outcome.reason());
         boolean stable = connected && loop.monotonicMillis() - connectedMillis >= STABLE_MILLIS;
         long pauseMicros = reconnectPolicy.pauseMicros(connected, outcome.progressed() || stable);
         connectNotBeforeMicros =
                 loop.monotonicMicros() + (outcome.poisonFound() ? reconnectPolicy.backoffMicros(1) : pauseMicros);
         if (connected) {
-            around.events().connected(false);
+            environment.events().connected(false);
             // Reopening the session resends unacknowledged messages. Do it before the backoff, or another node would
             // take over the bridge.
             closeLocal();
@@ -372,8 +372,8 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
     }
 
     /** Logs a connection failure, unless the address and reason are unchanged. */
-    private void report(boolean wasConnected, String why) {
-        String now = "not connected to " + reconnectPolicy.address() + ": " + why;
+    private void report(boolean wasConnected, String reason) {
+        String now = "not connected to " + reconnectPolicy.address() + ": " + reason;
         if (!now.equals(connection)) {
             connection = now;
             publishState();
@@ -382,7 +382,7 @@ final class Bridge implements LocalSession.Owner, RemoteSession.Owner {
                     wasConnected ? "lost its connection" : "cannot connect",
                     settings.name(),
                     reconnectPolicy.address(),
-                    why,
+                    reason,
                     settings.remote().retrySecondsMax());
         }
     }

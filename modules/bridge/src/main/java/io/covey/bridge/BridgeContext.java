@@ -5,12 +5,12 @@ import io.covey.control.EventLoop;
 /** The state of one bridge that outlives its connections to the remote broker. Owned by the event loop. */
 final class BridgeContext {
     final BridgeSettings settings;
-    final Bridge.Surroundings around;
+    final Bridge.Dependencies environment;
     final EventLoop loop;
     final BridgeEvents events;
-    final TopicNames names;
+    final TopicMapper names;
     final BridgeLog log;
-    final SendThrottle pace;
+    final SendThrottle throttle;
     final PoisonMessageDetector suspects = new PoisonMessageDetector();
     final DeadLetters deadLetters;
     final SyncState syncState;
@@ -25,16 +25,16 @@ final class BridgeContext {
     /** Whether the remote broker has closed the second connection, perhaps because it had too many subscriptions. */
     boolean secondConnectionFailed;
 
-    BridgeContext(BridgeSettings settings, Credentials credentials, Bridge.Surroundings around) {
+    BridgeContext(BridgeSettings settings, Credentials credentials, Bridge.Dependencies environment) {
         this.settings = settings;
-        this.around = around;
-        loop = around.loop();
-        events = around.events();
-        names = new TopicNames(settings.topics());
+        this.environment = environment;
+        loop = environment.loop();
+        events = environment.events();
+        names = new TopicMapper(settings.topics());
         log = new BridgeLog(settings.name(), loop, events);
-        pace = new SendThrottle(settings.limits().messagesPerSecond());
-        deadLetters = new DeadLetters(settings, credentials, around, log);
-        syncState = new SyncState(settings.name(), around.retained(), loop, log);
+        throttle = new SendThrottle(settings.limits().messagesPerSecond());
+        deadLetters = new DeadLetters(settings, credentials, environment, log);
+        syncState = new SyncState(settings.name(), environment.retained(), loop, log);
     }
 
     /** Returns the full configuration key of one of this bridge's settings. */

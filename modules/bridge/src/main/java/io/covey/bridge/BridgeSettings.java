@@ -112,7 +112,7 @@ public record BridgeSettings(
             if (configuration.get(BridgeKeys.ENABLED.named(name))) {
                 BridgeSettings bridge = new BridgeReader(configuration, name, formation).read();
                 for (BridgeSettings other : bridges) {
-                    refuseSameSession(configuration, bridge, other);
+                    rejectDuplicateClientId(configuration, bridge, other);
                 }
                 bridges.add(bridge);
             }
@@ -123,7 +123,7 @@ public record BridgeSettings(
     /**
      * Rejects two bridges with the same client id and remote broker, which would keep taking over each other's session.
      */
-    private static void refuseSameSession(Configuration configuration, BridgeSettings bridge, BridgeSettings other) {
+    private static void rejectDuplicateClientId(Configuration configuration, BridgeSettings bridge, BridgeSettings other) {
         boolean sameBroker = bridge.remote.addresses.stream().anyMatch(other.remote.addresses::contains);
         if (sameBroker && bridge.session.clientId.equals(other.session.clientId)) {
             throw configuration.notAllowed(

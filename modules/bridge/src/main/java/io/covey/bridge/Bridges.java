@@ -35,13 +35,13 @@ import org.jspecify.annotations.Nullable;
  * earlier one. Thread-safe.
  */
 public final class Bridges {
-    /** The interval at which {@link #look} must be called. */
-    public static final int LOOK_MILLIS = 500;
+    /** The interval at which {@link #poll} must be called. */
+    public static final int POLL_MILLIS = 500;
 
     private static final String CLIENT_ID_PREFIX = "$bridge/";
 
     /** How many polls, per rank, the bridge's session must be offline before a standby node starts the bridge. */
-    private static final int PATIENCE_LOOKS = 4;
+    private static final int FAILOVER_POLLS = 4;
 
     private static final int SECRET_BYTES = 32;
 
@@ -51,7 +51,7 @@ public final class Bridges {
     private final Function<String, BridgeEvents> events;
     private final byte[] secret = new byte[SECRET_BYTES];
     private final Map<String, Bridge> running = new HashMap<>();
-    private final Map<String, Integer> vacantLooks = new HashMap<>();
+    private final Map<String, Integer> offlinePolls = new HashMap<>();
     private volatile List<BridgeSettings> all;
     private @Nullable Node node;
 
@@ -86,7 +86,7 @@ public final class Bridges {
         return new Authenticator() {
             @Override
             public void authenticate(Connect connect, Peer peer, Consumer<AuthenticationStep> answer) {
-                if (isFree(connect.clientId())) {
+                if (isUnreserved(connect.clientId())) {
                     others.authenticate(connect, peer, answer);
                 } else if (MessageDigest.isEqual(connect.password(), secret)) {
                     answer.accept(AuthenticationStep.success(Permissions.ALL));
@@ -99,12 +99,12 @@ public final class Bridges {
 
             @Override
             public @Nullable EnhancedAuthentication enhanced(Connect connect, String method, Peer peer) {
-                return isFree(connect.clientId()) ? others.enhanced(connect, method, peer) : null;
+                return isUnreserved(connect.clientId()) ? others.enhanced(connect, method, peer) : null;
             }
         };
     }
 
-    private boolean isFree(String clientId) {
+    private boolean isUnreserved(String clientId) {
         return !clientId.startsWith(CLIENT_ID_PREFIX)
                 || all.stream()
                         .noneMatch(bridge -> clientId(bridge).equals(clientId)
@@ -112,10 +112,10 @@ public final class Bridges {
     }
 
     /** Applies new settings. Bridges with unchanged settings keep running. */
-    public synchronized void use(List<BridgeSettings> now) {
+    public synchronized void applySettings(List<BridgeSettings> now) {
         all = List.copyOf(now);
         if (node != null) {
-            node.dropReturned(LoopDetector.left(all));
+            node.dropBridgeLoops(LoopDetector.hasLeftThrough(all));
         }
         running.values().removeIf(bridge -> {
             boolean stays = now.contains(bridge.settings());
@@ -124,7 +124,7 @@ public final class Bridges {
             }
             return !stays;
         });
-        look();
+        poll();
     }
 
     /** Reloads passwords and certificates for future connections. Blocks on disk I/O. */
@@ -135,16 +135,16 @@ public final class Bridges {
     /** Starts running bridges, because this incarnation of the node now serves clients. */
     public synchronized void serve(Node incarnation) {
         node = incarnation;
-        incarnation.dropReturned(LoopDetector.left(all));
-        look();
+        incarnation.dropBridgeLoops(LoopDetector.hasLeftThrough(all));
+        poll();
     }
 
     /** Stops all bridges, because the node no longer serves clients. */
-    public synchronized void rest() {
+    public synchronized void stopAll() {
         node = null;
         running.values().forEach(Bridge::stop);
         running.clear();
-        vacantLooks.clear();
+        offlinePolls.clear();
     }
 
     /** Returns a summary of each bridge's state for the operator, or the empty string if there are no bridges. */
@@ -177,7 +177,7 @@ public final class Bridges {
     public List<String> unsubscribed() throws InterruptedException {
         List<String> names = new ArrayList<>();
         for (BridgeSettings bridge : all) {
-            List<String> wanted = new TopicNames(bridge.topics()).localFilters();
+            List<String> wanted = new TopicMapper(bridge.topics()).localFilters();
             if (!wanted.isEmpty() && !isSubscribed(bridge, wanted)) {
                 names.add(bridge.name());
             }
@@ -195,25 +195,25 @@ public final class Bridges {
             }
         }
         BlockingQueue<List<String>> response = new ArrayBlockingQueue<>(1);
-        serving.describe(clientId(bridge), new Filters(response::add));
-        List<String> present = response.poll(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        serving.describe(clientId(bridge), new FilterCollector(response::add));
+        List<String> present = response.poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
         return present != null && present.containsAll(wanted);
     }
 
     /** Starts the bridges that this node should run. */
-    public synchronized void look() {
+    public synchronized void poll() {
         Node serving = node;
         if (serving == null) {
             return;
         }
-        running.values().removeIf(Bridge::isOver);
+        running.values().removeIf(Bridge::isStopped);
         for (BridgeSettings bridge : all) {
             if (!running.containsKey(bridge.name())) {
-                int place = place(bridge, serving);
-                if (place == 0) {
-                    begin(bridge, serving);
+                int rank = rank(bridge, serving);
+                if (rank == 0) {
+                    startBridge(bridge, serving);
                 } else {
-                    beginIfVacant(bridge, place, serving);
+                    startIfOffline(bridge, rank, serving);
                 }
             }
         }
@@ -223,7 +223,7 @@ public final class Bridges {
      * Returns this node's rank for a bridge, starting at 0. The ranking differs per bridge, which spreads bridges
      * across nodes.
      */
-    private static int place(BridgeSettings bridge, Node serving) {
+    private static int rank(BridgeSettings bridge, Node serving) {
         long own = weight(bridge, serving.state().node());
         return (int) serving.state().members().nodes().stream()
                 .filter(member -> weight(bridge, member) > own)
@@ -235,73 +235,73 @@ public final class Bridges {
         return mixed ^ mixed >>> 32;
     }
 
-    private void beginIfVacant(BridgeSettings bridge, int place, Node serving) {
+    private void startIfOffline(BridgeSettings bridge, int rank, Node serving) {
         serving.describe(clientId(bridge), new SessionCallback() {
             @Override
             public void found(SessionReport report) {
-                vacant(bridge, place, serving, report.session().owner() == null);
+                recordPoll(bridge, rank, serving, report.session().owner() == null);
             }
 
             @Override
             public void unknown() {
-                vacant(bridge, place, serving, true);
+                recordPoll(bridge, rank, serving, true);
             }
 
             @Override
             public void unavailable(String reason) {
-                vacant(bridge, place, serving, false);
+                recordPoll(bridge, rank, serving, false);
             }
         });
     }
 
-    private synchronized void vacant(BridgeSettings bridge, int place, Node serving, boolean now) {
+    private synchronized void recordPoll(BridgeSettings bridge, int rank, Node serving, boolean now) {
         if (!now) {
-            vacantLooks.remove(bridge.name());
-        } else if (vacantLooks.merge(bridge.name(), 1, Integer::sum) > place * PATIENCE_LOOKS
+            offlinePolls.remove(bridge.name());
+        } else if (offlinePolls.merge(bridge.name(), 1, Integer::sum) > rank * FAILOVER_POLLS
                 && node == serving
                 && !running.containsKey(bridge.name())) {
-            begin(bridge, serving);
+            startBridge(bridge, serving);
         }
     }
 
-    private void begin(BridgeSettings bridge, Node serving) {
-        vacantLooks.remove(bridge.name());
+    private void startBridge(BridgeSettings bridge, Node serving) {
+        offlinePolls.remove(bridge.name());
         int shard = Math.floorMod(bridge.name().hashCode(), loops.size());
-        Bridge.Surroundings around = new Bridge.Surroundings(
+        Bridge.Dependencies environment = new Bridge.Dependencies(
                 loops.get(shard),
                 wire -> serving.connect(shard, wire),
-                (address, greeting, input) -> network.connect(
+                (address, variant, input) -> network.connect(
                         shard,
                         address,
-                        greeting.version(),
-                        RemoteSession.packetBytesMax(greeting, packetBytesMax),
+                        variant.version(),
+                        RemoteSession.packetBytesMax(variant, packetBytesMax),
                         input),
                 serving.retained(shard),
                 serving::command,
                 packetBytesMax,
                 new LoopDetector(bridge, all),
                 events.apply(bridge.name()));
-        Bridge begun = new Bridge(bridge, new Credentials(clientId(bridge), clientId(bridge), secret), around);
-        running.put(bridge.name(), begun);
-        begun.start();
+        Bridge started = new Bridge(bridge, new Credentials(clientId(bridge), clientId(bridge), secret), environment);
+        running.put(bridge.name(), started);
+        started.start();
     }
 
     /** Extracts the Topic Filters from a session report. */
-    private record Filters(Consumer<List<String>> taker) implements SessionCallback {
+    private record FilterCollector(Consumer<List<String>> consumer) implements SessionCallback {
         @Override
         public void found(SessionReport report) {
-            taker.accept(
+            consumer.accept(
                     report.subscriptions().stream().map(Subscription::filter).toList());
         }
 
         @Override
         public void unknown() {
-            taker.accept(List.of());
+            consumer.accept(List.of());
         }
 
         @Override
         public void unavailable(String reason) {
-            taker.accept(List.of());
+            consumer.accept(List.of());
         }
     }
 }

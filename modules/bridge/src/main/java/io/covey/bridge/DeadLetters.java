@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The dead-letter queue of a bridge: the queue of an offline session, so it is replicated and on disk, and the commands
  * for queues inspect, replay and purge it. Owned by the event loop.
  */
-final class DeadLetters implements LocalSession.Owner {
+final class DeadLetters implements LocalSession.Listener {
     /** Appended to the bridge's client id to form the id of the dead-letter session. */
     static final String CLIENT_ID_SUFFIX = "/dead-letters";
 
@@ -27,19 +27,19 @@ final class DeadLetters implements LocalSession.Owner {
     private final BridgeSettings settings;
     private final String bridgeClientId;
     private final Credentials credentials;
-    private final Bridge.Surroundings around;
+    private final Bridge.Dependencies environment;
     private final BridgeLog log;
-    private final ArrayDeque<Letter> pending = new ArrayDeque<>();
+    private final ArrayDeque<DeadLetter> pending = new ArrayDeque<>();
     private boolean writing;
 
     /** Whether the session has been opened with the current queue limits. */
     private boolean created;
 
-    private record Letter(Delivery delivery, BridgeEvents.Drop reason, String detail, Runnable stored) {}
+    private record DeadLetter(Delivery delivery, BridgeEvents.Drop reason, String detail, Runnable stored) {}
 
-    DeadLetters(BridgeSettings settings, Credentials bridge, Bridge.Surroundings around, BridgeLog log) {
+    DeadLetters(BridgeSettings settings, Credentials bridge, Bridge.Dependencies environment, BridgeLog log) {
         this.settings = settings;
-        this.around = around;
+        this.environment = environment;
         this.log = log;
         bridgeClientId = bridge.clientId();
         credentials = new Credentials(bridge.clientId() + CLIENT_ID_SUFFIX, bridge.userName(), bridge.password());
@@ -55,10 +55,10 @@ final class DeadLetters implements LocalSession.Owner {
      * @param stored runs later, when the message may leave the bridge's own queue
      */
     void add(Delivery delivery, BridgeEvents.Drop reason, String detail, Runnable stored) {
-        pending.add(new Letter(delivery, reason, detail, stored));
+        pending.add(new DeadLetter(delivery, reason, detail, stored));
         if (!writing) {
             writing = true;
-            around.loop().submit(this::write);
+            environment.loop().submit(this::write);
         }
     }
 
@@ -74,14 +74,14 @@ final class DeadLetters implements LocalSession.Owner {
             describe(this::enqueue);
         } else {
             QueueLimits own = settings.queue();
-            new LocalSession(around.loop(), new QueueLimits(own.messagesMax(), own.bytesMax(), 0), this)
-                    .open(around.cluster(), credentials, 1);
+            new LocalSession(environment.loop(), new QueueLimits(own.messagesMax(), own.bytesMax(), 0), this)
+                    .open(environment.cluster(), credentials, 1);
         }
     }
 
     @Override
     public void opened(LocalSession session, ConnAck answer) {
-        session.leave();
+        session.disconnect();
         created = true;
         write();
     }
@@ -92,17 +92,17 @@ final class DeadLetters implements LocalSession.Owner {
     }
 
     @Override
-    public void ended(LocalSession session, String why) {
-        log.warn("bridge cannot open its dead-letter queue", 1, () -> "reason=" + why + "; retrying");
+    public void ended(LocalSession session, String reason) {
+        log.warn("bridge cannot open its dead-letter queue", 1, () -> "reason=" + reason + "; retrying");
         retry();
     }
 
     private void retry() {
-        var unused = around.loop().schedule(RETRY_MICROS, this::write);
+        var unused = environment.loop().schedule(RETRY_MICROS, this::write);
     }
 
     private void describe(Consumer<Result.SessionDescription> next) {
-        around.command(clientId(), new Command.Describe(clientId()), result -> {
+        environment.command(clientId(), new Command.DescribeSession(clientId()), result -> {
             Result.SessionDescription session = sessionOf(result);
             if (session != null && session.owner() == null) {
                 next.accept(session);
@@ -114,18 +114,18 @@ final class DeadLetters implements LocalSession.Owner {
     }
 
     private void enqueue(Result.SessionDescription before) {
-        List<Letter> batch = pending.stream().limit(BATCH_MESSAGES_MAX).toList();
-        List<Command.Enqueue.Item> items = batch.stream().map(DeadLetters::item).toList();
-        around.command(clientId(), new Command.Enqueue(clientId(), before.epoch(), items), result -> {
-            if (!(result instanceof Result.Handed)) {
+        List<DeadLetter> batch = pending.stream().limit(BATCH_MESSAGES_MAX).toList();
+        List<Command.EnqueueRetained.Item> items = batch.stream().map(DeadLetters::item).toList();
+        environment.command(clientId(), new Command.EnqueueRetained(clientId(), before.epoch(), items), result -> {
+            if (!(result instanceof Result.Dispatched)) {
                 retry();
                 return;
             }
-            for (Letter letter : batch) {
+            for (DeadLetter letter : batch) {
                 pending.removeIf(each -> each.stored == letter.stored);
                 letter.stored.run();
             }
-            around.command(clientId(), new Command.Describe(clientId()), after -> {
+            environment.command(clientId(), new Command.DescribeSession(clientId()), after -> {
                 report(batch, before, sessionOf(after));
                 write();
             });
@@ -133,12 +133,12 @@ final class DeadLetters implements LocalSession.Owner {
     }
 
     private static Result.@Nullable SessionDescription sessionOf(@Nullable Result result) {
-        return result instanceof Result.Described found ? found.session() : null;
+        return result instanceof Result.SessionDescribed found ? found.session() : null;
     }
 
     /** Logs each message. A full queue drops its oldest or the new message, depending on the overflow policy. */
     private void report(
-            List<Letter> batch, Result.SessionDescription before, Result.@Nullable SessionDescription after) {
+            List<DeadLetter> batch, Result.SessionDescription before, Result.@Nullable SessionDescription after) {
         long dropped = after == null
                 ? 0
                 : after.queue().droppedByLimit() - before.queue().droppedByLimit();
@@ -150,7 +150,7 @@ final class DeadLetters implements LocalSession.Owner {
     }
 
     /** Clears RETAIN, since a replay must not replace a newer retained message. Reconciliation sends the current one. */
-    private static Command.Enqueue.Item item(Letter letter) {
+    private static Command.EnqueueRetained.Item item(DeadLetter letter) {
         Message message = letter.delivery.message();
         Message plain = new Message(
                 message.topic(),
@@ -160,10 +160,10 @@ final class DeadLetters implements LocalSession.Owner {
                 message.properties(),
                 message.publishedAtMillis(),
                 message.expiresAtMillis());
-        return new Command.Enqueue.Item(plain, letter.delivery.qos(), false, NO_SUBSCRIPTION_IDS);
+        return new Command.EnqueueRetained.Item(plain, letter.delivery.qos(), false, NO_SUBSCRIPTION_IDS);
     }
 
-    private void report(Letter letter, String statement) {
+    private void report(DeadLetter letter, String statement) {
         Message message = letter.delivery.message();
         log.count(true, letter.reason);
         log.warn(

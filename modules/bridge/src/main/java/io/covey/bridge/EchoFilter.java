@@ -13,21 +13,21 @@ final class EchoFilter {
 
     private static final int AWAITED_MAX = 65_536;
 
-    private static final class Awaited {
+    private static final class ExpectedEcho {
         int copies;
         long untilMillis;
     }
 
-    private final Map<Long, Awaited> awaited = new LinkedHashMap<>() {
+    private final Map<Long, ExpectedEcho> awaited = new LinkedHashMap<>() {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<Long, Awaited> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<Long, ExpectedEcho> eldest) {
             return size() > AWAITED_MAX;
         }
     };
 
     /** Records a message that the bridge has sent. */
     void sent(String topic, byte[] payload, long nowMillis) {
-        Awaited echo = awaited.computeIfAbsent(Digests.of(topic, payload), first -> new Awaited());
+        ExpectedEcho echo = awaited.computeIfAbsent(Digests.of(topic, payload), first -> new ExpectedEcho());
         echo.copies++;
         echo.untilMillis = nowMillis + MILLIS_MAX;
     }
@@ -36,12 +36,12 @@ final class EchoFilter {
      * Returns whether an incoming message is an echo of one that the bridge sent. Each sent message matches only one
      * echo.
      */
-    boolean isOne(String topic, byte[] payload, long nowMillis) {
+    boolean isEcho(String topic, byte[] payload, long nowMillis) {
         if (awaited.isEmpty()) {
             return false;
         }
         long digest = Digests.of(topic, payload);
-        Awaited echo = awaited.get(digest);
+        ExpectedEcho echo = awaited.get(digest);
         if (echo == null) {
             return false;
         }

@@ -37,7 +37,7 @@ final class IncomingRelay {
     private static final int HELD_OVERHEAD_BYTES = 128;
 
     private final BridgeContext context;
-    private final LoopDetector trail;
+    private final LoopDetector loopDetector;
     private final RemoteLink link;
     private final LocalSession local;
     private final RetainedTraffic retained;
@@ -79,7 +79,7 @@ final class IncomingRelay {
         this.retained = retained;
         this.echoFilter = echoFilter;
         this.failed = failed;
-        trail = context.around.trail();
+        loopDetector = context.environment.loopDetector();
         local.unreleased().forEach(receipt -> unreleased.set(receipt.packetId()));
     }
 
@@ -113,14 +113,14 @@ final class IncomingRelay {
                 retained.received(topic, packet),
                 topic,
                 packet.packetId(),
-                trail.arriving(context.names.renamed(forwarded(packet.properties()), false)),
+                loopDetector.markIncoming(context.names.renamed(forwarded(packet.properties()), false)),
                 packet.payload());
         if (packet.qos() != QoS.AT_MOST_ONCE && (inFlight.size() >= local.receiveMaximum() || !held.isEmpty())) {
             held.add(copy);
             heldBytes += HELD_OVERHEAD_BYTES + copy.payload().length;
-            readOrNot();
+            updateBackPressure();
         } else {
-            publishHere(copy);
+            publishLocally(copy);
         }
     }
 
@@ -132,16 +132,16 @@ final class IncomingRelay {
                     packet.topic(),
                     "no rule in " + context.key("topics") + " receives this topic; one connection with "
                             + context.key("clean-start") + "=true removes the subscriptions of earlier rules");
-        } else if (!TopicNames.isValid(topic)) { // [MQTT-4.7.3-1] [MQTT-4.7.3-3]
+        } else if (!TopicMapper.isValid(topic)) { // [MQTT-4.7.3-1] [MQTT-4.7.3-3]
             context.log.dropped(
                     false,
                     BridgeEvents.Drop.INVALID,
                     packet.topic(),
                     "its name in this cluster would be empty or too long: check the prefixes in "
                             + context.key("topics"));
-        } else if (trail.returns(packet.properties())
+        } else if (loopDetector.isLoop(packet.properties())
                 || (echoFilter != null
-                        && echoFilter.isOne(packet.topic(), packet.payload(), context.loop.monotonicMillis()))) {
+                        && echoFilter.isEcho(packet.topic(), packet.payload(), context.loop.monotonicMillis()))) {
             context.events.dropped(false, BridgeEvents.Drop.LOOP);
         } else if (context.overlaps.isDuplicate(packet)) {
             context.events.dropped(false, BridgeEvents.Drop.DUPLICATE);
@@ -151,7 +151,7 @@ final class IncomingRelay {
         return true;
     }
 
-    private void publishHere(Publish packet) {
+    private void publishLocally(Publish packet) {
         int packetId = packet.packetId();
         if (packet.qos() == QoS.AT_MOST_ONCE) {
             context.events.copied(false);
@@ -190,11 +190,11 @@ final class IncomingRelay {
     }
 
     /** Handles an acknowledgement from this cluster. Called while the cluster is still processing the last packet. */
-    void answered(ControlPacket packet) {
+    void onLocalAck(ControlPacket packet) {
         if (packet instanceof PubAck ack) {
-            answered(ack.packetId(), QoS.AT_LEAST_ONCE, ack.reason());
+            onLocalAck(ack.packetId(), QoS.AT_LEAST_ONCE, ack.reason());
         } else if (packet instanceof PubRec received) {
-            answered(received.packetId(), QoS.EXACTLY_ONCE, received.reason());
+            onLocalAck(received.packetId(), QoS.EXACTLY_ONCE, received.reason());
         } else {
             int packetId = ((PubComp) packet).packetId();
             if (forgetting.get(packetId)) {
@@ -206,7 +206,7 @@ final class IncomingRelay {
         }
     }
 
-    private void answered(int packetId, QoS qos, ReasonCode reason) {
+    private void onLocalAck(int packetId, QoS qos, ReasonCode reason) {
         if (reason.isError() && !Rejections.isPermanent(reason)) {
             // Without an acknowledgement the remote broker keeps the message, and resends it on the next connection.
             failed.accept("this cluster is temporarily rejecting messages: " + BridgeLog.code(reason));
@@ -241,18 +241,18 @@ final class IncomingRelay {
         while (!held.isEmpty() && inFlight.size() < local.receiveMaximum()) {
             Publish next = held.remove();
             heldBytes -= HELD_OVERHEAD_BYTES + next.payload().length;
-            publishHere(next);
+            publishLocally(next);
         }
-        readOrNot();
+        updateBackPressure();
     }
 
     /** Applies back-pressure from this cluster by pausing or resuming reads from the remote broker. */
     void reading(boolean on) {
         localReads = on;
-        readOrNot();
+        updateBackPressure();
     }
 
-    private void readOrNot() {
+    private void updateBackPressure() {
         link.output.reading(localReads && heldBytes < HELD_BYTES_MAX);
     }
 

@@ -35,39 +35,39 @@ final class LocalSession implements ClientConnection {
 
     private final EventLoop loop;
     private final QueueLimits queue;
-    private final Owner owner;
+    private final Listener owner;
     private final List<PubRel> releases = new ArrayList<>();
     private @Nullable ClientInput input;
     private @Nullable OutgoingRelay outgoing;
     private @Nullable IncomingRelay incoming;
-    private String why = "this cluster closed the bridge's local connection";
+    private String reason = "this cluster closed the bridge's local connection";
     private int receiveMaximum = RECEIVE_MAXIMUM_DEFAULT;
     private int keepAliveSeconds;
     private long pingedMillis;
-    private List<Result.Receipt> unreleased = List.of();
+    private List<Result.PendingPubrel> unreleased = List.of();
     private boolean present;
     private boolean ready;
-    private boolean over;
+    private boolean stopped;
 
     /** Callbacks to the bridge that opened the session. */
-    interface Owner {
+    interface Listener {
         void opened(LocalSession session, ConnAck answer);
 
         void subscribed(LocalSession session, SubAck answer);
 
         /** Called when this cluster has closed or refused the connection. */
-        void ended(LocalSession session, String why);
+        void ended(LocalSession session, String reason);
     }
 
     /** @param queue the limits of the queue for the remote broker */
-    LocalSession(EventLoop loop, QueueLimits queue, Owner owner) {
+    LocalSession(EventLoop loop, QueueLimits queue, Listener owner) {
         this.loop = loop;
         this.queue = queue;
         this.owner = owner;
     }
 
     /**
-     * Opens the session. The cluster delivers no messages to it until {@link #copy} is called.
+     * Opens the session. The cluster delivers no messages to it until {@link #startForwarding} is called.
      *
      * @param cluster accepts the connection
      * @param receiveMaximum the maximum number of messages in flight to the remote broker
@@ -93,19 +93,19 @@ final class LocalSession implements ClientConnection {
     }
 
     /** Starts forwarding messages in both directions. */
-    void copy(OutgoingRelay to, IncomingRelay from) {
+    void startForwarding(OutgoingRelay to, IncomingRelay from) {
         outgoing = to;
         incoming = from;
         releases.forEach(to::release);
         releases.clear();
-        if (input != null && !over) {
+        if (input != null && !stopped) {
             input.writable(true);
         }
     }
 
     /** Sends a packet to this cluster. Must not be called while this cluster sends one. */
     void packet(ControlPacket packet) {
-        if (input != null && !over) {
+        if (input != null && !stopped) {
             input.packet(packet);
         }
     }
@@ -116,7 +116,7 @@ final class LocalSession implements ClientConnection {
     }
 
     /** Returns the incoming QoS 2 messages that waited for PUBREL when the session was opened. */
-    List<Result.Receipt> unreleased() {
+    List<Result.PendingPubrel> unreleased() {
         return unreleased;
     }
 
@@ -141,9 +141,9 @@ final class LocalSession implements ClientConnection {
     }
 
     /** Disconnects and keeps the session. Must not be called while this cluster sends a packet. */
-    void leave() {
-        if (input != null && !over) {
-            over = true;
+    void disconnect() {
+        if (input != null && !stopped) {
+            stopped = true;
             input.lost();
         }
     }
@@ -151,7 +151,7 @@ final class LocalSession implements ClientConnection {
     @Override
     public void send(ControlPacket packet) {
         switch (packet.type()) {
-            case CONNACK -> greeted((ConnAck) packet);
+            case CONNACK -> onConnAck((ConnAck) packet);
             case SUBACK -> loop.submit(() -> owner.subscribed(this, (SubAck) packet));
             case PUBREL -> {
                 if (outgoing == null) {
@@ -162,18 +162,18 @@ final class LocalSession implements ClientConnection {
             }
             case PUBACK, PUBREC, PUBCOMP -> {
                 if (incoming != null) {
-                    incoming.answered(packet);
+                    incoming.onLocalAck(packet);
                 }
             }
             case DISCONNECT ->
-                why = "this cluster disconnected the bridge: " + BridgeLog.code(((Disconnect) packet).reason());
+                reason = "this cluster disconnected the bridge: " + BridgeLog.code(((Disconnect) packet).reason());
             default -> {} // PINGRESP, UNSUBACK: nothing waits for them
         }
     }
 
-    private void greeted(ConnAck answer) {
+    private void onConnAck(ConnAck answer) {
         if (answer.reason().isError()) {
-            why = "this cluster refused the bridge's local connection: " + BridgeLog.code(answer.reason());
+            reason = "this cluster refused the bridge's local connection: " + BridgeLog.code(answer.reason());
             return; // the cluster closes the connection next
         }
         receiveMaximum = (int) answer.properties().number(Property.RECEIVE_MAXIMUM, RECEIVE_MAXIMUM_DEFAULT);
@@ -205,15 +205,15 @@ final class LocalSession implements ClientConnection {
     @Override
     public void close() {
         loop.submit(() -> {
-            if (!over) {
-                leave();
-                owner.ended(this, why);
+            if (!stopped) {
+                disconnect();
+                owner.ended(this, reason);
             }
         });
     }
 
     @Override
-    public void resumed(List<Result.Receipt> received) {
+    public void resumed(List<Result.PendingPubrel> received) {
         unreleased = received;
     }
 
@@ -223,7 +223,7 @@ final class LocalSession implements ClientConnection {
     }
 
     @Override
-    public boolean isOfCluster() {
+    public boolean isInternal() {
         return true;
     }
 

@@ -25,21 +25,21 @@ final class LoopDetector {
     /** A longer trail (over 1,000 bridges) is reset, because an MQTT string is limited to 65,535 bytes. */
     private static final int PASSED_CHARACTERS_MAX = 20_000;
 
-    private final Stamp out;
-    private final Stamp in;
+    private final Mark out;
+    private final Mark in;
     private final Set<String> ownMarks;
 
     /** A bridge's mark in the trail, with prebuilt properties for messages that have no others. */
-    private record Stamp(String mark, Properties alone) {
-        Stamp(String mark) {
+    private record Mark(String mark, Properties alone) {
+        Mark(String mark) {
             this(mark, Properties.builder().addUserProperty(NAME, mark).build());
         }
     }
 
     /** @param all the bridges of this cluster, this one included */
     LoopDetector(BridgeSettings bridge, List<BridgeSettings> all) {
-        out = new Stamp(mark(bridge, true));
-        in = new Stamp(mark(bridge, false));
+        out = new Mark(mark(bridge, true));
+        in = new Mark(mark(bridge, false));
         ownMarks = all.stream()
                 .flatMap(own -> Stream.of(mark(own, true), mark(own, false)))
                 .collect(Collectors.toUnmodifiableSet());
@@ -58,13 +58,13 @@ final class LoopDetector {
     }
 
     /** Returns a predicate for messages that have left the cluster through one of these bridges. */
-    static Predicate<Properties> left(List<BridgeSettings> all) {
+    static Predicate<Properties> hasLeftThrough(List<BridgeSettings> all) {
         Set<String> marks = all.stream().map(bridge -> mark(bridge, true)).collect(Collectors.toUnmodifiableSet());
         return marks.isEmpty() ? properties -> false : properties -> hasPassed(properties, marks);
     }
 
     /** Returns whether the message has already passed one of this cluster's bridges, in either direction. */
-    boolean returns(Properties properties) {
+    boolean isLoop(Properties properties) {
         return hasPassed(properties, ownMarks);
     }
 
@@ -85,12 +85,12 @@ final class LoopDetector {
     }
 
     /** Adds this bridge's outgoing mark to a message's properties. */
-    Properties leaving(Properties properties) {
+    Properties markOutgoing(Properties properties) {
         return extended(properties, out);
     }
 
     /** Adds this bridge's incoming mark to a message's properties. */
-    Properties arriving(Properties properties) {
+    Properties markIncoming(Properties properties) {
         return extended(properties, in);
     }
 
@@ -98,7 +98,7 @@ final class LoopDetector {
      * Returns the properties for restoring a retained message that this cluster has lost. The trail is reset, because
      * the message may have originated here.
      */
-    Properties restoredHere(Properties properties) {
+    Properties markRestored(Properties properties) {
         return extended(withoutTrail(properties), in);
     }
 
@@ -113,7 +113,7 @@ final class LoopDetector {
         return entries;
     }
 
-    private static Properties extended(Properties properties, Stamp stamp) {
+    private static Properties extended(Properties properties, Mark stamp) {
         if (properties.isEmpty()) {
             return stamp.alone;
         }

@@ -39,33 +39,33 @@ final class OutgoingRelay {
 
     private final BridgeContext context;
     private final EventLoop loop;
-    private final SendThrottle pace;
+    private final SendThrottle throttle;
     private final RemoteLink link;
     private final LocalSession local;
     private final RetainedTraffic retained;
     private final @Nullable EchoFilter echoFilter;
-    private final OutgoingCopies copies;
+    private final OutgoingConverter copies;
 
     /**
      * Messages that have not been sent yet. They wait here and not in the session, since a session that is not writable
      * would also stop the incoming direction; two such brokers would deadlock.
      */
-    private final ArrayDeque<Transfer> held = new ArrayDeque<>();
+    private final ArrayDeque<OutgoingMessage> held = new ArrayDeque<>();
 
     /** Rejected messages awaiting a retry. They are sent before any unsent message. */
-    private final PriorityQueue<Transfer> retries = new PriorityQueue<>(Comparator.comparingLong(each -> each.number));
+    private final PriorityQueue<OutgoingMessage> retries = new PriorityQueue<>(Comparator.comparingLong(each -> each.number));
 
     /** Unacknowledged messages by Packet Identifier, oldest first. */
-    private final Map<Integer, Transfer> inFlight = new LinkedHashMap<>();
+    private final Map<Integer, OutgoingMessage> inFlight = new LinkedHashMap<>();
 
     /** Identifiers whose PUBREL was sent on behalf of an earlier connection. They count towards the window. */
     private final Set<Integer> resumedReleases = new LinkedHashSet<>();
 
     /** QoS 2 messages that were downgraded to a lower QoS. The bridge itself responds to their PUBREL. */
-    private final BitSet lowered = new BitSet();
+    private final BitSet downgraded = new BitSet();
 
     /** The suspected poison message that is currently the only message in flight. */
-    private @Nullable Transfer isolated;
+    private @Nullable OutgoingMessage isolated;
 
     private @Nullable Runnable afterRepairs;
     private int repairs;
@@ -92,9 +92,9 @@ final class OutgoingRelay {
         this.retained = retained;
         this.echoFilter = echoFilter;
         loop = context.loop;
-        pace = context.pace;
-        copies = new OutgoingCopies(context, link.terms);
-        pace.connected(link.terms.isV5());
+        throttle = context.throttle;
+        copies = new OutgoingConverter(context, link.limits);
+        throttle.connected(link.limits.isV5());
     }
 
     // From this cluster.
@@ -125,15 +125,15 @@ final class OutgoingRelay {
         if (delivery.retain()) {
             retained.queued(delivery.message());
         }
-        held.add(new Transfer(delivery, packetId, dup, transfers++, false));
+        held.add(new OutgoingMessage(delivery, packetId, dup, transfers++, false));
         sendHeld();
     }
 
     /** Handles a PUBREL from the local session. */
     void release(PubRel packet) {
         int packetId = packet.packetId();
-        if (lowered.get(packetId) || link.terms.qosMax() != QoS.EXACTLY_ONCE) {
-            lowered.clear(packetId);
+        if (downgraded.get(packetId) || link.limits.qosMax() != QoS.EXACTLY_ONCE) {
+            downgraded.clear(packetId);
             loop.atEndOfTurn(() -> local.packet(new PubComp(packetId, ReasonCode.SUCCESS, Properties.EMPTY)));
             return;
         }
@@ -146,7 +146,7 @@ final class OutgoingRelay {
     /** Sends a retained message or deletion that reconciliation has found missing at the remote broker. */
     void repair(Message message) {
         repairs++;
-        held.add(new Transfer(new Delivery(message, QoS.AT_LEAST_ONCE, true), 0, false, transfers++, true));
+        held.add(new OutgoingMessage(new Delivery(message, QoS.AT_LEAST_ONCE, true), 0, false, transfers++, true));
         sendHeld();
     }
 
@@ -164,12 +164,12 @@ final class OutgoingRelay {
     /** Sends as many waiting messages as the in-flight window, the rate limit and the socket allow. */
     void sendHeld() {
         while (!link.hasEnded()) {
-            Queue<Transfer> from = retries.isEmpty() ? held : retries;
-            Transfer next = from.peek();
+            Queue<OutgoingMessage> from = retries.isEmpty() ? held : retries;
+            OutgoingMessage next = from.peek();
             if (next == null) {
                 return;
             }
-            OutgoingCopies.Obstacle obstacle = prepare(next);
+            OutgoingConverter.DropCause obstacle = prepare(next);
             if (obstacle == null && !maySend(next)) {
                 return;
             }
@@ -179,45 +179,45 @@ final class OutgoingRelay {
             if (obstacle == null) {
                 send(next);
             } else {
-                giveUp(next, obstacle.reason(), obstacle.detail());
+                discard(next, obstacle.reason(), obstacle.detail());
             }
         }
     }
 
-    private OutgoingCopies.@Nullable Obstacle prepare(Transfer transfer) {
+    private OutgoingConverter.@Nullable DropCause prepare(OutgoingMessage transfer) {
         Message message = transfer.message();
         // A QoS 2 message that may have arrived has to be completed [MQTT-4.3.3-7].
         if (message.expiresAtMillis() != Message.NEVER && !transfer.dup && message.isExpired(loop.clusterMillis())) {
-            return new OutgoingCopies.Obstacle(BridgeEvents.Drop.EXPIRED, "its Message Expiry Interval has passed");
+            return new OutgoingConverter.DropCause(BridgeEvents.Drop.EXPIRED, "its Message Expiry Interval has passed");
         }
         if (transfer.copy != null) {
             return null;
         }
         String topic = context.names.toRemote(message.topic());
         if (topic == null) {
-            return new OutgoingCopies.Obstacle(
+            return new OutgoingConverter.DropCause(
                     BridgeEvents.Drop.NO_RULE, "no rule in " + context.key("topics") + " sends this topic");
         }
         if (context.suspects.failures(message) >= PoisonMessageDetector.FAILURES_MAX
                 && transfer.original.qos() != QoS.AT_MOST_ONCE) {
-            return new OutgoingCopies.Obstacle(
+            return new OutgoingConverter.DropCause(
                     BridgeEvents.Drop.UNACKNOWLEDGED,
                     "the remote broker closes the connection or does not acknowledge when it gets this message: check"
                             + " its ACL and limits, and " + context.key("max-packet-size")
                             + ", .max-qos and .send-retain");
         }
         transfer.copy = copies.copy(transfer.original, topic);
-        return copies.obstacle(transfer.copy);
+        return copies.dropCause(transfer.copy);
     }
 
-    private boolean maySend(Transfer transfer) {
+    private boolean maySend(OutgoingMessage transfer) {
         if (!started || isolated != null || !link.output.isWritable()) {
             return false;
         }
         if (transfer.copy().qos() != QoS.AT_MOST_ONCE && !windowAdmits(transfer)) {
             return false;
         }
-        long delayMicros = pace.isActive() ? pace.delayMicros(loop.monotonicMicros()) : 0;
+        long delayMicros = throttle.isActive() ? throttle.delayMicros(loop.monotonicMicros()) : 0;
         if (delayMicros > 0 && !timerSet) {
             timerSet = true;
             link.after(delayMicros, () -> {
@@ -228,18 +228,18 @@ final class OutgoingRelay {
         return delayMicros == 0;
     }
 
-    private boolean windowAdmits(Transfer transfer) {
+    private boolean windowAdmits(OutgoingMessage transfer) {
         int used = inFlight.size() + resumedReleases.size();
         if (used == 0) {
             return true;
         }
-        if (used >= pace.window(link.terms.receiveMaximum()) // [MQTT-3.3.4-7]
+        if (used >= throttle.window(link.limits.receiveMaximum()) // [MQTT-3.3.4-7]
                 || context.suspects.failures(transfer.message()) >= 0
                 || (repairIds != 0 && inFlight.containsKey(transfer.packetId))) { // [MQTT-2.2.1-3]
             return false;
         }
-        if (pace.isSerial()) {
-            for (Transfer sent : inFlight.values()) {
+        if (throttle.isSerial()) {
+            for (OutgoingMessage sent : inFlight.values()) {
                 if (!sent.received && sent.hasTopicOf(transfer)) {
                     return false;
                 }
@@ -248,15 +248,15 @@ final class OutgoingRelay {
         return true;
     }
 
-    private void send(Transfer transfer) {
+    private void send(OutgoingMessage transfer) {
         if (transfer.superseded) {
             transfer.copy =
                     new Delivery(transfer.copy().message(), transfer.copy().qos(), false);
         }
         Delivery copy = transfer.copy();
         Message message = copy.message();
-        if (pace.isActive()) {
-            pace.sent(loop.monotonicMicros());
+        if (throttle.isActive()) {
+            throttle.sent(loop.monotonicMicros());
         }
         if (echoFilter != null && context.names.toLocal(message.topic()) != null) {
             echoFilter.sent(message.topic(), message.payload(), loop.monotonicMillis());
@@ -279,11 +279,11 @@ final class OutgoingRelay {
         link.output.sendPublish(copy, transfer.packetId, transfer.dup);
     }
 
-    private void sendAtMostOnce(Transfer transfer) {
+    private void sendAtMostOnce(OutgoingMessage transfer) {
         context.events.copied(true);
         if (transfer.copy().retain()) {
             retained.sentUnacknowledged(transfer.message());
-            if (link.terms.isV5()) {
+            if (link.limits.isV5()) {
                 inFlight.values().forEach(earlier -> earlier.superseded |= earlier.hasTopicOf(transfer));
             }
         }
@@ -329,7 +329,7 @@ final class OutgoingRelay {
     }
 
     private boolean responded(int packetId, QoS qos, ReasonCode reason) {
-        Transfer transfer = inFlight.get(packetId);
+        OutgoingMessage transfer = inFlight.get(packetId);
         if (transfer == null || transfer.received) {
             return true;
         }
@@ -359,7 +359,7 @@ final class OutgoingRelay {
 
     private void completed(PubComp packet) {
         int packetId = packet.packetId();
-        Transfer transfer = inFlight.get(packetId);
+        OutgoingMessage transfer = inFlight.get(packetId);
         if (transfer != null && transfer.received) {
             inFlight.remove(packetId);
             local.packet(packet);
@@ -368,11 +368,11 @@ final class OutgoingRelay {
         }
     }
 
-    private void accepted(Transfer transfer) {
+    private void accepted(OutgoingMessage transfer) {
         progressed = true;
         context.events.copied(true);
-        if (pace.isSerial()) {
-            pace.accepted(loop.monotonicMicros(), !held.isEmpty() || inFlight.size() > 1);
+        if (throttle.isSerial()) {
+            throttle.accepted(loop.monotonicMicros(), !held.isEmpty() || inFlight.size() > 1);
         }
         if (transfer.copy().retain()) {
             retained.accepted(transfer.message());
@@ -384,9 +384,9 @@ final class OutgoingRelay {
         }
     }
 
-    private void noteOvertaking(Transfer later) {
+    private void noteOvertaking(OutgoingMessage later) {
         boolean overtook = false;
-        for (Transfer earlier : retries) {
+        for (OutgoingMessage earlier : retries) {
             if (earlier.number < later.number && earlier.hasTopicOf(later)) {
                 overtook = true;
                 earlier.superseded |= later.copy().retain();
@@ -401,12 +401,12 @@ final class OutgoingRelay {
         }
     }
 
-    private void rejected(Transfer transfer, ReasonCode reason) {
+    private void rejected(OutgoingMessage transfer, ReasonCode reason) {
         boolean unspecified =
                 reason == ReasonCode.UNSPECIFIED_ERROR || reason == ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR;
         if (Rejections.isPermanent(reason) || (unspecified && ++transfer.unspecifiedErrors >= UNSPECIFIED_ERRORS_MAX)) {
             progressed = true;
-            giveUp(
+            discard(
                     transfer,
                     reason == ReasonCode.PACKET_TOO_LARGE ? BridgeEvents.Drop.TOO_LARGE : BridgeEvents.Drop.REFUSED,
                     "the remote broker rejected it with " + BridgeLog.code(reason));
@@ -418,7 +418,7 @@ final class OutgoingRelay {
         rejection = reason;
         transfer.dup = false; // the retry is a new message to the remote broker [MQTT-4.3.3-9]
         retries.add(transfer);
-        pace.rejected(loop.monotonicMicros());
+        throttle.rejected(loop.monotonicMicros());
         context.events.retried();
         context.log.warn(
                 "bridge is retrying a message that the remote broker rejected",
@@ -428,17 +428,17 @@ final class OutgoingRelay {
     }
 
     /** Frees a Packet Identifier that the remote broker may hold, or it would take a later message for a duplicate. */
-    private void releaseAtRemote(Transfer transfer) {
+    private void releaseAtRemote(OutgoingMessage transfer) {
         link.output.send(new PubRel(transfer.packetId, ReasonCode.SUCCESS, Properties.EMPTY));
     }
 
     // Completing.
 
-    private void giveUp(Transfer transfer, BridgeEvents.Drop reason, String detail) {
+    private void discard(OutgoingMessage transfer, BridgeEvents.Drop reason, String detail) {
         Message message = transfer.message();
         Runnable done = () -> {
             if (reason == BridgeEvents.Drop.UNACKNOWLEDGED
-                    && transfer.original.qos().min(link.terms.qosMax()) == QoS.EXACTLY_ONCE) {
+                    && transfer.original.qos().min(link.limits.qosMax()) == QoS.EXACTLY_ONCE) {
                 releaseAtRemote(transfer);
             }
             context.suspects.clear(message);
@@ -461,7 +461,7 @@ final class OutgoingRelay {
     }
 
     /** Removes a message from the session's queue that needs no further packet from the remote broker. */
-    private void complete(Transfer transfer, ReasonCode reason) {
+    private void complete(OutgoingMessage transfer, ReasonCode reason) {
         if (transfer.repair) {
             Runnable next = afterRepairs;
             if (--repairs == 0 && next != null) {
@@ -471,7 +471,7 @@ final class OutgoingRelay {
         } else if (transfer.original.qos() == QoS.AT_LEAST_ONCE) {
             local.packet(new PubAck(transfer.packetId, reason, Properties.EMPTY));
         } else {
-            lowered.set(transfer.packetId, !reason.isError()); // after a positive PUBREC this cluster sends PUBREL
+            downgraded.set(transfer.packetId, !reason.isError()); // after a positive PUBREC this cluster sends PUBREL
             local.packet(new PubRec(transfer.packetId, reason, Properties.EMPTY));
         }
     }
@@ -483,19 +483,19 @@ final class OutgoingRelay {
      *
      * @return whether one of them is now known to be a poison message
      */
-    boolean failed(Rejections.Blame blame) {
-        Transfer alone = isolated;
-        if (blame == Rejections.Blame.NOT_A_MESSAGE) {
+    boolean failed(Rejections.DisconnectCause blame) {
+        OutgoingMessage alone = isolated;
+        if (blame == Rejections.DisconnectCause.NOT_A_MESSAGE) {
             return false;
         }
         if (alone != null) {
-            context.suspects.failedAlone(alone.message(), blame == Rejections.Blame.A_MESSAGE);
+            context.suspects.failedAlone(alone.message(), blame == Rejections.DisconnectCause.A_MESSAGE);
             return context.suspects.failures(alone.message()) >= PoisonMessageDetector.FAILURES_MAX;
         }
         List<Message> oldest = inFlight.values().stream()
                 .filter(transfer -> !transfer.received)
                 .limit(PoisonMessageDetector.SUSPECTS_MAX)
-                .map(Transfer::message)
+                .map(OutgoingMessage::message)
                 .toList();
         if (!oldest.isEmpty()) {
             context.suspects.suspect(oldest);

@@ -11,7 +11,7 @@ final class QueueMonitor {
 
     private final BridgeContext context;
     private final String clientId;
-    private Result.@Nullable QueueFigures queue;
+    private Result.@Nullable QueueStatistics queue;
     private int deadLetters;
     private long nextPollMillis = Long.MIN_VALUE;
 
@@ -34,23 +34,23 @@ final class QueueMonitor {
         poll(context.deadLetters.clientId(), now -> deadLetters = now.messages());
     }
 
-    private void poll(String session, Consumer<Result.QueueFigures> next) {
-        context.around.command(session, new Command.Describe(session), result -> {
-            if (result instanceof Result.Described described) {
+    private void poll(String session, Consumer<Result.QueueStatistics> next) {
+        context.environment.command(session, new Command.DescribeSession(session), result -> {
+            if (result instanceof Result.SessionDescribed described) {
                 next.accept(
                         described.session() == null
-                                ? Result.QueueFigures.NONE
+                                ? Result.QueueStatistics.NONE
                                 : described.session().queue());
             }
         });
     }
 
-    private static long dropped(Result.QueueFigures figures) {
+    private static long dropped(Result.QueueStatistics figures) {
         return figures.droppedByLimit() + figures.droppedByExpiry();
     }
 
     BridgeState state(String connection, String problem) {
-        Result.QueueFigures known = queue == null ? Result.QueueFigures.NONE : queue;
+        Result.QueueStatistics known = queue == null ? Result.QueueStatistics.NONE : queue;
         return new BridgeState(
                 connection, problem, known.messages(), dropped(known), deadLetters, context.log.hasRecentLoss());
     }

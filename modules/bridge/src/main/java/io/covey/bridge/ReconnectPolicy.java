@@ -11,7 +11,7 @@ final class ReconnectPolicy {
 
     private final BridgeSettings.Remote remote;
     private final LongSupplier random;
-    private List<ConnectVariant> greetings;
+    private List<ConnectVariant> variants;
     private int address;
     private int failures;
     private @Nullable ConnectVariant accepted;
@@ -19,20 +19,20 @@ final class ReconnectPolicy {
     ReconnectPolicy(BridgeSettings.Remote remote, LongSupplier random) {
         this.remote = remote;
         this.random = random;
-        greetings = ConnectVariant.all(remote.version());
+        variants = ConnectVariant.all(remote.version());
     }
 
     RemoteAddress address() {
         return remote.addresses().get(address);
     }
 
-    ConnectVariant greeting() {
-        return greetings.get(0);
+    ConnectVariant variant() {
+        return variants.get(0);
     }
 
     /** Records that the remote broker accepted the current {@link ConnectVariant}. */
     void accepted() {
-        accepted = greeting();
+        accepted = variant();
     }
 
     /**
@@ -40,7 +40,7 @@ final class ReconnectPolicy {
      * later one.
      */
     boolean isKnownToFail() {
-        return accepted != null && greetings.indexOf(accepted) > 0;
+        return accepted != null && variants.indexOf(accepted) > 0;
     }
 
     /**
@@ -48,11 +48,11 @@ final class ReconnectPolicy {
      * variant must be refused explicitly: otherwise a network fault could downgrade the protocol and lose reason codes
      * or the RETAIN flag.
      */
-    boolean fallBack(RemoteSession.End end) {
-        boolean next = greetings.size() > 1
-                && (end == RemoteSession.End.NOT_UNDERSTOOD
-                        || (end == RemoteSession.End.CLOSED && !greeting().equals(accepted)));
-        greetings = next ? greetings.subList(1, greetings.size()) : ConnectVariant.all(remote.version());
+    boolean fallBack(RemoteSession.CloseStage end) {
+        boolean next = variants.size() > 1
+                && (end == RemoteSession.CloseStage.NOT_UNDERSTOOD
+                        || (end == RemoteSession.CloseStage.CLOSED && !variant().equals(accepted)));
+        variants = next ? variants.subList(1, variants.size()) : ConnectVariant.all(remote.version());
         return next;
     }
 

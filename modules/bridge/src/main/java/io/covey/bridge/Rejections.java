@@ -15,7 +15,7 @@ final class Rejections {
             ReasonCode.QOS_NOT_SUPPORTED);
 
     /** The cause of a disconnect. */
-    enum Blame {
+    enum DisconnectCause {
         /** A packet that the bridge has sent. */
         A_MESSAGE,
         /** Load, a restart, a takeover, the network or this cluster. */
@@ -30,7 +30,7 @@ final class Rejections {
         return PERMANENT.contains(reason);
     }
 
-    static Blame ofDisconnect(ReasonCode reason) {
+    static DisconnectCause ofDisconnect(ReasonCode reason) {
         return switch (reason) {
             // Not authorized may also mean that the bridge's credentials have expired.
             case NOT_AUTHORIZED,
@@ -41,8 +41,8 @@ final class Rejections {
                     IMPLEMENTATION_SPECIFIC_ERROR,
                     TOPIC_FILTER_INVALID,
                     WILDCARD_SUBSCRIPTIONS_NOT_SUPPORTED,
-                    SUBSCRIPTION_IDENTIFIERS_NOT_SUPPORTED -> Blame.UNKNOWN;
-            default -> isPermanent(reason) ? Blame.A_MESSAGE : Blame.NOT_A_MESSAGE;
+                    SUBSCRIPTION_IDENTIFIERS_NOT_SUPPORTED -> DisconnectCause.UNKNOWN;
+            default -> isPermanent(reason) ? DisconnectCause.A_MESSAGE : DisconnectCause.NOT_A_MESSAGE;
         };
     }
 }

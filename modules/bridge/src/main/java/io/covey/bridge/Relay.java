@@ -18,12 +18,12 @@ final class Relay {
     private final LocalSession local;
     private final boolean sessionPresent;
     private final boolean flagCleared;
-    private final BiConsumer<String, Rejections.Blame> close;
+    private final BiConsumer<String, Rejections.DisconnectCause> close;
     private final RetainedTraffic traffic;
     private final OutgoingRelay outgoing;
     private final IncomingRelay incoming;
     private final RemoteSubscriptions subscriptions;
-    private final SecondConnection second;
+    private final RetainedReadConnection second;
     private final RetainedRepairs repairs;
     private final RetainedSync sync;
     private final AckWatchdog watchdog;
@@ -34,23 +34,23 @@ final class Relay {
             BridgeContext context,
             RemoteLink link,
             LocalSession local,
-            ConnectVariant greeting,
+            ConnectVariant variant,
             RemoteAddress address,
             boolean sessionPresent,
-            BiConsumer<String, Rejections.Blame> close) {
+            BiConsumer<String, Rejections.DisconnectCause> close) {
         this.context = context;
         this.link = link;
         this.local = local;
         this.sessionPresent = sessionPresent;
         this.close = close;
-        flagCleared = !greeting.asksAsBridge();
-        EchoFilter echoFilter = greeting.asksAsBridge() ? null : new EchoFilter();
+        flagCleared = !variant.asksAsBridge();
+        EchoFilter echoFilter = variant.asksAsBridge() ? null : new EchoFilter();
         traffic = new RetainedTraffic(context, link, flagCleared);
         outgoing = new OutgoingRelay(context, link, local, traffic, echoFilter);
         incoming = new IncomingRelay(
-                context, link, local, traffic, echoFilter, why -> close.accept(why, Rejections.Blame.NOT_A_MESSAGE));
+                context, link, local, traffic, echoFilter, reason -> close.accept(reason, Rejections.DisconnectCause.NOT_A_MESSAGE));
         subscriptions = new RemoteSubscriptions(context, link, sessionPresent, this::subscribed);
-        second = new SecondConnection(context, link, address);
+        second = new RetainedReadConnection(context, link, address);
         repairs = new RetainedRepairs(context, local, outgoing);
         sync = new RetainedSync(context, link, traffic, outgoing, repairs, second);
         watchdog = new AckWatchdog(link, context.ackTimeoutMillis());
@@ -59,7 +59,7 @@ final class Relay {
     void start() {
         // Before the SUBACK: this cluster does not read from a session that is not writable, and the SUBACK may be
         // behind a backlog.
-        local.copy(outgoing, incoming);
+        local.startForwarding(outgoing, incoming);
         if (!sessionPresent) {
             incoming.forgetPacketIds();
         }
@@ -87,7 +87,7 @@ final class Relay {
             default -> valid = false;
         }
         if (!valid) {
-            close.accept("the remote broker sent an unexpected " + packet.type(), Rejections.Blame.UNKNOWN);
+            close.accept("the remote broker sent an unexpected " + packet.type(), Rejections.DisconnectCause.UNKNOWN);
         }
     }
 
@@ -120,12 +120,12 @@ final class Relay {
         close.accept(
                 "the remote broker did not acknowledge " + what + " within "
                         + context.settings.limits().ackTimeoutSeconds() + " s (" + context.key("ack-timeout") + ")",
-                Rejections.Blame.UNKNOWN);
+                Rejections.DisconnectCause.UNKNOWN);
     }
 
     private void reconciled() {
         if (flagCleared && !subscriptions.granted().isEmpty()) {
-            new RetainedWatch(context, link, traffic, repairs, second).start();
+            new RetainedFlagPoller(context, link, traffic, repairs, second).start();
         } else {
             second.close();
         }
@@ -155,7 +155,7 @@ final class Relay {
     }
 
     /** Notes the loss of the connection; returns whether it has identified a poison message. */
-    boolean lost(Rejections.Blame blame, boolean takenOver) {
+    boolean lost(Rejections.DisconnectCause blame, boolean takenOver) {
         second.mainLost(takenOver);
         context.deadLetters.cancel();
         subscriptions.failed(blame);

@@ -11,14 +11,14 @@ final class RemoteLink {
     static final int FILTERS_PER_PACKET = 8;
 
     final RemoteOutput output;
-    final RemoteLimits terms;
+    final RemoteLimits limits;
     private final EventLoop loop;
     private final ArrayDeque<Runnable> pings = new ArrayDeque<>();
     private boolean ended;
 
-    RemoteLink(RemoteOutput output, RemoteLimits terms, EventLoop loop) {
+    RemoteLink(RemoteOutput output, RemoteLimits limits, EventLoop loop) {
         this.output = output;
-        this.terms = terms;
+        this.limits = limits;
         this.loop = loop;
     }
 

@@ -22,24 +22,24 @@ final class RemoteSession implements RemoteInput {
 
     private final BridgeContext context;
     private final BridgeSettings settings;
-    private final ConnectVariant greeting;
+    private final ConnectVariant variant;
     private final LocalSession local;
     private final RemoteAddress address;
-    private final Owner owner;
+    private final Listener owner;
     private @Nullable RemoteOutput output;
     private @Nullable RemoteLink link;
     private @Nullable Relay relay;
-    private @Nullable String why;
-    private Rejections.Blame blame = Rejections.Blame.UNKNOWN;
-    private End end = End.NOT_REACHED;
+    private @Nullable String reason;
+    private Rejections.DisconnectCause blame = Rejections.DisconnectCause.UNKNOWN;
+    private CloseStage end = CloseStage.NOT_REACHED;
     private boolean takenOver;
-    private boolean heard;
-    private long heardMillis;
+    private boolean received;
+    private long receivedMillis;
     private long pingedMillis;
-    private boolean over;
+    private boolean stopped;
 
     /** The stage that the connection had reached when it closed. */
-    enum End {
+    enum CloseStage {
         /** No CONNECT was sent. */
         NOT_REACHED,
         /** The remote broker closed the connection instead of sending CONNACK. It may understand another {@link ConnectVariant}. */
@@ -58,28 +58,28 @@ final class RemoteSession implements RemoteInput {
      * @param progressed whether a message was acknowledged in either direction
      * @param poisonFound whether the message that caused the end is known, so that the next connection can skip it
      */
-    record Outcome(End end, String why, boolean progressed, boolean poisonFound) {}
+    record Outcome(CloseStage end, String reason, boolean progressed, boolean poisonFound) {}
 
     /** Callbacks to the bridge that owns the connection. */
-    interface Owner {
+    interface Listener {
         /** Called when the remote broker has accepted the connection, before any message is forwarded. */
-        void greeted(RemoteSession session, ConnAck answer);
+        void onConnAck(RemoteSession session, ConnAck answer);
 
         void lost(RemoteSession session, Outcome outcome);
     }
 
     RemoteSession(
-            BridgeContext context, ConnectVariant greeting, LocalSession local, RemoteAddress address, Owner owner) {
+            BridgeContext context, ConnectVariant variant, LocalSession local, RemoteAddress address, Listener owner) {
         this.context = context;
-        this.greeting = greeting;
+        this.variant = variant;
         this.local = local;
         this.address = address;
         this.owner = owner;
         settings = context.settings;
     }
 
-    ConnectVariant greeting() {
-        return greeting;
+    ConnectVariant variant() {
+        return variant;
     }
 
     /** Returns why the connection is not forwarding all messages, or the empty string. */
@@ -88,15 +88,15 @@ final class RemoteSession implements RemoteInput {
     }
 
     /** Returns the maximum size of an incoming packet. Only MQTT 5.0 lets a client announce a limit. */
-    static int packetBytesMax(ConnectVariant greeting, int ownMaximum) {
-        return greeting.version().isV5() ? ownMaximum : PACKET_BYTES_MAX_BEFORE_V5;
+    static int packetBytesMax(ConnectVariant variant, int ownMaximum) {
+        return variant.version().isV5() ? ownMaximum : PACKET_BYTES_MAX_BEFORE_V5;
     }
 
     @Override
     public void connected(RemoteOutput connection) {
         output = connection;
-        heardMillis = context.loop.monotonicMillis();
-        if (over) {
+        receivedMillis = context.loop.monotonicMillis();
+        if (stopped) {
             connection.close();
         } else if (settings.retained().compared()) {
             context.syncState.beforeConnect(() -> sendConnect(connection));
@@ -106,21 +106,21 @@ final class RemoteSession implements RemoteInput {
     }
 
     private void sendConnect(RemoteOutput connection) {
-        if (!over && why == null) {
-            end = End.CLOSED;
+        if (!stopped && reason == null) {
+            end = CloseStage.CLOSED;
             int receiveMaximum = Math.min(settings.session().receiveMaximum(), local.receiveMaximum());
-            connection.send(greeting.connect(settings.session(), receiveMaximum, context.around.packetBytesMax()));
+            connection.send(variant.connect(settings.session(), receiveMaximum, context.environment.packetBytesMax()));
         }
     }
 
     @Override
     public void packet(ControlPacket packet) {
-        heard = true;
-        if (over || why != null) {
+        received = true;
+        if (stopped || reason != null) {
             return;
         }
         if (relay == null) {
-            first(packet);
+            handleFirstPacket(packet);
         } else if (packet instanceof Disconnect disconnect) {
             takenOver = disconnect.reason() == ReasonCode.SESSION_TAKEN_OVER;
             close(
@@ -135,23 +135,23 @@ final class RemoteSession implements RemoteInput {
         }
     }
 
-    private void first(ControlPacket packet) {
-        if (!(packet instanceof ConnAck answer) || end != End.CLOSED) {
-            end = End.NO_CONNACK;
-            close("the remote broker sent a packet before CONNACK", Rejections.Blame.NOT_A_MESSAGE); // [MQTT-3.2.0-1]
+    private void handleFirstPacket(ControlPacket packet) {
+        if (!(packet instanceof ConnAck answer) || end != CloseStage.CLOSED) {
+            end = CloseStage.NO_CONNACK;
+            close("the remote broker sent a packet before CONNACK", Rejections.DisconnectCause.NOT_A_MESSAGE); // [MQTT-3.2.0-1]
             return;
         }
         if (answer.reason().isError()) {
-            end = greeting.isRefusedBy(answer) ? End.NOT_UNDERSTOOD : End.REFUSED;
-            close(refusal(answer.reason()), Rejections.Blame.NOT_A_MESSAGE);
+            end = variant.isRefusedBy(answer) ? CloseStage.NOT_UNDERSTOOD : CloseStage.REFUSED;
+            close(refusal(answer.reason()), Rejections.DisconnectCause.NOT_A_MESSAGE);
             return;
         }
-        end = End.AFTER_CONNACK;
+        end = CloseStage.AFTER_CONNACK;
         pingedMillis = context.loop.monotonicMillis();
         link = new RemoteLink(
-                Objects.requireNonNull(output), RemoteLimits.of(answer, greeting.version(), settings), context.loop);
-        relay = new Relay(context, link, local, greeting, address, answer.sessionPresent(), this::close);
-        owner.greeted(this, answer);
+                Objects.requireNonNull(output), RemoteLimits.of(answer, variant.version(), settings), context.loop);
+        relay = new Relay(context, link, local, variant, address, answer.sessionPresent(), this::close);
+        owner.onConnAck(this, answer);
         relay.start();
     }
 
@@ -172,25 +172,25 @@ final class RemoteSession implements RemoteInput {
 
     /** Checks the timeouts; to be called regularly. */
     void tick(long nowMillis) {
-        heardMillis = heard ? nowMillis : heardMillis;
-        heard = false;
-        if (output == null || over || why != null) {
+        receivedMillis = received ? nowMillis : receivedMillis;
+        received = false;
+        if (output == null || stopped || reason != null) {
             return;
         }
         if (link == null || relay == null) {
-            if (nowMillis - heardMillis >= CONNACK_MILLIS_MAX) {
-                end = End.NO_CONNACK;
+            if (nowMillis - receivedMillis >= CONNACK_MILLIS_MAX) {
+                end = CloseStage.NO_CONNACK;
                 close(
                         "no CONNACK within " + CONNACK_MILLIS_MAX / MILLIS_PER_SECOND + " s",
-                        Rejections.Blame.NOT_A_MESSAGE);
+                        Rejections.DisconnectCause.NOT_A_MESSAGE);
             }
             return;
         }
-        long keepAliveMillis = link.terms.keepAliveSeconds() * MILLIS_PER_SECOND;
-        if (keepAliveMillis > 0 && nowMillis - heardMillis >= keepAliveMillis * 3 / 2) {
+        long keepAliveMillis = link.limits.keepAliveSeconds() * MILLIS_PER_SECOND;
+        if (keepAliveMillis > 0 && nowMillis - receivedMillis >= keepAliveMillis * 3 / 2) {
             close(
                     "Keep Alive timeout: no packet from the remote broker for " + keepAliveMillis * 3 / 2 + " ms",
-                    Rejections.Blame.NOT_A_MESSAGE);
+                    Rejections.DisconnectCause.NOT_A_MESSAGE);
             return;
         }
         if (keepAliveMillis > 0 && nowMillis - pingedMillis >= keepAliveMillis / 2) {
@@ -208,11 +208,11 @@ final class RemoteSession implements RemoteInput {
     }
 
     /** Closes the connection and reports that without waiting for the socket, which a hung peer may never drain. */
-    private void close(String because, Rejections.Blame cause) {
-        if (why != null) {
+    private void close(String because, Rejections.DisconnectCause cause) {
+        if (reason != null) {
             return;
         }
-        why = because;
+        reason = because;
         blame = cause;
         if (link != null) {
             link.end();
@@ -224,8 +224,8 @@ final class RemoteSession implements RemoteInput {
     }
 
     /** Disconnects gracefully and keeps the remote session. */
-    void leave() {
-        over = true;
+    void disconnect() {
+        stopped = true;
         if (link != null && relay != null) {
             link.end();
             relay.leave();
@@ -239,16 +239,16 @@ final class RemoteSession implements RemoteInput {
 
     @Override
     public void lost(String because) {
-        if (over) {
+        if (stopped) {
             return;
         }
-        over = true;
+        stopped = true;
         if (link != null) {
             link.end();
         }
         boolean poisonFound = relay != null && relay.lost(blame, takenOver);
         owner.lost(
                 this,
-                new Outcome(end, why == null ? because : why, relay != null && relay.hasProgressed(), poisonFound));
+                new Outcome(end, reason == null ? because : reason, relay != null && relay.hasProgressed(), poisonFound));
     }
 }

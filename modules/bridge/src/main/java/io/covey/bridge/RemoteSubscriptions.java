@@ -50,7 +50,7 @@ final class RemoteSubscriptions {
         this.done = done;
         history = context.subscriptionHistory;
         watchdog = new AckWatchdog(link, context.ackTimeoutMillis());
-        qosMax = link.terms.qosMax();
+        qosMax = link.limits.qosMax();
     }
 
     void start() {
@@ -58,7 +58,7 @@ final class RemoteSubscriptions {
             String filter = rule.remoteFilter();
             if (history.isSkipped(filter, context.loop.monotonicMillis())) {
                 reject(filter, "the remote broker closes the connection");
-            } else if (!link.terms.wildcardsAvailable() && TopicFilters.hasWildcard(filter)) {
+            } else if (!link.limits.wildcardsAvailable() && TopicFilters.hasWildcard(filter)) {
                 reject(filter, "the remote broker does not support wildcards");
             }
         }
@@ -88,7 +88,7 @@ final class RemoteSubscriptions {
     }
 
     private boolean needsIdentifier(SubscriptionPlan.Planned subscription) {
-        return subscription.overlaps() && link.terms.subscriptionIdsAvailable();
+        return subscription.overlaps() && link.limits.subscriptionIdsAvailable();
     }
 
     private void request(List<SubscriptionPlan.Planned> subscriptions) {
@@ -128,7 +128,7 @@ final class RemoteSubscriptions {
             history.responded(filter, reason);
             if (!reason.isError()) {
                 grant(outstanding.get(i), QoS.of(reason.value()));
-            } else if (mayPass(reason) && attempts.merge(filter, 1, Integer::sum) < ATTEMPTS_MAX) {
+            } else if (isTransient(reason) && attempts.merge(filter, 1, Integer::sum) < ATTEMPTS_MAX) {
                 pauseMicros = RETRY_MICROS;
             } else {
                 reject(filter, BridgeLog.code(reason));
@@ -139,7 +139,7 @@ final class RemoteSubscriptions {
         return true;
     }
 
-    private static boolean mayPass(ReasonCode reason) {
+    private static boolean isTransient(ReasonCode reason) {
         return reason == ReasonCode.QUOTA_EXCEEDED || reason == ReasonCode.PACKET_IDENTIFIER_IN_USE;
     }
 
@@ -156,12 +156,12 @@ final class RemoteSubscriptions {
         }
     }
 
-    private void reject(String filter, String why) {
-        if (rejected.put(filter, why) == null) {
+    private void reject(String filter, String reason) {
+        if (rejected.put(filter, reason) == null) {
             context.log.warn(
                     "bridge cannot subscribe at the remote broker",
                     BridgeLog.MESSAGE_LINES,
-                    () -> "filter=" + filter + " reason=" + why
+                    () -> "filter=" + filter + " reason=" + reason
                             + "; the other rules work, and a later connection retries this one");
         }
     }
@@ -182,7 +182,7 @@ final class RemoteSubscriptions {
     }
 
     private void finish(SubscriptionPlan plan) {
-        if (!link.terms.subscriptionIdsAvailable()) {
+        if (!link.limits.subscriptionIdsAvailable()) {
             List<String> overlapping = plan.subscriptions().stream()
                     .filter(SubscriptionPlan.Planned::overlaps)
                     .map(SubscriptionPlan.Planned::filter)
@@ -213,8 +213,8 @@ final class RemoteSubscriptions {
     }
 
     /** Notes that the outstanding request may have caused the end of the connection. */
-    void failed(Rejections.Blame blame) {
-        if (blame != Rejections.Blame.NOT_A_MESSAGE) {
+    void failed(Rejections.DisconnectCause blame) {
+        if (blame != Rejections.DisconnectCause.NOT_A_MESSAGE) {
             history.failed(
                     outstanding.stream().map(SubscriptionPlan.Planned::filter).toList(),
                     context.loop.monotonicMillis());

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads retained messages at the remote broker over the {@link SecondConnection}. It never publishes. Owned by the event loop. */
+/** Reads retained messages at the remote broker over the {@link RetainedReadConnection}. It never publishes. Owned by the event loop. */
 final class RetainedReader {
     /**
      * MQTT does not mark the last retained message, so a read counts as complete after this much silence and a
@@ -100,7 +100,7 @@ final class RetainedReader {
                     "bridge cannot read the remote broker's retained messages",
                     1,
                     () -> "reason=" + BridgeLog.code(reason) + "; allow the client id "
-                            + SecondConnection.clientId(context.settings) + " to subscribe, or set "
+                            + RetainedReadConnection.clientId(context.settings) + " to subscribe, or set "
                             + context.key("retained-conflict") + "=not-compared");
         });
         link.after(context.requestPauseMicros(), () -> subscribe(read));

@@ -28,7 +28,7 @@ final class RetainedRepairs {
     }
 
     /** Sends this cluster's message over the bridge's own connection, or a deletion if there is none. */
-    void toRemote(TopicNames.Mapping mapping, @Nullable Message own) {
+    void toRemote(TopicMapper.Mapping mapping, @Nullable Message own) {
         Message message = own == null
                 ? SyncState.retainedMessage(mapping.topic(), DELETION, context.loop.clusterMillis())
                 : new Message(
@@ -53,13 +53,13 @@ final class RetainedRepairs {
     }
 
     /** Publishes the remote broker's message in this cluster, or a deletion if there is none. */
-    void toLocal(TopicNames.Mapping mapping, @Nullable Publish theirs) {
+    void toLocal(TopicMapper.Mapping mapping, @Nullable Publish theirs) {
         byte[] payload = theirs == null ? DELETION : theirs.payload();
         Properties properties = theirs == null
                 ? Properties.EMPTY
-                : context.around
-                        .trail()
-                        .restoredHere(context.names.renamed(IncomingRelay.forwarded(theirs.properties()), false));
+                : context.environment
+                        .loopDetector()
+                        .markRestored(context.names.renamed(IncomingRelay.forwarded(theirs.properties()), false));
         if (theirs == null) {
             deletedHere++;
             logDeletion("in this cluster", mapping.topic(), "it was deleted at the remote broker");
@@ -77,7 +77,7 @@ final class RetainedRepairs {
         }
         context.syncState.received(topic, remoteTopic, Digests.of(payload));
         Message message = SyncState.retainedMessage(topic, payload, context.loop.clusterMillis());
-        context.around.retained().store(message, stored -> {
+        context.environment.retained().store(message, stored -> {
             if (!stored) {
                 context.log.warn(
                         "bridge cannot store a retained message",

@@ -42,7 +42,7 @@ final class RetainedSync {
     private final RetainedTraffic traffic;
     private final OutgoingRelay outgoing;
     private final RetainedRepairs repairs;
-    private final SecondConnection second;
+    private final RetainedReadConnection second;
     private final long begunClusterMillis;
     private final long begunMillis;
     private final Map<String, Long> remote = new HashMap<>();
@@ -59,7 +59,7 @@ final class RetainedSync {
     private int unexplained;
 
     /** A topic whose messages differed in the comparison. */
-    private record Candidate(TopicNames.Mapping mapping, long localDigest, long remoteDigest) {}
+    private record Candidate(TopicMapper.Mapping mapping, long localDigest, long remoteDigest) {}
 
     RetainedSync(
             BridgeContext context,
@@ -67,7 +67,7 @@ final class RetainedSync {
             RetainedTraffic traffic,
             OutgoingRelay outgoing,
             RetainedRepairs repairs,
-            SecondConnection second) {
+            RetainedReadConnection second) {
         this.context = context;
         this.link = link;
         this.traffic = traffic;
@@ -75,7 +75,7 @@ final class RetainedSync {
         this.repairs = repairs;
         this.second = second;
         state = context.syncState;
-        here = context.around.retained();
+        here = context.environment.retained();
         begunClusterMillis = context.loop.clusterMillis();
         begunMillis = context.loop.monotonicMillis();
         activeMillis = begunMillis;
@@ -168,7 +168,7 @@ final class RetainedSync {
         if (link.hasEnded() || !seen.add(topic) || traffic.isTouched(topic)) {
             return;
         }
-        TopicNames.Mapping mapping = context.names.mapping(topic);
+        TopicMapper.Mapping mapping = context.names.mapping(topic);
         if (mapping == null) {
             state.forget(topic);
             return;
@@ -184,14 +184,14 @@ final class RetainedSync {
         }
     }
 
-    private RetainedDifference.Winner winner(TopicNames.Mapping mapping, @Nullable Message own, long remoteDigest) {
+    private RetainedDifference.Winner winner(TopicMapper.Mapping mapping, @Nullable Message own, long remoteDigest) {
         String topic = mapping.topic();
         long localDigest = Digests.of(own);
         long last = own == null ? state.digest(topic) : state.digestOrLegacy(topic);
         boolean found = remoteDigest != Digests.NONE;
         boolean isReadable = readable.contains(mapping.inRule());
         boolean remoteWins = context.settings.retained().remoteWins();
-        RetainedTraffic.Exchange exchange = traffic.exchange(topic);
+        RetainedTraffic.ForwardedDigests exchange = traffic.exchange(topic);
         RetainedDifference.Winner winner;
         if (found && localDigest == remoteDigest) {
             winner = RetainedDifference.Winner.NEITHER;
@@ -210,7 +210,7 @@ final class RetainedSync {
                     ? difference.winner(remoteWins)
                     : difference.winnerIfAbsent(state.evidence(topic, mapping.remoteTopic()), isReadable);
         }
-        return winner == RetainedDifference.Winner.LOCAL && !link.terms.retainSent()
+        return winner == RetainedDifference.Winner.LOCAL && !link.limits.retainSent()
                 ? RetainedDifference.Winner.NEITHER
                 : winner;
     }
@@ -248,7 +248,7 @@ final class RetainedSync {
     }
 
     private void repair(Candidate candidate, @Nullable Message own, @Nullable Publish theirs) {
-        TopicNames.Mapping mapping = candidate.mapping;
+        TopicMapper.Mapping mapping = candidate.mapping;
         long remoteDigest = theirs == null ? Digests.NONE : Digests.of(theirs.payload());
         boolean omitted = candidate.remoteDigest == Digests.NONE;
         if (traffic.isTouched(mapping.topic())

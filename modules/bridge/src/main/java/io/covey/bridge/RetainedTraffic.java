@@ -24,7 +24,7 @@ final class RetainedTraffic {
     private final boolean flagCleared;
 
     /** The retained messages forwarded before the comparison began, by local topic. */
-    private final Map<String, Exchange> exchanges = new HashMap<>();
+    private final Map<String, ForwardedDigests> exchanges = new HashMap<>();
 
     /** Digests of the newest messages that came without RETAIN from a broker that clears the flag, by remote topic. */
     private final Map<String, Long> unflagged = new LinkedHashMap<>();
@@ -40,7 +40,7 @@ final class RetainedTraffic {
     private boolean catchingUp = true;
 
     /** The messages of one topic that went in each direction, as digests. If both did, they may have crossed. */
-    static final class Exchange {
+    static final class ForwardedDigests {
         long last;
 
         @Nullable
@@ -49,7 +49,7 @@ final class RetainedTraffic {
         @Nullable
         Long received;
 
-        Exchange(long last) {
+        ForwardedDigests(long last) {
             this.last = last;
         }
 
@@ -65,7 +65,7 @@ final class RetainedTraffic {
         this.link = link;
         this.flagCleared = flagCleared;
         state = context.syncState;
-        enabled = context.settings.retained().compared() && link.terms.retainAvailable();
+        enabled = context.settings.retained().compared() && link.limits.retainAvailable();
     }
 
     boolean isEnabled() {
@@ -74,7 +74,7 @@ final class RetainedTraffic {
 
     /** Notes a retained message of this cluster that waits to be sent. */
     void queued(Message message) {
-        Exchange exchange = note(message.topic());
+        ForwardedDigests exchange = note(message.topic());
         if (exchange != null) {
             exchange.sent = Digests.of(message.payload());
             if (exchange.sent.equals(exchange.received)) {
@@ -140,7 +140,7 @@ final class RetainedTraffic {
         if (isResent(topic, digest)) {
             return false;
         }
-        Exchange exchange = note(topic);
+        ForwardedDigests exchange = note(topic);
         if (exchange != null) {
             exchange.received = digest;
         }
@@ -154,14 +154,14 @@ final class RetainedTraffic {
      */
     private boolean isResent(String topic, long digest) {
         return catchingUp
-                && !link.terms.isV5()
+                && !link.limits.isV5()
                 && digest != Digests.NONE
                 && (digest == state.digest(topic) || state.isUnconfirmed(topic, digest))
                 && !state.isUnverified(topic)
                 && context.names.toRemote(topic) != null;
     }
 
-    private @Nullable Exchange note(String topic) {
+    private @Nullable ForwardedDigests note(String topic) {
         if (touched != null) {
             touched.add(topic);
         }
@@ -169,7 +169,7 @@ final class RetainedTraffic {
             return null;
         }
         return exchanges.size() < EXCHANGES_MAX
-                ? exchanges.computeIfAbsent(topic, first -> new Exchange(state.digestOrLegacy(topic)))
+                ? exchanges.computeIfAbsent(topic, first -> new ForwardedDigests(state.digestOrLegacy(topic)))
                 : exchanges.get(topic);
     }
 
@@ -189,7 +189,7 @@ final class RetainedTraffic {
     }
 
     @Nullable
-    Exchange exchange(String topic) {
+    ForwardedDigests exchange(String topic) {
         return exchanges.get(topic);
     }
 

@@ -48,7 +48,7 @@ final class TopicRuleReader {
         for (String line : lines) {
             TopicRule rule = rule(line);
             for (int earlier = 0; earlier < rules.size(); earlier++) {
-                if (leavesNothingTo(rules.get(earlier), rule)) {
+                if (shadows(rules.get(earlier), rule)) {
                     throw configuration.notAllowed(
                             key,
                             line,
@@ -79,11 +79,11 @@ final class TopicRuleReader {
         Function<Integer, String> part = i -> i < words.size() ? words.get(i) : "";
         Direction direction = direction(part.apply(1));
         if (direction == null) {
-            throw mistake(line, "the direction '" + part.apply(1) + "'", "out, in or both");
+            throw error(line, "the direction '" + part.apply(1) + "'", "out, in or both");
         }
         String qos = part.apply(2).isEmpty() ? "0" : part.apply(2);
         if (!qos.matches("[0-2]")) {
-            throw mistake(line, "the QoS '" + qos + "'", "0, 1 or 2");
+            throw error(line, "the QoS '" + qos + "'", "0, 1 or 2");
         }
         TopicRule rule =
                 new TopicRule(part.apply(0), direction, QoS.of(Integer.parseInt(qos)), part.apply(3), part.apply(4));
@@ -103,22 +103,22 @@ final class TopicRuleReader {
     private void check(String line, TopicRule rule) {
         for (String prefix : List.of(rule.localPrefix(), rule.remotePrefix())) {
             if (TopicFilters.hasWildcard(prefix)) {
-                throw mistake(line, "the prefix '" + prefix + "'", "a prefix without + and #");
+                throw error(line, "the prefix '" + prefix + "'", "a prefix without + and #");
             }
         }
         if (rule.filter().isEmpty()
                 && (rule.localPrefix().isEmpty() || rule.remotePrefix().isEmpty())) {
-            throw mistake(
+            throw error(
                     line,
                     "the empty pattern",
                     "a pattern, or both prefixes, which then are the local and remote name of one topic");
         }
         for (String filter : List.of(rule.localFilter(), rule.remoteFilter())) {
             if (TopicFilters.isShared(TopicFilters.canonical(filter))) {
-                throw mistake(line, "the Shared Subscription '" + filter + "'", "a plain topic filter");
+                throw error(line, "the Shared Subscription '" + filter + "'", "a plain topic filter");
             }
             if (!TopicFilters.isValidFilter(filter)) {
-                throw mistake(
+                throw error(
                         line,
                         "the Topic Filter '" + filter + "'",
                         "a filter in which + and # each occupy a whole level and # comes last; a prefix before a"
@@ -127,13 +127,13 @@ final class TopicRuleReader {
         }
     }
 
-    private ConfigurationException mistake(String line, String part, String takes) {
+    private ConfigurationException error(String line, String part, String expected) {
         return new ConfigurationException(key + ": " + part + " in '" + line + "' (from " + configuration.source(key)
-                + ") is not allowed; expected " + takes);
+                + ") is not allowed; expected " + expected);
     }
 
     /** Returns whether the first rule shadows the second in one direction, with a different topic mapping. */
-    private static boolean leavesNothingTo(TopicRule first, TopicRule second) {
+    private static boolean shadows(TopicRule first, TopicRule second) {
         return first.isOut() && second.isOut() && renamesAll(first, second, second.localFilter(), TopicRule::toRemote)
                 || first.isIn()
                         && second.isIn()

@@ -7,7 +7,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.covey.broker.Node;
 import io.covey.bucket.BucketLimits;
-import io.covey.bucket.Drop;
+import io.covey.bucket.DropReport;
 import io.covey.bucket.QueueLimits;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.QoS;
@@ -34,7 +34,7 @@ final class BridgeModel implements BridgeEvents, AutoCloseable {
     ProtocolVersion version = ProtocolVersion.V5;
     BridgeSettings.Retained retained = new BridgeSettings.Retained(true, true, true);
     BridgeSettings.Limits limits = new BridgeSettings.Limits(0, QoS.EXACTLY_ONCE, 0, 30);
-    QueueLimits queue = QueueLimits.OF_BUCKET;
+    QueueLimits queue = QueueLimits.BUCKET_DEFAULTS;
     int receiveMaximum = 1_024;
     Bridge bridge;
     int copiedOut;
@@ -78,7 +78,7 @@ final class BridgeModel implements BridgeEvents, AutoCloseable {
         bridge = new Bridge(
                 settings,
                 new Credentials(SESSION, SESSION, new byte[] {1}),
-                new Bridge.Surroundings(
+                new Bridge.Dependencies(
                         cluster.loop(),
                         wire -> node.connect(0, wire),
                         remote.network(cluster.loop()),

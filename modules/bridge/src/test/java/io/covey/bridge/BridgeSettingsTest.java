@@ -350,7 +350,7 @@ class BridgeSettingsTest {
 
     @Test
     void aQueueHasTheLimitsOfEverySessionOrItsOwn() {
-        assertThat(plant().queue()).isEqualTo(QueueLimits.OF_BUCKET);
+        assertThat(plant().queue()).isEqualTo(QueueLimits.BUCKET_DEFAULTS);
         assertThat(plant("queue-messages=1_000_000", "queue-bytes=20000000", "queue-expiry=86400")
                         .queue())
                 .isEqualTo(new QueueLimits(1_000_000, 20_000_000, 86_400));

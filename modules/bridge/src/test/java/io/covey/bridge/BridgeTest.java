@@ -2,7 +2,7 @@ package io.covey.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.covey.bucket.Drop;
+import io.covey.bucket.DropReport;
 import io.covey.bucket.QueueLimits;
 import io.covey.bucket.Result;
 import io.covey.protocol.ConnAck;
@@ -78,13 +78,13 @@ class BridgeTest {
                 new BridgeSettings.Session("covey-attic", "", () -> null, 60, false, 3600, 10, 10),
                 topics,
                 new BridgeSettings.Retained(compared, true, true),
-                QueueLimits.OF_BUCKET,
+                QueueLimits.BUCKET_DEFAULTS,
                 new BridgeSettings.Limits(0, QoS.EXACTLY_ONCE, 0, 30));
     }
 
     private Bridge start(TopicRule... topics) {
         BridgeSettings settings = settings(List.of(topics));
-        Bridge.Surroundings around = new Bridge.Surroundings(
+        Bridge.Dependencies around = new Bridge.Dependencies(
                 loop,
                 cluster::connect,
                 remote,
@@ -103,8 +103,8 @@ class BridgeTest {
         List<Subscription> subscriptions = presentFilters.stream()
                 .map(filter -> new Subscription(filter, QoS.AT_LEAST_ONCE, true, true, 1, 0))
                 .toList();
-        return new Result.Described(
-                new Result.SessionDescription(clientId, 1, null, 0, -1, subscriptions, Result.QueueFigures.NONE, 0));
+        return new Result.SessionDescribed(
+                new Result.SessionDescription(clientId, 1, null, 0, -1, subscriptions, Result.QueueStatistics.NONE, 0));
     }
 
     private static Delivery delivery(String topic, QoS qos, boolean retain) {
@@ -263,7 +263,7 @@ class BridgeTest {
 
     @Test
     void aRemoteBrokerThatHasForgottenTheSessionMayUseItsPacketIdentifiersAnew() {
-        cluster.unreleased = List.of(new Result.Receipt(9, 1), new Result.Receipt(12, 2));
+        cluster.unreleased = List.of(new Result.PendingPubrel(9, 1), new Result.PendingPubrel(12, 2));
         start(IN);
         remote.accepts(false, Properties.EMPTY);
         assertThat(cluster.received(PubRel.class)).extracting(PubRel::packetId).containsExactly(9, 12);
@@ -324,7 +324,7 @@ class BridgeTest {
         assertThat(cluster.received(Publish.class)).isEmpty();
         assertThat(remote.received(PubAck.class)).hasSize(1);
         assertThat(events).contains("in LOOP");
-        assertThat(LoopDetector.left(List.of(settings(List.of(OUT, IN)))).test(passed))
+        assertThat(LoopDetector.hasLeftThrough(List.of(settings(List.of(OUT, IN)))).test(passed))
                 .as("a client that is another broker's bridge may not bring it back either")
                 .isTrue();
     }
@@ -404,7 +404,7 @@ class BridgeTest {
         cluster.wire().close();
         loop.run();
 
-        assertThat(bridge.isOver()).isTrue();
+        assertThat(bridge.isStopped()).isTrue();
         assertThat(remote.isConnected()).isFalse();
         loop.pass(600);
         assertThat(remote.greetings).hasSize(1);

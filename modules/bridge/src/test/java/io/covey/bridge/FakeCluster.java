@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class FakeCluster implements ClientInput {
     final List<ControlPacket> received = new ArrayList<>();
     Properties terms = Properties.EMPTY;
-    List<Result.Receipt> unreleased = List.of();
+    List<Result.PendingPubrel> unreleased = List.of();
     boolean sessionPresent;
     boolean writable = true;
     int connections;

@@ -70,7 +70,7 @@ final class ManualLoop implements EventLoop {
     }
 
     @Override
-    public boolean isCrowded() {
+    public boolean isBusy() {
         return false;
     }
 

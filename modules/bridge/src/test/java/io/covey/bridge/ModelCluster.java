@@ -109,7 +109,7 @@ final class ModelCluster {
         node.command(
                 clientId,
                 new MaintenanceCommand.ReadQueue(clientId, false, 1_000),
-                result -> ((Result.Queue) result).first().forEach(entry -> found.add(entry.message())));
+                result -> ((Result.QueueContents) result).first().forEach(entry -> found.add(entry.message())));
         time.passMillis(50);
         return found;
     }
@@ -127,17 +127,17 @@ final class ModelCluster {
         }
 
         @Override
-        public void submit(int partition, Batch batch, Answer answer) {
+        public void submit(int partition, Batch batch, BatchCallback answer) {
             commands += batch.commands().size();
             owner.schedule(LATENCY_MICROS, () -> {
                 ApplyContext standing = new ApplyContext(
-                        1, ApplyContext.ALONE, true, member -> member == incarnation, time.clusterMillis());
+                        1, ApplyContext.STANDALONE_TERM, true, member -> member == incarnation, time.clusterMillis());
                 BatchOutcome outcome = buckets.get(partition).apply(batch, standing);
                 owner.schedule(LATENCY_MICROS, () -> {
                     if (outcome instanceof BatchOutcome.Applied applied) {
                         answer.confirmed(applied.result());
                     } else {
-                        answer.refused(((BatchOutcome.Refused) outcome).refusal());
+                        answer.refused(((BatchOutcome.Rejected) outcome).rejection());
                     }
                 });
             });
@@ -185,7 +185,7 @@ final class ModelCluster {
         }
 
         @Override
-        public boolean isCrowded() {
+        public boolean isBusy() {
             return false;
         }
 

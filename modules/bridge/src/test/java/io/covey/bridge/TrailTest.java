@@ -17,7 +17,7 @@ class TrailTest {
             new BridgeSettings.Session("covey-attic", "", () -> null, 60, false, 3600, 10, 10),
             List.of(),
             new BridgeSettings.Retained(true, true, true),
-            QueueLimits.OF_BUCKET,
+            QueueLimits.BUCKET_DEFAULTS,
             new BridgeSettings.Limits(0, QoS.EXACTLY_ONCE, 0, 30));
 
     private static final Properties OF_PUBLISHER =
@@ -26,24 +26,24 @@ class TrailTest {
     private final LoopDetector trail = new LoopDetector(BRIDGE, List.of(BRIDGE));
 
     private static boolean hasLeft(Properties properties) {
-        return LoopDetector.left(List.of(BRIDGE)).test(properties);
+        return LoopDetector.hasLeftThrough(List.of(BRIDGE)).test(properties);
     }
 
     @Test
     void othersMayBringWhatHasNotLeftByABridge() {
         assertThat(hasLeft(OF_PUBLISHER)).isFalse();
-        assertThat(hasLeft(trail.arriving(OF_PUBLISHER))).isFalse();
-        assertThat(hasLeft(trail.leaving(OF_PUBLISHER))).isTrue();
+        assertThat(hasLeft(trail.markIncoming(OF_PUBLISHER))).isFalse();
+        assertThat(hasLeft(trail.markOutgoing(OF_PUBLISHER))).isTrue();
     }
 
     /** The only copy of a lost retained message may be one that has come from the side that lost it. */
     @Test
     void aRetainedMessageThatIsRestoredHasNoPast() {
-        Properties left = trail.leaving(OF_PUBLISHER);
-        assertThat(hasLeft(trail.restoredHere(left))).isFalse();
+        Properties left = trail.markOutgoing(OF_PUBLISHER);
+        assertThat(hasLeft(trail.markRestored(left))).isFalse();
 
-        Properties arrived = trail.arriving(OF_PUBLISHER);
-        assertThat(trail.leaving(LoopDetector.withoutTrail(arrived))).isEqualTo(left);
+        Properties arrived = trail.markIncoming(OF_PUBLISHER);
+        assertThat(trail.markOutgoing(LoopDetector.withoutTrail(arrived))).isEqualTo(left);
         assertThat(left.userProperties()).extracting(UserProperty::name).containsExactly("unit", "bridged-by");
     }
 }

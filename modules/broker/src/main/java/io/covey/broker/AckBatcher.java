@@ -15,14 +15,14 @@ final class AckBatcher {
      * If the bucket has more messages for the client, this many acknowledgements are sent without lingering, to free
      * the window.
      */
-    private static final int HASTEN_AT = 32;
+    private static final int FLUSH_AT = 32;
 
     private static final long[] NONE = {};
 
     private final Lane lane;
     private final String clientId;
     private final long epoch;
-    private final Confirmed confirmed;
+    private final PubrecListener confirmed;
     private long[] released = NONE;
     private int releasedCount;
     private long[] received = NONE;
@@ -31,7 +31,7 @@ final class AckBatcher {
     private boolean moreWaits;
 
     /** Receives the result of one command. */
-    interface Confirmed {
+    interface PubrecListener {
         /**
          * Reports that the bucket has recorded these PUBRECs, in arrival order. The result holds the next messages for
          * the client.
@@ -39,7 +39,7 @@ final class AckBatcher {
         void acknowledged(long[] received, Result result);
     }
 
-    AckBatcher(Lane lane, String clientId, long epoch, Confirmed confirmed) {
+    AckBatcher(Lane lane, String clientId, long epoch, PubrecListener confirmed) {
         this.lane = lane;
         this.clientId = clientId;
         this.epoch = epoch;
@@ -53,8 +53,8 @@ final class AckBatcher {
         }
         released[releasedCount++] = sequence;
         list();
-        if (moreWaits && releasedCount == HASTEN_AT) {
-            lane.hasten();
+        if (moreWaits && releasedCount == FLUSH_AT) {
+            lane.expedite();
         }
     }
 
@@ -65,7 +65,7 @@ final class AckBatcher {
         }
         received[receivedCount++] = sequence;
         list();
-        lane.hasten();
+        lane.expedite();
     }
 
     /** Sets whether the bucket holds messages that are waiting for window capacity. */

@@ -1,6 +1,6 @@
 package io.covey.broker;
 
-import io.covey.bucket.Drop;
+import io.covey.bucket.DropReport;
 import io.covey.bucket.QuotaReason;
 import io.covey.connection.ConnectionEvent;
 import io.covey.protocol.QoS;
@@ -25,7 +25,7 @@ public interface BrokerEvents {
      *     {@link ConnectionEvent#DISCONNECTED} or {@link ConnectionEvent#SUBSCRIPTION_REFUSED}
      * @param detail a short reason or the empty string; for a subscription, its Topic Filter
      */
-    void turnedAway(ClientName client, ConnectionEvent event, ReasonCode reason, String detail);
+    void rejected(ClientName client, ConnectionEvent event, ReasonCode reason, String detail);
 
     /** A PUBLISH was accepted for routing. */
     void publishReceived(QoS qos, int payloadBytes);
@@ -45,21 +45,21 @@ public interface BrokerEvents {
     /**
      * Reports a rejected PUBLISH.
      *
-     * @param shortage the exceeded limit, or null for another reason
+     * @param quotaReason the exceeded limit, or null for another reason
      */
-    void publishRefused(ReasonCode reason, @Nullable QuotaReason shortage);
+    void publishRefused(ReasonCode reason, @Nullable QuotaReason quotaReason);
 
     /** Messages were dropped. */
     void dropped(DropReason reason, int count);
 
     /** Reports for the log that acknowledged messages were dropped. Metrics count them through other events. */
-    void lost(Drop drop);
+    void lost(DropReport drop);
 
     /** A batch was confirmed. */
     void batchConfirmed(int commands, long latencyMicros);
 
     /** Reports that a batch was rejected or its outcome is unknown, and that it will be retried. */
-    void batchRepeated(String cause);
+    void batchRetried(String cause);
 
     /** Reports a fetch for messages that a bucket handed out but that did not arrive. Called for each fetch. */
     void hintsLost();

@@ -14,7 +14,7 @@ public interface BucketGateway {
      * and never from within this call. A batch that is retried is eventually confirmed, even if a backup has missed
      * earlier ones.
      */
-    void submit(int partition, Batch batch, Answer answer);
+    void submit(int partition, Batch batch, BatchCallback answer);
 
     /**
      * Returns how many bytes to evict from this partition's bucket to make space for new messages; 0 if none, or if
@@ -25,7 +25,7 @@ public interface BucketGateway {
     }
 
     /** Returns whether sessions in this partition's bucket exceed the current limits. */
-    default boolean isBeyondLimits(int partition) {
+    default boolean exceedsLimits(int partition) {
         return false;
     }
 
@@ -35,7 +35,7 @@ public interface BucketGateway {
     }
 
     /** Receives the response to a batch. */
-    interface Answer {
+    interface BatchCallback {
         /** The owner and every configured backup have the batch, as durably as configured. */
         void confirmed(BatchResult result);
 

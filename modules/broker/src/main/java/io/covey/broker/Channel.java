@@ -40,7 +40,7 @@ final class Channel implements BackPressureSource {
     private static final int RESEND_BYTES_PER_MILLI = 16 << 10;
 
     /** QoS 0 publishers do not pause for a receiver that has been unresponsive for this long. */
-    static final int PATIENCE_MILLIS = 1_000;
+    static final int TIMEOUT_MILLIS = 1_000;
 
     /** How many batches are resent at a time, oldest first. */
     static final int RESEND_BATCHES_MAX = 16;
@@ -49,14 +49,14 @@ final class Channel implements BackPressureSource {
     private final ShardAddress self;
     private final NodeLink link;
 
-    private List<ShardMessage.Publishes.Item> open = new ArrayList<>();
+    private List<ShardMessage.Publishes.PublishItem> open = new ArrayList<>();
     private int openBytes;
-    private final Deque<Sent> unacknowledged = new ArrayDeque<>();
+    private final Deque<SentBatch> unacknowledged = new ArrayDeque<>();
     private long sequence;
     private int messages;
     private long bytes;
     private final List<ShardConnection> paused = new ArrayList<>();
-    private final Deque<Waiting> waiting = new ArrayDeque<>();
+    private final Deque<ReceiptWaiter> waiting = new ArrayDeque<>();
     private boolean closed;
     /** When the receiver last responded or, if nothing was outstanding, when the next batch was sent. */
     private long answeredMillis;
@@ -64,14 +64,14 @@ final class Channel implements BackPressureSource {
     private boolean silent;
 
     /** A callback that waits for the batches up to a sequence number. */
-    private record Waiting(long sequence, Runnable arrived) {}
+    private record ReceiptWaiter(long sequence, Runnable arrived) {}
 
-    private static final class Sent {
+    private static final class SentBatch {
         private final ShardMessage.Publishes publishes;
         private final int bytes;
         private long sentMillis;
 
-        private Sent(ShardMessage.Publishes publishes, int bytes, long sentMillis) {
+        private SentBatch(ShardMessage.Publishes publishes, int bytes, long sentMillis) {
             this.publishes = publishes;
             this.bytes = bytes;
             this.sentMillis = sentMillis;
@@ -93,7 +93,7 @@ final class Channel implements BackPressureSource {
      *
      * @return false if a QoS 0 message was dropped because the channel is too full
      */
-    boolean offer(ShardMessage.Publishes.Item item, long nowMillis) {
+    boolean offer(ShardMessage.Publishes.PublishItem item, long nowMillis) {
         Message message = item.message();
         if (closed) {
             return true; // the receivers left with their node
@@ -138,7 +138,7 @@ final class Channel implements BackPressureSource {
             answeredMillis = nowMillis;
         }
         ShardMessage.Publishes publishes = new ShardMessage.Publishes(self, ++sequence, open);
-        unacknowledged.add(new Sent(publishes, openBytes, nowMillis));
+        unacknowledged.add(new SentBatch(publishes, openBytes, nowMillis));
         open = new ArrayList<>();
         openBytes = 0;
         link.send(target, publishes);
@@ -148,7 +148,7 @@ final class Channel implements BackPressureSource {
     void acknowledged(long upTo, long nowMillis) {
         boolean moved = false;
         while (!unacknowledged.isEmpty() && unacknowledged.getFirst().publishes.sequence() <= upTo) {
-            Sent sent = unacknowledged.removeFirst();
+            SentBatch sent = unacknowledged.removeFirst();
             messages -= sent.publishes.items().size();
             bytes -= sent.bytes;
             moved = true;
@@ -171,7 +171,7 @@ final class Channel implements BackPressureSource {
         if (open.isEmpty() && unacknowledged.isEmpty()) {
             arrived.run();
         } else {
-            waiting.add(new Waiting(open.isEmpty() ? sequence : sequence + 1, arrived));
+            waiting.add(new ReceiptWaiter(open.isEmpty() ? sequence : sequence + 1, arrived));
         }
     }
 
@@ -181,18 +181,18 @@ final class Channel implements BackPressureSource {
         if (unacknowledged.isEmpty()) {
             arrived.run();
         } else {
-            waiting.add(new Waiting(sequence, arrived));
+            waiting.add(new ReceiptWaiter(sequence, arrived));
         }
     }
 
     /** Resends the batches whose acknowledgement is overdue. */
     void resend(long nowMillis) {
-        if (!silent && !unacknowledged.isEmpty() && nowMillis - answeredMillis >= PATIENCE_MILLIS) {
+        if (!silent && !unacknowledged.isEmpty() && nowMillis - answeredMillis >= TIMEOUT_MILLIS) {
             silent = true;
             resumePaused(); // QoS 1 and 2 publishers pause again if necessary
         }
         int budget = RESEND_BATCHES_MAX;
-        for (Sent sent : unacknowledged) {
+        for (SentBatch sent : unacknowledged) {
             int transitMillis = sent.bytes > BATCH_BYTES_MAX ? sent.bytes / RESEND_BYTES_PER_MILLI : 0;
             if (nowMillis - sent.sentMillis < RESEND_MILLIS + transitMillis || budget-- == 0) {
                 return; // the batches behind this one were sent later
@@ -215,7 +215,7 @@ final class Channel implements BackPressureSource {
         unacknowledged.clear();
         messages = 0;
         bytes = 0;
-        List<Waiting> released = List.copyOf(waiting);
+        List<ReceiptWaiter> released = List.copyOf(waiting);
         waiting.clear();
         released.forEach(each -> each.arrived.run());
         resumePaused();

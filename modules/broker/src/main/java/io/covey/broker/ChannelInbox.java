@@ -12,11 +12,11 @@ final class ChannelInbox {
     /** How many out-of-order batches are buffered. The sender resends those beyond this. */
     static final int EARLY_MAX = 64;
 
-    private final TreeMap<Long, List<ShardMessage.Publishes.Item>> early = new TreeMap<>();
+    private final TreeMap<Long, List<ShardMessage.Publishes.PublishItem>> early = new TreeMap<>();
     private long received;
 
     /** Accepts a batch, and delivers all batches that are now in sequence. */
-    void accept(ShardMessage.Publishes publishes, Consumer<ShardMessage.Publishes.Item> sink) {
+    void accept(ShardMessage.Publishes publishes, Consumer<ShardMessage.Publishes.PublishItem> sink) {
         long sequence = publishes.sequence();
         if (sequence > received + 1) {
             if (early.size() < EARLY_MAX) {
@@ -27,7 +27,7 @@ final class ChannelInbox {
         if (sequence <= received) {
             return; // a duplicate
         }
-        List<ShardMessage.Publishes.Item> next = publishes.items();
+        List<ShardMessage.Publishes.PublishItem> next = publishes.items();
         while (next != null) {
             received++;
             next.forEach(sink);

@@ -28,7 +28,7 @@ final class Channels {
     private final NodeLink link;
     private final NodeState state;
     private final BrokerEvents events;
-    private final Consumer<ShardMessage.Publishes.Item> deliver;
+    private final Consumer<ShardMessage.Publishes.PublishItem> deliver;
 
     private final Map<ShardAddress, Channel> outgoing = new LinkedHashMap<>();
     private final Map<ShardAddress, ChannelInbox> incoming = new LinkedHashMap<>();
@@ -46,7 +46,7 @@ final class Channels {
             NodeLink link,
             NodeState state,
             BrokerEvents events,
-            Consumer<ShardMessage.Publishes.Item> deliver) {
+            Consumer<ShardMessage.Publishes.PublishItem> deliver) {
         this.self = self;
         this.loop = loop;
         this.link = link;
@@ -56,7 +56,7 @@ final class Channels {
     }
 
     /** Sets the tracer for dropped messages, or null for none. */
-    void traceBy(@Nullable Tracer now) {
+    void setTracer(@Nullable Tracer now) {
         tracer = now;
     }
 
@@ -66,7 +66,7 @@ final class Channels {
      * @return the channel if a QoS 0 publisher has to pause, otherwise null
      */
     @Nullable
-    BackPressureSource offer(ShardAddress target, ShardMessage.Publishes.Item item) {
+    BackPressureSource offer(ShardAddress target, ShardMessage.Publishes.PublishItem item) {
         Channel channel = outgoing.get(target);
         if (channel == null) {
             // Use the latest view, not the last one delivered to this shard: a route may be visible before the

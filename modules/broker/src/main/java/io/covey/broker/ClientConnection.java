@@ -47,11 +47,11 @@ public interface ClientConnection extends PacketOutput {
 
     /** Returns limits for this session's queue that override the global ones. */
     default QueueLimits queueLimits() {
-        return QueueLimits.OF_BUCKET;
+        return QueueLimits.BUCKET_DEFAULTS;
     }
 
     /** Reports, before CONNACK, the session's incoming QoS 2 messages that wait for PUBREL. */
-    default void resumed(List<Result.Receipt> received) {}
+    default void resumed(List<Result.PendingPubrel> received) {}
 
     /** Returns whether this is the node's {@link SelfTest} client, which is hidden and not authenticated. */
     default boolean isOwn() {
@@ -62,7 +62,7 @@ public interface ClientConnection extends PacketOutput {
      * Returns whether the client is part of the cluster, such as a bridge. Per-client limits and automatic
      * subscriptions do not apply to it.
      */
-    default boolean isOfCluster() {
+    default boolean isInternal() {
         return isOwn();
     }
 

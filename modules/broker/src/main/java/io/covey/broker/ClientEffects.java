@@ -1,9 +1,9 @@
 package io.covey.broker;
 
-import io.covey.bucket.Drop;
+import io.covey.bucket.DropReport;
 import io.covey.connection.ConnectionEffects;
 import io.covey.connection.ConnectionEvent;
-import io.covey.connection.EndOfConnection;
+import io.covey.connection.DisconnectInfo;
 import io.covey.connection.OpenRequest;
 import io.covey.protocol.Auth;
 import io.covey.protocol.Connect;
@@ -51,8 +51,8 @@ final class ClientEffects implements ConnectionEffects, ClientName {
     }
 
     @Override
-    public void authenticateFurther(Auth packet) {
-        client.opening().authenticateFurther(packet);
+    public void continueAuthentication(Auth packet) {
+        client.opening().continueAuthentication(packet);
     }
 
     @Override
@@ -61,7 +61,7 @@ final class ClientEffects implements ConnectionEffects, ClientName {
     }
 
     @Override
-    public void ended(EndOfConnection end) {
+    public void ended(DisconnectInfo end) {
         client.ended(end);
     }
 
@@ -78,8 +78,8 @@ final class ClientEffects implements ConnectionEffects, ClientName {
     }
 
     @Override
-    public boolean isSurplus(Message message) {
-        return subscriptions.isSurplus(message);
+    public boolean isDuplicateRetained(Message message) {
+        return subscriptions.isDuplicateRetained(message);
     }
 
     @Override
@@ -108,8 +108,8 @@ final class ClientEffects implements ConnectionEffects, ClientName {
     }
 
     @Override
-    public void letGo(Message message) {
-        shard.unread.letGo(message);
+    public void releaseMemory(Message message) {
+        shard.unread.releaseMemory(message);
     }
 
     // Metrics and logging.
@@ -128,7 +128,7 @@ final class ClientEffects implements ConnectionEffects, ClientName {
         if (event == ConnectionEvent.CONNECTED) {
             client.events().connected(this);
         } else if (event == ConnectionEvent.CONNECT_REFUSED || event == ConnectionEvent.DISCONNECTED) {
-            client.events().turnedAway(this, event, reason, cause);
+            client.events().rejected(this, event, reason, cause);
         }
         Tracer tracer = client.tracer();
         if (tracer != null) {
@@ -146,7 +146,7 @@ final class ClientEffects implements ConnectionEffects, ClientName {
     }
 
     @Override
-    public void reportLoss(Drop drop) {
+    public void reportLoss(DropReport drop) {
         client.events().lost(drop);
     }
 
@@ -162,14 +162,14 @@ final class ClientEffects implements ConnectionEffects, ClientName {
     @Override
     public void reportNotSubscribed(ReasonCode reason, String filter) {
         report(ConnectionEvent.SUBSCRIPTION_REFUSED, reason);
-        client.events().turnedAway(this, ConnectionEvent.SUBSCRIPTION_REFUSED, reason, filter);
+        client.events().rejected(this, ConnectionEvent.SUBSCRIPTION_REFUSED, reason, filter);
     }
 
     @Override
     public void reportViolation(ProtocolViolation violation) {
         report(ConnectionEvent.VIOLATION, violation.reason());
         client.events()
-                .turnedAway(
+                .rejected(
                         this,
                         ConnectionEvent.VIOLATION,
                         violation.reason(),

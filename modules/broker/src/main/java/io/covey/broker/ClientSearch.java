@@ -54,17 +54,17 @@ final class ClientSearch {
                 ? IntStream.range(0, shard.lanes.count()).boxed().toList()
                 : named.keySet();
         int slice = Math.min(MaintenanceCommand.ListSessions.MAX, SLICE_MIN + 4 * max / shard.lanes.count());
-        MergedListing.Reader<Result.SessionLine> reader = (partition, from, found) -> shard.lanes.ask(
+        MergedListing.PartitionReader<Result.SessionSummary> reader = (partition, from, found) -> shard.lanes.ask(
                 partition,
                 new MaintenanceCommand.FindSessions(
-                        filter.among(named.getOrDefault(partition, List.of())), from, slice),
-                result -> found.accept(slice((Result.Sessions) result, from)));
-        new MergedListing<>(shard, Comparator.naturalOrder(), Result.SessionLine::clientId, reader, max, answer::found)
+                        filter.restrictedTo(named.getOrDefault(partition, List.of())), from, slice),
+                result -> found.accept(slice((Result.SessionList) result, from)));
+        new MergedListing<>(shard, Comparator.naturalOrder(), Result.SessionSummary::clientId, reader, max, answer::found)
                 .begin(partitions, after);
     }
 
-    private static MergedListing.Slice<Result.SessionLine> slice(Result.Sessions found, String from) {
-        List<Result.SessionLine> lines = found.first();
+    private static MergedListing.Slice<Result.SessionSummary> slice(Result.SessionList found, String from) {
+        List<Result.SessionSummary> lines = found.first();
         String last = lines.isEmpty() ? from : lines.get(lines.size() - 1).clientId();
         return new MergedListing.Slice<>(lines, found.selected() > lines.size(), last);
     }
@@ -78,7 +78,7 @@ final class ClientSearch {
             this.answer = answer;
         }
 
-        void tell(@Nullable Result result) {
+        void report(@Nullable Result result) {
             if (!answered) {
                 answered = true;
                 answer.accept(result);
@@ -92,14 +92,14 @@ final class ClientSearch {
         int partition = shard.lanes.partitionOfClient(clientId);
         Lane lane = shard.lanes.lane(partition);
         if (!shard.takesClients() || lane.isFull()) {
-            order.tell(null);
+            order.report(null);
             return;
         }
-        shard.loop.schedule(1_000L * MILLIS_MAX, () -> order.tell(null));
+        shard.loop.schedule(1_000L * MILLIS_MAX, () -> order.report(null));
         if (command instanceof MaintenanceCommand asked) {
-            shard.lanes.ask(partition, asked, order::tell);
+            shard.lanes.ask(partition, asked, order::report);
         } else {
-            lane.submit(command, true, order::tell);
+            lane.submit(command, true, order::report);
         }
     }
 }

@@ -14,7 +14,7 @@ public interface ClientsCallback {
      * @param next the cursor for the next page, or null on the last page
      * @param partitionsMissing how many partitions timed out; their sessions are missing
      */
-    void found(List<Result.SessionLine> page, @Nullable String next, int partitionsMissing);
+    void found(List<Result.SessionSummary> page, @Nullable String next, int partitionsMissing);
 
     /** Reports that the query cannot be served now. */
     void unavailable(String reason);

@@ -46,19 +46,19 @@ final class ConnectionAuthentication {
     }
 
     /** Returns whether the client may send AUTH. */
-    boolean mayGoOn() {
+    boolean mayContinue() {
         return enhanced != null;
     }
 
     /** Handles an AUTH packet that is valid at this point of the exchange. */
     void proceed(Auth packet) {
-        EnhancedAuthentication dialogue =
+        EnhancedAuthentication exchange =
                 Objects.requireNonNull(enhanced, "AUTH received without an accepted Authentication Method");
         byte[] data = packet.properties().binary(Property.AUTHENTICATION_DATA);
         if (packet.reason() == ReasonCode.REAUTHENTICATE) {
-            dialogue.begin(data, answer);
+            exchange.begin(data, answer);
         } else {
-            dialogue.proceed(data, answer);
+            exchange.proceed(data, answer);
         }
     }
 }

@@ -71,7 +71,7 @@ final class ConnectionSubscriptions {
         filters.forEach(connection.memberships()::leave);
         if (connection.persistent()) {
             Command unsubscribe = new Command.Unsubscribe(connection.clientId(), connection.epoch(), filters);
-            Runnable inForce = pipeline.holdBack(OrderingBarrier.BUCKETS_MILLIS_MAX);
+            Runnable active = pipeline.holdBack(OrderingBarrier.BUCKETS_MILLIS_MAX);
             connection.lane().submit(unsubscribe, true, result -> {
                 if (result instanceof Result.SubscriptionsChanged changed) {
                     filters.forEach(filter -> shard.subscriptions.remove(connection, filter));
@@ -79,7 +79,7 @@ final class ConnectionSubscriptions {
                 } else {
                     connection.superseded();
                 }
-                inForce.run();
+                active.run();
             });
             return;
         }
@@ -155,17 +155,17 @@ final class ConnectionSubscriptions {
     /** Records retained messages that a new subscription skips because of its Retain Handling. */
     void passOver(List<Message> messages, Subscription subscription) {
         if (connection.isOpen()) {
-            messages.forEach(message -> copies().passOver(message, subscription));
+            messages.forEach(message -> copies().skip(message, subscription));
         }
     }
 
     /** Returns whether the client has already received this retained message. */
-    boolean isSurplus(Message message) {
-        return copies != null && copies.isSurplus(message);
+    boolean isDuplicateRetained(Message message) {
+        return copies != null && copies.isDuplicateRetained(message);
     }
 
     /** Sends more retained messages, since the client has capacity again. */
-    void takesMore() {
+    void canSendNow() {
         if (!flows.isEmpty()) {
             List.copyOf(flows).forEach(SubscribeFlow::deliverDirectly);
         }

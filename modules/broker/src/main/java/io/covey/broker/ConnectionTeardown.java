@@ -1,8 +1,8 @@
 package io.covey.broker;
 
 import io.covey.bucket.Command;
-import io.covey.connection.EndOfConnection;
-import io.covey.connection.SharedReceipt;
+import io.covey.connection.DisconnectInfo;
+import io.covey.connection.SharedDeliveryCallback;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,9 +22,9 @@ final class ConnectionTeardown {
     private boolean reporting;
 
     private boolean completed;
-    private Channelled channelled = Channelled.UNKNOWN;
+    private PendingChannelDelivery channelled = PendingChannelDelivery.UNKNOWN;
 
-    private enum Channelled {
+    private enum PendingChannelDelivery {
         UNKNOWN,
         AWAITED,
         RECEIVED
@@ -49,13 +49,13 @@ final class ConnectionTeardown {
 
     /** Returns lent messages before the groups learn that the connection has closed. */
     private void leaveGroups() {
-        connection.takeUncompletedShared().forEach(SharedReceipt::returned);
+        connection.takeUncompletedShared().forEach(SharedDeliveryCallback::returned);
         shard.loans.flush();
         connection.memberships().end();
     }
 
     /** Reports the closed connection to its bucket. */
-    void close(EndOfConnection end, boolean hasWill) {
+    void close(DisconnectInfo end, boolean hasWill) {
         closing = new Command.CloseSession(
                 connection.clientId(),
                 connection.epoch(),
@@ -104,17 +104,17 @@ final class ConnectionTeardown {
         if (!pipeline.isChannelled()) {
             return true;
         }
-        if (channelled == Channelled.UNKNOWN) {
-            channelled = Channelled.AWAITED;
+        if (channelled == PendingChannelDelivery.UNKNOWN) {
+            channelled = PendingChannelDelivery.AWAITED;
             long waitMillis = (long) shard.settings.membership().leaseMillis() + CHANNELS_MARGIN_MILLIS;
             shard.loop.schedule(waitMillis * 1_000, this::received);
             shard.channels.whenReceived(() -> shard.loop.atEndOfTurn(this::received));
         }
-        return channelled == Channelled.RECEIVED;
+        return channelled == PendingChannelDelivery.RECEIVED;
     }
 
     private void received() {
-        channelled = Channelled.RECEIVED;
+        channelled = PendingChannelDelivery.RECEIVED;
         connection.drain();
     }
 

@@ -1,7 +1,7 @@
 package io.covey.broker;
 
 import io.covey.bucket.Command;
-import io.covey.bucket.Origin;
+import io.covey.bucket.DeduplicationId;
 
 /**
  * Notifies buckets when they may forget the deduplication numbers of a QoS 2 publisher. Each publish carries that
@@ -19,7 +19,7 @@ final class DeduplicationWatermarks {
 
     DeduplicationWatermarks(Lanes lanes, String clientId, long incarnation) {
         this.lanes = lanes;
-        this.source = Origin.ofClient(clientId, incarnation, 1, 1).source();
+        this.source = DeduplicationId.ofClient(clientId, incarnation, 1, 1).source();
         this.incarnation = incarnation;
         this.highest = new long[lanes.count()];
     }
@@ -43,7 +43,7 @@ final class DeduplicationWatermarks {
         for (int partition = 0; partition < highest.length; partition++) {
             if (highest[partition] > 0 && highest[partition] < floor) {
                 highest[partition] = 0;
-                lanes.lane(partition).submit(new Command.RaiseFloor(source, incarnation, floor), false, result -> {});
+                lanes.lane(partition).submit(new Command.AdvanceWatermark(source, incarnation, floor), false, result -> {});
             }
         }
     }

@@ -40,7 +40,7 @@ final class DeliveryProgress {
     /** Records that the bucket has handed out messages that have not arrived. */
     void behind(boolean hasRoom, long nowMillis) {
         if (stuck == null) {
-            stuck = new StuckSessionDetector(shard.settings.upkeep().stuckMillis(), shard.events, shard::countStuck);
+            stuck = new StuckSessionDetector(shard.settings.maintenance().stuckMillis(), shard.events, shard::countStuck);
         }
         stuck.behind(hasRoom, nowMillis);
     }
@@ -64,10 +64,10 @@ final class DeliveryProgress {
         return sentAtMillis;
     }
 
-    LiveConnection.Stuck stuck() {
+    LiveConnection.StuckStatus stuck() {
         StuckSessionDetector watch = stuck;
         return watch == null
-                ? LiveConnection.Stuck.NEVER
-                : new LiveConnection.Stuck(watch.isStuck(), watch.times(), watch.foundAtMillis());
+                ? LiveConnection.StuckStatus.NEVER
+                : new LiveConnection.StuckStatus(watch.isStuck(), watch.times(), watch.foundAtMillis());
     }
 }

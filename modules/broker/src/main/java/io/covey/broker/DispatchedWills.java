@@ -1,6 +1,6 @@
 package io.covey.broker;
 
-import io.covey.bucket.Origin;
+import io.covey.bucket.DeduplicationId;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -35,7 +35,7 @@ final class DispatchedWills {
     private final Map<String, List<Dispatched>> byClient = new HashMap<>();
 
     /** @param informed the shards that have been sent the will or a marker */
-    private record Dispatched(String topic, Origin origin, long atMillis, Set<ShardAddress> informed) {}
+    private record Dispatched(String topic, DeduplicationId origin, long atMillis, Set<ShardAddress> informed) {}
 
     DispatchedWills(Lanes lanes, Channels channels, PublishDeduplicator recent) {
         this.lanes = lanes;
@@ -64,11 +64,11 @@ final class DispatchedWills {
     void precede(Publication later, List<ShardAddress> shards) {
         for (Dispatched will : byClient.getOrDefault(later.publisher, List.of())) {
             if (will.topic.equals(later.message.topic())) {
-                recent.isRepeat(will.origin);
+                recent.isDuplicate(will.origin);
                 for (ShardAddress shard : shards) {
                     if (will.informed.add(shard)) {
                         channels.offer(
-                                shard, new ShardMessage.Publishes.Item(later.publisher, MARKER, will.origin, null));
+                                shard, new ShardMessage.Publishes.PublishItem(later.publisher, MARKER, will.origin, null));
                     }
                 }
             }
@@ -76,7 +76,7 @@ final class DispatchedWills {
     }
 
     /** Forgets a will that its outbox has removed, after a second attempt that has begun has had time to arrive. */
-    void finished(String clientId, Origin origin) {
+    void finished(String clientId, DeduplicationId origin) {
         for (Dispatched will : byClient.getOrDefault(clientId, List.of())) {
             if (will.origin.equals(origin)) {
                 if (lanes.loop.monotonicMillis() - will.atMillis < SLOW_MILLIS) {

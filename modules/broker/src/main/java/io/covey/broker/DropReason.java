@@ -41,8 +41,8 @@ public enum DropReason {
     BRIDGE_LOOP;
 
     /** Returns the drop reason for a message that a bucket rejected when the publisher cannot be notified. */
-    static DropReason of(QuotaReason shortage) {
-        return switch (shortage) {
+    static DropReason of(QuotaReason quotaReason) {
+        return switch (quotaReason) {
             case QUEUE, SESSIONS -> QUEUE_FULL;
             case BUCKET -> BUCKET_FULL;
             case NODE -> NODE_FULL;

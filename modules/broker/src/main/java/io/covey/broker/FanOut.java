@@ -1,14 +1,14 @@
 package io.covey.broker;
 
 import io.covey.bucket.Command;
-import io.covey.bucket.Origin;
+import io.covey.bucket.DeduplicationId;
 import io.covey.bucket.OutboxEffect;
 import io.covey.bucket.OutboxEntry;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.routing.LocalSubscriptions;
-import io.covey.routing.Matches;
+import io.covey.routing.MatchScratch;
 import io.covey.routing.RouteSink;
 import io.covey.routing.RouteTable;
 import io.covey.routing.ShardAddress;
@@ -34,8 +34,8 @@ final class FanOut {
     private final Channels channels;
     private final LocalSubscriptions<ShardConnection> subscriptions;
     private final SharedFanOut shared;
-    private final SharedLoans loans;
-    private final Matches scratch = new Matches();
+    private final SharedOffers loans;
+    private final MatchScratch scratch = new MatchScratch();
     private final Collector collector = new Collector();
     private final PublishDeduplicator recent = new PublishDeduplicator();
     private final DispatchedWills wills;
@@ -122,7 +122,7 @@ final class FanOut {
         public void deliver(ShardConnection session, QoS qos, boolean retainAsPublished, int[] subscriptionIds) {
             Message delivered = message;
             if (delivered != null
-                    && (!own || session.takesMore())
+                    && (!own || session.canSendNow())
                     && !(qos == QoS.AT_MOST_ONCE && session.mayHaveHad(delivered))) {
                 // [MQTT311-3.3.1-9]
                 boolean retain = delivered.retain() && retainAsPublished; // [MQTT-3.3.1-12] [MQTT-3.3.1-13]
@@ -144,7 +144,7 @@ final class FanOut {
         }
     }
 
-    FanOut(Lanes lanes, Channels channels, LocalSubscriptions<ShardConnection> subscriptions, SharedLoans loans) {
+    FanOut(Lanes lanes, Channels channels, LocalSubscriptions<ShardConnection> subscriptions, SharedOffers loans) {
         this.loans = loans;
         this.lanes = lanes;
         this.channels = channels;
@@ -155,8 +155,8 @@ final class FanOut {
     }
 
     /** Sets the tracer for dropped messages, or null for none. */
-    void traceBy(@Nullable Tracer tracer) {
-        shared.traceBy(tracer);
+    void setTracer(@Nullable Tracer tracer) {
+        shared.setTracer(tracer);
     }
 
     /**
@@ -195,7 +195,7 @@ final class FanOut {
             publication.channelled = true;
             BackPressureSource busy = channels.offer(
                     to.others.get(i),
-                    new ShardMessage.Publishes.Item(publication.publisher, message, publication.origin, null));
+                    new ShardMessage.Publishes.PublishItem(publication.publisher, message, publication.origin, null));
             congested = busy == null ? congested : busy;
         }
         for (int i = 0; i < to.shared.size(); i++) {
@@ -217,7 +217,7 @@ final class FanOut {
         wills.add(will, shards);
     }
 
-    void willFinished(String clientId, Origin origin) {
+    void willFinished(String clientId, DeduplicationId origin) {
         wills.finished(clientId, origin);
     }
 
@@ -253,16 +253,16 @@ final class FanOut {
     }
 
     /** Forwards a message that a group's bucket lends to a connection, on this or another shard. */
-    void lend(int partition, OutboxEntry entry, OutboxEffect.Offer offer) {
-        ShardMessage.Publishes.Loan loan = new ShardMessage.Publishes.Loan(
+    void lend(int partition, OutboxEntry entry, OutboxEffect.OfferToConnection offer) {
+        ShardMessage.Publishes.SharedOffer loan = new ShardMessage.Publishes.SharedOffer(
                 partition, entry.number(), entry.lowest(), offer.clientId(), offer.epoch());
         if (offer.shard().equals(lanes.self)) {
             loans.lent(offer.filter(), loan, offer.message());
         } else {
             channels.offer(
                     offer.shard(),
-                    new ShardMessage.Publishes.Item(
-                            "", offer.message(), null, new ShardMessage.Publishes.Share(offer.filter(), 0, loan)));
+                    new ShardMessage.Publishes.PublishItem(
+                            "", offer.message(), null, new ShardMessage.Publishes.SharedTarget(offer.filter(), 0, loan)));
         }
     }
 
@@ -304,9 +304,9 @@ final class FanOut {
     }
 
     /** Delivers a publish that came from another shard. */
-    void arrived(ShardMessage.Publishes.Item item, long nowMillis) {
+    void arrived(ShardMessage.Publishes.PublishItem item, long nowMillis) {
         heardOf(item.message().publishedAtMillis());
-        ShardMessage.Publishes.Share share = item.share();
+        ShardMessage.Publishes.SharedTarget share = item.share();
         if (share == null) {
             deliver(item.message(), item.publisher(), item.origin(), nowMillis);
         } else if (share.loan() == null) {
@@ -321,8 +321,8 @@ final class FanOut {
      *
      * @param origin the deduplication number [exactly once], or null
      */
-    void deliver(Message message, String publisher, @Nullable Origin origin, long nowMillis) {
-        if (origin != null && recent.isRepeat(origin)) {
+    void deliver(Message message, String publisher, @Nullable DeduplicationId origin, long nowMillis) {
+        if (origin != null && recent.isDuplicate(origin)) {
             return;
         }
         local.message = message;

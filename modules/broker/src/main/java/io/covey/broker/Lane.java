@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>backing off</td><td>the batch failed and will be retried</td></tr>
  * <tr><td>closed</td><td>the incarnation is over: the lane sends nothing and ignores responses</td></tr></table>
  */
-final class Lane implements BucketGateway.Answer, BackPressureSource {
+final class Lane implements BucketGateway.BatchCallback, BackPressureSource {
     /**
      * The backoff is the time spent on a batch so far, divided by this. A short outage is noticed quickly, and a long
      * one causes few retries.
@@ -77,7 +77,7 @@ final class Lane implements BucketGateway.Answer, BackPressureSource {
      * A result handler with a second callback, {@code live}, which runs when all nodes know the routes that the batch
      * changed.
      */
-    record Routed(Consumer<? super Result> confirmed, Runnable live) implements Consumer<Result> {
+    record RouteWaiter(Consumer<? super Result> confirmed, Runnable live) implements Consumer<Result> {
         @Override
         public void accept(Result result) {
             confirmed.accept(result);
@@ -116,7 +116,7 @@ final class Lane implements BucketGateway.Answer, BackPressureSource {
     }
 
     /** Makes the queued acknowledgements urgent. */
-    void hasten() {
+    void expedite() {
         arrived(true);
     }
 
@@ -267,7 +267,7 @@ final class Lane implements BucketGateway.Answer, BackPressureSource {
         for (int i = 0; i < results.size() && !closed; i++) {
             Consumer<? super Result> handler = awaiting.get(i);
             handler.accept(results.get(i));
-            if (handler instanceof Routed routed) {
+            if (handler instanceof RouteWaiter routed) {
                 live = live == null ? new ArrayList<>() : live;
                 live.add(routed.live());
             }
@@ -289,24 +289,24 @@ final class Lane implements BucketGateway.Answer, BackPressureSource {
     public void refused(BatchRejection refusal) {
         if (refusal == BatchRejection.SEQUENCE_GAP) {
             if (!closed) {
-                lanes.incarnationOver.accept("partition " + partition + " has declared this node departed");
+                lanes.endIncarnation.accept("partition " + partition + " has declared this node departed");
             }
         } else {
-            repeat(refusal.name());
+            retry(refusal.name());
         }
     }
 
     @Override
     public void unknown(String cause) {
-        repeat(cause);
+        retry(cause);
     }
 
-    private void repeat(String cause) {
+    private void retry(String cause) {
         Batch batch = inFlight;
         if (closed || batch == null || !lanes.mayAct()) {
             return;
         }
-        lanes.events.batchRepeated(cause);
+        lanes.events.batchRetried(cause);
         lanes.loop.schedule(backOffMicros(), () -> {
             if (!closed) {
                 attempt(batch);
@@ -330,7 +330,7 @@ final class Lane implements BucketGateway.Answer, BackPressureSource {
                 || waitingBytes >= lanes.settings.waiting().laneBytesMax()) {
             return this;
         }
-        return lanes.isAboveMark() ? lanes : null;
+        return lanes.isAboveHighWatermark() ? lanes : null;
     }
 
     /** Returns whether so many commands are queued that new clients are refused. */

@@ -29,7 +29,7 @@ final class Lanes implements BackPressureSource {
     final RouteAnnouncer announcer;
     final BrokerEvents events;
     final OutboxHandler outbox;
-    final Consumer<String> incarnationOver;
+    final Consumer<String> endIncarnation;
     private final Lane[] lanes;
     private final List<ShardConnection> paused = new ArrayList<>();
     private long waitingBytes;
@@ -38,7 +38,7 @@ final class Lanes implements BackPressureSource {
     private final PayloadCounts waitingPayloads = new PayloadCounts();
 
     private final ArrayList<Lane> atTick = new ArrayList<>();
-    private boolean tickComes;
+    private boolean tickScheduled;
     private boolean leaseSeen;
 
     /** Receives the outbox entries that this shard's confirmed batches have created. */
@@ -59,7 +59,7 @@ final class Lanes implements BackPressureSource {
             RouteAnnouncer announcer,
             BrokerEvents events,
             OutboxHandler outbox,
-            Consumer<String> incarnationOver) {
+            Consumer<String> endIncarnation) {
         this.settings = settings;
         this.self = self;
         this.loop = loop;
@@ -68,7 +68,7 @@ final class Lanes implements BackPressureSource {
         this.announcer = announcer;
         this.events = events;
         this.outbox = outbox;
-        this.incarnationOver = incarnationOver;
+        this.endIncarnation = endIncarnation;
         this.lanes = new Lane[gateway.partitionCount()];
         for (int partition = 0; partition < lanes.length; partition++) {
             lanes[partition] = new Lane(this, partition);
@@ -89,7 +89,7 @@ final class Lanes implements BackPressureSource {
      */
     void ask(int partition, MaintenanceCommand command, Consumer<Result> answer) {
         lane(partition).submit(command, true, result -> {
-            if (result instanceof Result.OfUpkeep) {
+            if (result instanceof Result.MaintenanceResult) {
                 answer.accept(result);
             } else {
                 ask(partition, command, answer);
@@ -126,7 +126,7 @@ final class Lanes implements BackPressureSource {
         if (!leaseSeen) {
             return true; // the node is starting and has no clients yet
         }
-        incarnationOver.accept("lost quorum: the lease expired");
+        endIncarnation.accept("lost quorum: the lease expired");
         return false;
     }
 
@@ -151,7 +151,7 @@ final class Lanes implements BackPressureSource {
     }
 
     /** Returns whether so much is queued in all lanes together that publishers have to pause. */
-    boolean isAboveMark() {
+    boolean isAboveHighWatermark() {
         return waitingBytes >= settings.waiting().shardBytesMax();
     }
 
@@ -180,20 +180,20 @@ final class Lanes implements BackPressureSource {
      */
     long urgentDueMicros(long nowMicros) {
         int linger = settings.batching().lingerMicros();
-        return linger == 0 || !loop.isCrowded() ? nowMicros : (nowMicros / linger + 1) * linger;
+        return linger == 0 || !loop.isBusy() ? nowMicros : (nowMicros / linger + 1) * linger;
     }
 
     /** Polls the lane at the next tick. All lanes share one timer. */
     void awaitTick(Lane lane, long delayMicros) {
         atTick.add(lane);
-        if (!tickComes) {
-            tickComes = true;
+        if (!tickScheduled) {
+            tickScheduled = true;
             loop.schedule(delayMicros, this::tick);
         }
     }
 
     private void tick() {
-        tickComes = false;
+        tickScheduled = false;
         List<Lane> due = List.copyOf(atTick);
         atTick.clear();
         due.forEach(Lane::tick);

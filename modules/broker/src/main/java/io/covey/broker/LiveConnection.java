@@ -1,10 +1,10 @@
 package io.covey.broker;
 
 import io.covey.connection.ConnectionEvent;
-import io.covey.connection.ConnectionView;
+import io.covey.connection.ConnectionSnapshot;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
-import io.covey.protocol.Lists;
+import io.covey.protocol.ListCodec;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.routing.Subscription;
 import java.util.Collections;
@@ -20,13 +20,13 @@ import java.util.Map;
  * @param sentAtMillis the cluster time of the last QoS 1 or 2 message that was sent, or of CONNACK
  */
 public record LiveConnection(
-        ConnectionView view,
+        ConnectionSnapshot view,
         String listener,
         String remoteAddress,
         List<Subscription> subscriptions,
         Map<ConnectionEvent, Long> drops,
         long sentAtMillis,
-        Stuck stuck) {
+        StuckStatus stuck) {
 
     /**
      * Whether queued messages could be sent but are not.
@@ -35,8 +35,8 @@ public record LiveConnection(
      * @param times how often it was found stuck and its queue was fetched again
      * @param lastAtMillis the cluster time at which it was last found stuck, or -1
      */
-    public record Stuck(boolean now, int times, long lastAtMillis) {
-        static final Stuck NEVER = new Stuck(false, 0, -1);
+    public record StuckStatus(boolean now, int times, long lastAtMillis) {
+        static final StuckStatus NEVER = new StuckStatus(false, 0, -1);
     }
 
     public LiveConnection {
@@ -52,14 +52,14 @@ public record LiveConnection(
         out.varInt(view.keepAliveSeconds()).varLong(view.expirySeconds()).varInt(view.receiveMaximum());
         out.varInt(view.inFlight()).varInt(view.waiting()).varInt(view.publishesPending());
         out.bool(view.writable()).string(listener).string(remoteAddress);
-        Lists.write(subscriptions, (to, subscription) -> subscription.write(to), out);
+        ListCodec.write(subscriptions, (to, subscription) -> subscription.write(to), out);
         out.varInt(drops.size());
-        drops.forEach((event, count) -> out.u8(toldAs(event).ordinal()).varLong(count));
+        drops.forEach((event, count) -> out.u8(wireValue(event).ordinal()).varLong(count));
         out.i64(sentAtMillis).bool(stuck.now).varInt(stuck.times).i64(stuck.lastAtMillis);
     }
 
     static LiveConnection read(ByteReader in) {
-        ConnectionView view = new ConnectionView(
+        ConnectionSnapshot view = new ConnectionSnapshot(
                 in.string(),
                 of(ProtocolVersion.values(), in.u8()),
                 in.varLong(),
@@ -72,14 +72,14 @@ public record LiveConnection(
                 in.bool());
         String listener = in.string();
         String remoteAddress = in.string();
-        List<Subscription> subscriptions = Lists.read(in, Subscription::read);
+        List<Subscription> subscriptions = ListCodec.read(in, Subscription::read);
         Map<ConnectionEvent, Long> drops = new EnumMap<>(ConnectionEvent.class);
-        int reasons = Lists.count(in);
+        int reasons = ListCodec.count(in);
         for (int i = 0; i < reasons; i++) {
-            drops.put(heardAs(of(ConnectionEvent.values(), in.u8())), in.varLong());
+            drops.put(fromWireValue(of(ConnectionEvent.values(), in.u8())), in.varLong());
         }
         long sentAtMillis = in.i64();
-        Stuck stuck = new Stuck(in.bool(), in.varInt(), in.i64());
+        StuckStatus stuck = new StuckStatus(in.bool(), in.varInt(), in.i64());
         return new LiveConnection(view, listener, remoteAddress, subscriptions, drops, sentAtMillis, stuck);
     }
 
@@ -87,12 +87,12 @@ public record LiveConnection(
      * On the wire, DROPPED_NOT_AUTHORIZED is encoded as PUBLISH_REFUSED, which is not a drop and never occurs here
      * otherwise.
      */
-    private static ConnectionEvent toldAs(ConnectionEvent drop) {
+    private static ConnectionEvent wireValue(ConnectionEvent drop) {
         return drop == ConnectionEvent.DROPPED_NOT_AUTHORIZED ? ConnectionEvent.PUBLISH_REFUSED : drop;
     }
 
-    private static ConnectionEvent heardAs(ConnectionEvent told) {
-        return told == ConnectionEvent.PUBLISH_REFUSED ? ConnectionEvent.DROPPED_NOT_AUTHORIZED : told;
+    private static ConnectionEvent fromWireValue(ConnectionEvent wireValue) {
+        return wireValue == ConnectionEvent.PUBLISH_REFUSED ? ConnectionEvent.DROPPED_NOT_AUTHORIZED : wireValue;
     }
 
     private static <E> E of(E[] values, int number) {

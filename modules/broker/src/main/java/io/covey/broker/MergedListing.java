@@ -18,9 +18,9 @@ final class MergedListing<T> {
     private final Shard shard;
     private final Comparator<String> order;
     private final Function<T, String> nameOf;
-    private final Reader<T> reader;
+    private final PartitionReader<T> reader;
     private final int max;
-    private final Answer<T> answer;
+    private final PageCallback<T> answer;
     private final List<Source<T>> sources = new ArrayList<>();
     private final PriorityQueue<Source<T>> ready;
     private final List<T> page = new ArrayList<>();
@@ -29,7 +29,7 @@ final class MergedListing<T> {
     private boolean answered;
 
     /** Reads a slice from a bucket. */
-    interface Reader<T> {
+    interface PartitionReader<T> {
         /** @param after the exclusive start of the slice */
         void read(int partition, String after, Consumer<Slice<T>> found);
     }
@@ -43,7 +43,7 @@ final class MergedListing<T> {
     record Slice<T>(List<T> items, boolean more, String after) {}
 
     /** Receives the page. */
-    interface Answer<T> {
+    interface PageCallback<T> {
         /** See {@link ClientsCallback#found}. */
         void found(List<T> page, @Nullable String next, int partitionsMissing);
     }
@@ -62,7 +62,7 @@ final class MergedListing<T> {
         }
 
         /** Returns whether the bucket must be read before its next name is known. */
-        boolean isUsedUp() {
+        boolean isExhausted() {
             return more && items.isEmpty();
         }
     }
@@ -72,9 +72,9 @@ final class MergedListing<T> {
             Shard shard,
             Comparator<String> order,
             Function<T, String> nameOf,
-            Reader<T> reader,
+            PartitionReader<T> reader,
             int max,
-            Answer<T> answer) {
+            PageCallback<T> answer) {
         this.shard = shard;
         this.order = order;
         this.nameOf = nameOf;
@@ -92,7 +92,7 @@ final class MergedListing<T> {
     void begin(Collection<Integer> partitions, String after) {
         last = after;
         partitions.forEach(partition -> sources.add(new Source<>(partition, after)));
-        shard.loop.schedule(1_000L * TopicSearch.MILLIS_MAX, this::tellLate);
+        shard.loop.schedule(1_000L * TopicSearch.MILLIS_MAX, this::reportTimeout);
         unread = sources.size();
         List.copyOf(sources).forEach(this::read);
     }
@@ -109,7 +109,7 @@ final class MergedListing<T> {
         source.more = found.more();
         source.after = found.after();
         source.items.addAll(found.items());
-        if (source.isUsedUp()) {
+        if (source.isExhausted()) {
             read(source);
             return;
         }
@@ -124,13 +124,13 @@ final class MergedListing<T> {
     private void merge() {
         while (unread == 0 && page.size() < max && !ready.isEmpty()) {
             Source<T> source = move();
-            if (source.isUsedUp() && page.size() < max) {
+            if (source.isExhausted() && page.size() < max) {
                 unread++;
                 read(source);
             }
         }
         if (unread == 0) {
-            tell(last, 0);
+            report(last, 0);
         }
     }
 
@@ -146,12 +146,12 @@ final class MergedListing<T> {
     }
 
     /** Returns a partial page on timeout. The cursor is the position that all responding buckets have reached. */
-    private void tellLate() {
+    private void reportTimeout() {
         if (answered) {
             return;
         }
         String reached = sources.stream()
-                .filter(source -> source.answered && source.isUsedUp())
+                .filter(source -> source.answered && source.isExhausted())
                 .map(source -> source.after)
                 .min(order)
                 .orElse(null);
@@ -159,15 +159,15 @@ final class MergedListing<T> {
                 && !ready.isEmpty()
                 && (reached == null || order.compare(first(ready.element()), reached) <= 0)) {
             Source<T> source = move();
-            if (source.isUsedUp() && (reached == null || order.compare(source.after, reached) < 0)) {
+            if (source.isExhausted() && (reached == null || order.compare(source.after, reached) < 0)) {
                 reached = source.after;
             }
         }
         int missing = (int) sources.stream().filter(source -> !source.answered).count();
-        tell(reached == null || page.size() == max ? last : reached, missing);
+        report(reached == null || page.size() == max ? last : reached, missing);
     }
 
-    private void tell(String place, int partitionsMissing) {
+    private void report(String place, int partitionsMissing) {
         answered = true;
         boolean more = sources.stream().anyMatch(source -> source.answered && (source.more || !source.items.isEmpty()));
         answer.found(page, more ? place : null, partitionsMissing);

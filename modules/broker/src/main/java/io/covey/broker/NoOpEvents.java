@@ -1,6 +1,6 @@
 package io.covey.broker;
 
-import io.covey.bucket.Drop;
+import io.covey.bucket.DropReport;
 import io.covey.bucket.QuotaReason;
 import io.covey.connection.ConnectionEvent;
 import io.covey.protocol.QoS;
@@ -21,7 +21,7 @@ public class NoOpEvents implements NodeEvents, BrokerEvents {
     public void connected(ClientName client) {}
 
     @Override
-    public void turnedAway(ClientName client, ConnectionEvent event, ReasonCode reason, String detail) {}
+    public void rejected(ClientName client, ConnectionEvent event, ReasonCode reason, String detail) {}
 
     @Override
     public void publishReceived(QoS qos, int payloadBytes) {}
@@ -36,19 +36,19 @@ public class NoOpEvents implements NodeEvents, BrokerEvents {
     public void publishAcknowledged(long latencyMicros) {}
 
     @Override
-    public void publishRefused(ReasonCode reason, @Nullable QuotaReason shortage) {}
+    public void publishRefused(ReasonCode reason, @Nullable QuotaReason quotaReason) {}
 
     @Override
     public void dropped(DropReason reason, int count) {}
 
     @Override
-    public void lost(Drop drop) {}
+    public void lost(DropReport drop) {}
 
     @Override
     public void batchConfirmed(int commands, long latencyMicros) {}
 
     @Override
-    public void batchRepeated(String cause) {}
+    public void batchRetried(String cause) {}
 
     @Override
     public void hintsLost() {}

@@ -8,7 +8,7 @@ import io.covey.bucket.SessionFilter;
 import io.covey.bucket.SessionSelection;
 import io.covey.connection.SessionSettings;
 import io.covey.connection.SubscriptionChange;
-import io.covey.control.Control;
+import io.covey.control.ControlPlane;
 import io.covey.control.ControlMessage;
 import io.covey.control.EventLoop;
 import io.covey.control.MembershipView;
@@ -41,10 +41,10 @@ public final class Node {
     private final List<EventLoop> loops;
     private final List<Shard> shards = new ArrayList<>();
     private final NodeState state;
-    private final Control control;
+    private final ControlPlane control;
 
     /** Forwards calls to the control, which is created after the shards that call it. */
-    private final class Announcements implements RouteAnnouncer {
+    private final class ForwardingAnnouncer implements RouteAnnouncer {
         @Override
         public void partitionRoutes(int shard, int partition, RouteDelta delta, @Nullable Runnable live) {
             control.partitionRoutes(shard, partition, delta, live);
@@ -82,7 +82,7 @@ public final class Node {
             Authenticator authenticator,
             NodeEvents events,
             NodeLifecycle lifecycle,
-            Function<Control.Ports, Control> controls) {
+            Function<ControlPlane.Dependencies, ControlPlane> controls) {
         this.incarnation = incarnation;
         this.loops = List.copyOf(loops);
         this.state = new NodeState(incarnation, new MembershipView(0, List.of(incarnation), List.of()));
@@ -93,9 +93,9 @@ public final class Node {
                 outside.send(target, message);
             }
         };
-        RouteAnnouncer announcer = new Announcements();
+        RouteAnnouncer announcer = new ForwardingAnnouncer();
         for (int index = 0; index < loops.size(); index++) {
-            Shard.Ports ports = new Shard.Ports(
+            Shard.Dependencies ports = new Shard.Dependencies(
                     settings,
                     gatewayOfShard.apply(index),
                     link,
@@ -103,12 +103,12 @@ public final class Node {
                     announcer,
                     authenticator,
                     events.ofShard(index),
-                    this::incarnationOver);
+                    this::endIncarnation);
             shards.add(new Shard(new ShardAddress(incarnation, index), loops.get(index), ports));
         }
-        this.control = controls.apply(new Control.Ports(
+        this.control = controls.apply(new ControlPlane.Dependencies(
                 settings.membership(),
-                settings.upkeep().tickMillis(),
+                settings.maintenance().tickMillis(),
                 settings.session().expiry().sessionSecondsMax(),
                 state,
                 this.loops,
@@ -145,8 +145,8 @@ public final class Node {
      * Reports that another node's process has exited, so its lease no longer matters. Call after the {@link #members}
      * view that lacks it. Thread-safe.
      */
-    public void processEnded(long incarnation) {
-        loops.get(0).submit(() -> control.processEnded(incarnation));
+    public void processExited(long incarnation) {
+        loops.get(0).submit(() -> control.processExited(incarnation));
     }
 
     /** Sets the partitions that this node owns and therefore ticks. Thread-safe. */
@@ -171,8 +171,8 @@ public final class Node {
      * Sets the test that recognizes messages that have left the cluster through a bridge. If one returns, it is
      * acknowledged and dropped, since a ring of bridges would forward it forever. Thread-safe.
      */
-    public void dropReturned(Predicate<Properties> returned) {
-        state.setReturned(returned);
+    public void dropBridgeLoops(Predicate<Properties> returned) {
+        state.setBridgeLoopDetector(returned);
     }
 
     /**
@@ -263,7 +263,7 @@ public final class Node {
 
     /** Lists the first {@code max} sessions of the cluster in this order. Thread-safe. */
     public void listSessions(
-            SessionSelection selection, MaintenanceCommand.Order order, int max, SessionsCallback answer) {
+            SessionSelection selection, MaintenanceCommand.SortOrder order, int max, SessionsCallback answer) {
         Shard shard = shards.get(0);
         shard.loop.submit(() -> shard.search.list(selection, order, max, answer));
     }
@@ -316,11 +316,11 @@ public final class Node {
         owner.loop.submit(() -> owner.changes.subscription(clientId, change, done));
     }
 
-    /** Changes a subscription of an offline session; see {@link OperatorChanges#awaySubscription}. Thread-safe. */
-    public void changeAwaySubscription(
+    /** Changes a subscription of an offline session; see {@link OperatorChanges#offlineSubscription}. Thread-safe. */
+    public void changeOfflineSubscription(
             String clientId, long epoch, SubscriptionChange change, Consumer<@Nullable ReasonCode> done) {
         Shard shard = shards.get(0);
-        shard.loop.submit(() -> shard.changes.awaySubscription(clientId, epoch, change, done));
+        shard.loop.submit(() -> shard.changes.offlineSubscription(clientId, epoch, change, done));
     }
 
     /** Moves one session's queued messages to another session; see {@link QueueMove}. Thread-safe. */
@@ -335,8 +335,8 @@ public final class Node {
      *
      * @param all QoS 0 messages; must not be modified
      */
-    public void tellSystemTopics(List<Message> all) {
-        eachShard(shard -> shard.tellSystemTopics(all));
+    public void publishSystemTopics(List<Message> all) {
+        eachShard(shard -> shard.publishSystemTopics(all));
     }
 
     /**
@@ -346,9 +346,9 @@ public final class Node {
      * @param own must not be modified
      * @param all runs on one of the node's event loops; this node's statistics come first
      */
-    public void exchangeFigures(long[] own, Consumer<List<long[]>> all) {
+    public void exchangeStatistics(long[] own, Consumer<List<long[]>> all) {
         Shard shard = shards.get(StatisticsExchange.SHARD);
-        shard.loop.submit(() -> shard.exchangeFigures(own, all));
+        shard.loop.submit(() -> shard.exchangeStatistics(own, all));
     }
 
     /** Finds the cluster's durable sessions that match a topic, at most {@code max} per partition. Thread-safe. */
@@ -362,7 +362,7 @@ public final class Node {
      *
      * @param answer called once per shard, on its event loop, with at most {@code max} subscriptions
      */
-    public void findTransientReceivers(String topic, int max, Consumer<List<Result.Receiver>> answer) {
+    public void findTransientReceivers(String topic, int max, Consumer<List<Result.MatchingSubscription>> answer) {
         eachShard(shard -> shard.topics.transientReceivers(topic, max, answer));
     }
 
@@ -380,8 +380,8 @@ public final class Node {
      *
      * @param answer called once per shard, on its event loop
      */
-    public void findClues(String clientId, String topic, Consumer<TopicDiagnostics> answer) {
-        eachShard(shard -> shard.topics.clue(clientId, topic, answer));
+    public void diagnoseTopic(String clientId, String topic, Consumer<TopicDiagnostics> answer) {
+        eachShard(shard -> shard.topics.diagnose(clientId, topic, answer));
     }
 
     /** Lists the cluster's retained messages in topic order; see {@link TopicSearch#retained}. Thread-safe. */
@@ -391,9 +391,9 @@ public final class Node {
     }
 
     /** Sets the handler for management requests from any node. Thread-safe. */
-    public void answerBy(RpcHandler rpcHandler) {
+    public void setRpcHandler(RpcHandler rpcHandler) {
         Shard shard = shards.get(ScatterGather.SHARD);
-        shard.loop.submit(() -> shard.scatterGather.answerBy(rpcHandler));
+        shard.loop.submit(() -> shard.scatterGather.setRpcHandler(rpcHandler));
     }
 
     /**
@@ -409,8 +409,8 @@ public final class Node {
     }
 
     /** Sets the tracer of all shards, or null for none. Thread-safe. */
-    public void traceBy(@Nullable Tracer tracer) {
-        eachShard(shard -> shard.traceBy(tracer));
+    public void setTracer(@Nullable Tracer tracer) {
+        eachShard(shard -> shard.setTracer(tracer));
     }
 
     /** Returns the state that the control publishes: routes, lease and members. */
@@ -419,8 +419,8 @@ public final class Node {
     }
 
     /** Ends this incarnation: it stops serving and calls {@link NodeLifecycle#restart} once. Thread-safe. */
-    public void incarnationOver(String reason) {
-        loops.get(0).submit(() -> control.incarnationOver(reason));
+    public void endIncarnation(String reason) {
+        loops.get(0).submit(() -> control.endIncarnation(reason));
     }
 
     private void abandonShards() {

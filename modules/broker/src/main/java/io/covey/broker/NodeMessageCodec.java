@@ -1,13 +1,13 @@
 package io.covey.broker;
 
-import io.covey.bucket.Origin;
+import io.covey.bucket.DeduplicationId;
 import io.covey.bucket.Result;
 import io.covey.control.ControlMessage;
 import io.covey.control.NodeLink;
 import io.covey.control.NodeMessage;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
-import io.covey.protocol.Lists;
+import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.routing.ShardAddress;
@@ -72,18 +72,18 @@ public final class NodeMessageCodec {
         out.varInt(shard - NodeLink.CONTROL);
         if (message instanceof ShardMessage.Hints hints) {
             kind(Kind.HINTS, out);
-            Lists.write(hints.hints(), NodeMessageCodec::writeHint, out);
+            ListCodec.write(hints.hints(), NodeMessageCodec::writeHint, out);
         } else if (message instanceof ShardMessage.Publishes publishes) {
             publishes.from().write(kind(Kind.PUBLISHES, out));
             out.varLong(publishes.sequence());
-            Lists.write(publishes.items(), NodeMessageCodec::writeItem, out);
+            ListCodec.write(publishes.items(), NodeMessageCodec::writeItem, out);
         } else if (message instanceof ShardMessage.PublishesReceived received) {
             received.from().write(kind(Kind.PUBLISHES_RECEIVED, out));
             out.varLong(received.sequence());
-        } else if (message instanceof ShardMessage.Kick kick) {
+        } else if (message instanceof ShardMessage.TakeoverRequest kick) {
             kick.replyTo().write(kind(Kind.KICK, out));
             out.string(kick.clientId()).varLong(kick.epoch());
-        } else if (message instanceof ShardMessage.Kicked kicked) {
+        } else if (message instanceof ShardMessage.TakeoverResponse kicked) {
             kind(Kind.KICKED, out)
                     .string(kicked.clientId())
                     .varLong(kicked.epoch())
@@ -91,16 +91,16 @@ public final class NodeMessageCodec {
         } else if (message instanceof ShardMessage.ConnectionQuery query) {
             query.replyTo().write(kind(Kind.CONNECTION_QUERY, out));
             out.varLong(query.number()).string(query.clientId()).varLong(query.epoch());
-        } else if (message instanceof ShardMessage.ConnectionAnswer answer) {
+        } else if (message instanceof ShardMessage.ConnectionReply answer) {
             writeAnswer(kind(Kind.CONNECTION_ANSWER, out), answer);
-        } else if (message instanceof ShardMessage.Question question) {
+        } else if (message instanceof ShardMessage.RpcRequest question) {
             question.replyTo().write(kind(Kind.QUESTION, out));
             out.varLong(question.number()).blob(question.text());
-        } else if (message instanceof ShardMessage.Reply reply) {
+        } else if (message instanceof ShardMessage.RpcResponse reply) {
             kind(Kind.REPLY, out).varLong(reply.number()).i64(reply.from()).blob(reply.text());
-        } else if (message instanceof ShardMessage.Figures figures) {
-            kind(Kind.FIGURES, out).i64(figures.from());
-            Lists.write(LongStream.of(figures.values()).boxed().toList(), ByteWriter::varLong, out);
+        } else if (message instanceof ShardMessage.NodeStatistics statistics) {
+            kind(Kind.FIGURES, out).i64(statistics.from());
+            ListCodec.write(LongStream.of(statistics.values()).boxed().toList(), ByteWriter::varLong, out);
         } else {
             writeForCore(message, out);
         }
@@ -121,12 +121,12 @@ public final class NodeMessageCodec {
         return found;
     }
 
-    private static void writeBacked(ByteWriter out, ControlMessage.RouteConfirm.Backed backed) {
+    private static void writeBacked(ByteWriter out, ControlMessage.RouteConfirm.LeaseHolder backed) {
         out.i64(backed.node()).varInt(backed.endedMillisAgo());
     }
 
-    private static ControlMessage.RouteConfirm.Backed readBacked(ByteReader in) {
-        return new ControlMessage.RouteConfirm.Backed(in.i64(), in.varInt());
+    private static ControlMessage.RouteConfirm.LeaseHolder readBacked(ByteReader in) {
+        return new ControlMessage.RouteConfirm.LeaseHolder(in.i64(), in.varInt());
     }
 
     private static void writeForCore(NodeMessage message, ByteWriter out) {
@@ -135,36 +135,36 @@ public final class NodeMessageCodec {
                     .i64(request.from())
                     .varLong(request.round())
                     .varLong(request.term());
-            Lists.write(request.members(), ByteWriter::i64, out);
+            ListCodec.write(request.members(), ByteWriter::i64, out);
         } else if (message instanceof ControlMessage.LeaseGrant grant) {
             kind(Kind.LEASE_GRANT, out)
                     .i64(grant.from())
                     .varLong(grant.round())
-                    .varLong(grant.heardTerm())
+                    .varLong(grant.seenTerm())
                     .i64(grant.clusterMillis());
-        } else if (message instanceof ControlMessage.LeaseReturned returned) {
+        } else if (message instanceof ControlMessage.LeaseRelease returned) {
             kind(Kind.LEASE_RETURNED, out).i64(returned.from());
         } else if (message instanceof ControlMessage.RouteBatch batch) {
             kind(Kind.ROUTE_BATCH, out).i64(batch.from()).varLong(batch.number());
-            Lists.write(batch.partitions(), NodeMessageCodec::writePartitionDelta, out);
-            Lists.write(batch.shards(), NodeMessageCodec::writeShardDelta, out);
+            ListCodec.write(batch.partitions(), NodeMessageCodec::writePartitionDelta, out);
+            ListCodec.write(batch.shards(), NodeMessageCodec::writeShardDelta, out);
         } else if (message instanceof ControlMessage.RouteConfirm confirm) {
             kind(Kind.ROUTE_CONFIRM, out)
                     .i64(confirm.from())
                     .varLong(confirm.number())
                     .bool(confirm.witness());
-            Lists.write(confirm.backed(), NodeMessageCodec::writeBacked, out);
+            ListCodec.write(confirm.leaseHolders(), NodeMessageCodec::writeBacked, out);
         } else if (message instanceof ControlMessage.RoutePull pull) {
             kind(Kind.ROUTE_PULL, out).i64(pull.from());
         } else if (message instanceof ControlMessage.RouteSet set) {
             set.shard().write(kind(Kind.ROUTE_SET, out));
             out.varInt(set.shards()).varLong(set.version()).varInt(set.part()).varInt(set.parts());
-            Lists.write(set.routes(), NodeMessageCodec::writeRoute, out);
+            ListCodec.write(set.routes(), NodeMessageCodec::writeRoute, out);
         } else if (message instanceof ControlMessage.RouteDigest digest) {
             kind(Kind.ROUTE_DIGEST, out).i64(digest.from());
-            Lists.write(digest.partitions(), NodeMessageCodec::writePartitionDigest, out);
-            Lists.write(digest.shards(), NodeMessageCodec::writeShardDigest, out);
-            Lists.write(digest.departed(), ByteWriter::i64, out);
+            ListCodec.write(digest.partitions(), NodeMessageCodec::writePartitionDigest, out);
+            ListCodec.write(digest.shards(), NodeMessageCodec::writeShardDigest, out);
+            ListCodec.write(digest.departed(), ByteWriter::i64, out);
         } else {
             throw new IllegalArgumentException("no encoding for node message " + message);
         }
@@ -191,18 +191,18 @@ public final class NodeMessageCodec {
     private static NodeMessage readMessage(ByteReader in, ShardAddress target) {
         return switch (Kind.of(in.u8())) {
             case LEASE_REQUEST ->
-                new ControlMessage.LeaseRequest(in.i64(), in.varLong(), in.varLong(), Lists.read(in, ByteReader::i64));
+                new ControlMessage.LeaseRequest(in.i64(), in.varLong(), in.varLong(), ListCodec.read(in, ByteReader::i64));
             case LEASE_GRANT -> new ControlMessage.LeaseGrant(in.i64(), in.varLong(), in.varLong(), in.i64());
-            case LEASE_RETURNED -> new ControlMessage.LeaseReturned(in.i64());
+            case LEASE_RETURNED -> new ControlMessage.LeaseRelease(in.i64());
             case ROUTE_BATCH ->
                 new ControlMessage.RouteBatch(
                         in.i64(),
                         in.varLong(),
-                        Lists.read(in, NodeMessageCodec::readPartitionDelta),
-                        Lists.read(in, NodeMessageCodec::readShardDelta));
+                        ListCodec.read(in, NodeMessageCodec::readPartitionDelta),
+                        ListCodec.read(in, NodeMessageCodec::readShardDelta));
             case ROUTE_CONFIRM ->
                 new ControlMessage.RouteConfirm(
-                        in.i64(), in.varLong(), in.bool(), Lists.read(in, NodeMessageCodec::readBacked));
+                        in.i64(), in.varLong(), in.bool(), ListCodec.read(in, NodeMessageCodec::readBacked));
             case ROUTE_PULL -> new ControlMessage.RoutePull(in.i64());
             case ROUTE_SET ->
                 new ControlMessage.RouteSet(
@@ -211,36 +211,36 @@ public final class NodeMessageCodec {
                         in.varLong(),
                         in.varInt(),
                         in.varInt(),
-                        Lists.read(in, NodeMessageCodec::readRoute));
+                        ListCodec.read(in, NodeMessageCodec::readRoute));
             case ROUTE_DIGEST ->
                 new ControlMessage.RouteDigest(
                         in.i64(),
-                        Lists.read(in, NodeMessageCodec::readPartitionDigest),
-                        Lists.read(in, NodeMessageCodec::readShardDigest),
-                        Lists.read(in, ByteReader::i64));
-            case HINTS -> new ShardMessage.Hints(Lists.read(in, from -> readHint(from, target)));
+                        ListCodec.read(in, NodeMessageCodec::readPartitionDigest),
+                        ListCodec.read(in, NodeMessageCodec::readShardDigest),
+                        ListCodec.read(in, ByteReader::i64));
+            case HINTS -> new ShardMessage.Hints(ListCodec.read(in, from -> readHint(from, target)));
             case PUBLISHES ->
                 new ShardMessage.Publishes(
-                        ShardAddress.read(in), in.varLong(), Lists.read(in, NodeMessageCodec::readItem));
+                        ShardAddress.read(in), in.varLong(), ListCodec.read(in, NodeMessageCodec::readItem));
             case PUBLISHES_RECEIVED -> new ShardMessage.PublishesReceived(ShardAddress.read(in), in.varLong());
-            case KICK -> new ShardMessage.Kick(ShardAddress.read(in), in.string(), in.varLong());
-            case KICKED -> new ShardMessage.Kicked(in.string(), in.varLong(), in.varLong());
+            case KICK -> new ShardMessage.TakeoverRequest(ShardAddress.read(in), in.string(), in.varLong());
+            case KICKED -> new ShardMessage.TakeoverResponse(in.string(), in.varLong(), in.varLong());
             case CONNECTION_QUERY ->
                 new ShardMessage.ConnectionQuery(ShardAddress.read(in), in.varLong(), in.string(), in.varLong());
             case CONNECTION_ANSWER ->
-                new ShardMessage.ConnectionAnswer(in.varLong(), in.bool() ? LiveConnection.read(in) : null);
-            case QUESTION -> new ShardMessage.Question(ShardAddress.read(in), in.varLong(), in.blob());
-            case REPLY -> new ShardMessage.Reply(in.varLong(), in.i64(), in.blob());
+                new ShardMessage.ConnectionReply(in.varLong(), in.bool() ? LiveConnection.read(in) : null);
+            case QUESTION -> new ShardMessage.RpcRequest(ShardAddress.read(in), in.varLong(), in.blob());
+            case REPLY -> new ShardMessage.RpcResponse(in.varLong(), in.i64(), in.blob());
             case FIGURES ->
-                new ShardMessage.Figures(
+                new ShardMessage.NodeStatistics(
                         in.i64(),
-                        Lists.read(in, ByteReader::varLong).stream()
+                        ListCodec.read(in, ByteReader::varLong).stream()
                                 .mapToLong(Long::longValue)
                                 .toArray());
         };
     }
 
-    private static void writeAnswer(ByteWriter out, ShardMessage.ConnectionAnswer answer) {
+    private static void writeAnswer(ByteWriter out, ShardMessage.ConnectionReply answer) {
         LiveConnection live = answer.live();
         out.varLong(answer.number()).bool(live != null);
         if (live != null) {
@@ -250,17 +250,17 @@ public final class NodeMessageCodec {
 
     private static void writeHint(ByteWriter out, ShardMessage.Hints.Hint hint) {
         hint.message().write(out);
-        Lists.write(hint.recipients(), NodeMessageCodec::writeRecipient, out);
+        ListCodec.write(hint.recipients(), NodeMessageCodec::writeRecipient, out);
     }
 
     private static ShardMessage.Hints.Hint readHint(ByteReader in, ShardAddress shard) {
-        return new ShardMessage.Hints.Hint(Message.read(in), Lists.read(in, from -> readRecipient(from, shard)));
+        return new ShardMessage.Hints.Hint(Message.read(in), ListCodec.read(in, from -> readRecipient(from, shard)));
     }
 
     private static void writeRecipient(ByteWriter out, Result.Recipient recipient) {
         out.string(recipient.clientId()).varLong(recipient.epoch()).varLong(recipient.sequence());
         out.u8(recipient.qos().value() | (recipient.retain() ? 4 : 0));
-        Lists.writeInts(recipient.subscriptionIds(), out);
+        ListCodec.writeInts(recipient.subscriptionIds(), out);
     }
 
     /** The shard is not encoded, because it is the message's target. */
@@ -270,17 +270,17 @@ public final class NodeMessageCodec {
         long sequence = in.varLong();
         int flags = in.u8();
         return new Result.Recipient(
-                shard, clientId, epoch, sequence, QoS.of(flags & 3), (flags & 4) != 0, Lists.readInts(in));
+                shard, clientId, epoch, sequence, QoS.of(flags & 3), (flags & 4) != 0, ListCodec.readInts(in));
     }
 
-    private static void writeItem(ByteWriter out, ShardMessage.Publishes.Item item) {
+    private static void writeItem(ByteWriter out, ShardMessage.Publishes.PublishItem item) {
         item.message().write(out.string(item.publisher()));
-        Origin.write(item.origin(), out);
-        ShardMessage.Publishes.Share share = item.share();
+        DeduplicationId.write(item.origin(), out);
+        ShardMessage.Publishes.SharedTarget share = item.share();
         out.bool(share != null);
         if (share != null) {
             out.string(share.filter()).varInt(share.passes());
-            ShardMessage.Publishes.Loan loan = share.loan();
+            ShardMessage.Publishes.SharedOffer loan = share.loan();
             out.bool(loan != null);
             if (loan != null) {
                 out.varInt(loan.partition()).varLong(loan.number()).varLong(loan.lowest());
@@ -289,21 +289,21 @@ public final class NodeMessageCodec {
         }
     }
 
-    private static ShardMessage.Publishes.Item readItem(ByteReader in) {
+    private static ShardMessage.Publishes.PublishItem readItem(ByteReader in) {
         String publisher = in.string();
         Message message = Message.read(in);
-        Origin origin = Origin.read(in);
-        ShardMessage.Publishes.Share share = in.bool() ? readShare(in) : null;
-        return new ShardMessage.Publishes.Item(publisher, message, origin, share);
+        DeduplicationId origin = DeduplicationId.read(in);
+        ShardMessage.Publishes.SharedTarget share = in.bool() ? readShare(in) : null;
+        return new ShardMessage.Publishes.PublishItem(publisher, message, origin, share);
     }
 
-    private static ShardMessage.Publishes.Share readShare(ByteReader in) {
+    private static ShardMessage.Publishes.SharedTarget readShare(ByteReader in) {
         String filter = in.string();
         int passes = in.varInt();
-        ShardMessage.Publishes.Loan loan = in.bool()
-                ? new ShardMessage.Publishes.Loan(in.varInt(), in.varLong(), in.varLong(), in.string(), in.varLong())
+        ShardMessage.Publishes.SharedOffer loan = in.bool()
+                ? new ShardMessage.Publishes.SharedOffer(in.varInt(), in.varLong(), in.varLong(), in.string(), in.varLong())
                 : null;
-        return new ShardMessage.Publishes.Share(filter, passes, loan);
+        return new ShardMessage.Publishes.SharedTarget(filter, passes, loan);
     }
 
     private static void writeRoute(ByteWriter out, ShardRoute route) {
@@ -316,23 +316,23 @@ public final class NodeMessageCodec {
 
     private static void writePartitionDelta(ByteWriter out, ControlMessage.RouteBatch.PartitionDelta delta) {
         out.varInt(delta.partition()).varLong(delta.version());
-        Lists.write(delta.added(), ByteWriter::string, out);
-        Lists.write(delta.removed(), ByteWriter::string, out);
+        ListCodec.write(delta.added(), ByteWriter::string, out);
+        ListCodec.write(delta.removed(), ByteWriter::string, out);
     }
 
     private static ControlMessage.RouteBatch.PartitionDelta readPartitionDelta(ByteReader in) {
         return new ControlMessage.RouteBatch.PartitionDelta(
-                in.varInt(), in.varLong(), Lists.read(in, ByteReader::string), Lists.read(in, ByteReader::string));
+                in.varInt(), in.varLong(), ListCodec.read(in, ByteReader::string), ListCodec.read(in, ByteReader::string));
     }
 
     private static void writeShardDelta(ByteWriter out, ControlMessage.RouteBatch.ShardDelta delta) {
         delta.shard().write(out);
-        Lists.write(delta.changed(), NodeMessageCodec::writeRoute, out.varLong(delta.version()));
+        ListCodec.write(delta.changed(), NodeMessageCodec::writeRoute, out.varLong(delta.version()));
     }
 
     private static ControlMessage.RouteBatch.ShardDelta readShardDelta(ByteReader in) {
         return new ControlMessage.RouteBatch.ShardDelta(
-                ShardAddress.read(in), in.varLong(), Lists.read(in, NodeMessageCodec::readRoute));
+                ShardAddress.read(in), in.varLong(), ListCodec.read(in, NodeMessageCodec::readRoute));
     }
 
     private static void writePartitionDigest(ByteWriter out, ControlMessage.RouteDigest.PartitionDigest digest) {

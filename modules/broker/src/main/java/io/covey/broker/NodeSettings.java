@@ -10,16 +10,16 @@ import io.covey.control.MembershipSettings;
  * @param membership the cluster size and lease duration
  * @param batching how bucket commands are batched
  * @param waiting limits for data that waits for buckets or slow consumers
- * @param upkeep the intervals of background maintenance
+ * @param maintenance the intervals of background maintenance
  * @param queue the limits of a persistent session's queue
  * @param session the limits of connections
  */
 public record NodeSettings(
         MembershipSettings membership,
         Batching batching,
-        Waiting waiting,
-        Upkeep upkeep,
-        Queue queue,
+        BufferLimits waiting,
+        Maintenance maintenance,
+        QueueSettings queue,
         SessionSettings session) {
 
     /**
@@ -43,7 +43,7 @@ public record NodeSettings(
      *     clients are refused
      * @param unreadBytesMax QoS 0 bytes that a shard buffers for all its slow consumers together
      */
-    public record Waiting(int laneCommandsMax, long laneBytesMax, long shardBytesMax, long unreadBytesMax) {}
+    public record BufferLimits(int laneCommandsMax, long laneBytesMax, long shardBytesMax, long unreadBytesMax) {}
 
     /**
      * Intervals of background maintenance.
@@ -52,7 +52,7 @@ public record NodeSettings(
      * @param reconcileMillis how often the messages that buckets handed out are compared with those that arrived
      * @param stuckMillis how long a session may have deliverable messages without progress before it counts as stuck
      */
-    public record Upkeep(int tickMillis, int reconcileMillis, int stuckMillis) {}
+    public record Maintenance(int tickMillis, int reconcileMillis, int stuckMillis) {}
 
     /**
      * The limits of a persistent session's queue.
@@ -60,15 +60,15 @@ public record NodeSettings(
      * @param messagesMax the maximum number of messages
      * @param bytesMax the maximum number of bytes
      */
-    public record Queue(int messagesMax, long bytesMax) {}
+    public record QueueSettings(int messagesMax, long bytesMax) {}
 
     /** The defaults of a standalone node. */
     public static final NodeSettings SINGLE = new NodeSettings(
             MembershipSettings.SINGLE,
             new Batching(4_000, 30_000, 64, 256 << 10),
-            new Waiting(16_384, 16L << 20, 64L << 20, 64L << 20),
-            new Upkeep(500, 5_000, 10_000),
-            new Queue(BucketLimits.DEFAULT.queueMessagesMax(), BucketLimits.DEFAULT.queueBytesMax()),
+            new BufferLimits(16_384, 16L << 20, 64L << 20, 64L << 20),
+            new Maintenance(500, 5_000, 10_000),
+            new QueueSettings(BucketLimits.DEFAULT.queueMessagesMax(), BucketLimits.DEFAULT.queueBytesMax()),
             SessionSettings.DEFAULT);
 
     /** Returns the defaults of a node in a cluster of this size. */
@@ -78,32 +78,32 @@ public record NodeSettings(
 
     /** Returns a copy with other membership settings. */
     public NodeSettings with(MembershipSettings other) {
-        return new NodeSettings(other, batching, waiting, upkeep, queue, session);
+        return new NodeSettings(other, batching, waiting, maintenance, queue, session);
     }
 
     /** Returns a copy with other batching settings. */
     public NodeSettings with(Batching other) {
-        return new NodeSettings(membership, other, waiting, upkeep, queue, session);
+        return new NodeSettings(membership, other, waiting, maintenance, queue, session);
     }
 
     /** Returns a copy with other buffer limits. */
-    public NodeSettings with(Waiting other) {
-        return new NodeSettings(membership, batching, other, upkeep, queue, session);
+    public NodeSettings with(BufferLimits other) {
+        return new NodeSettings(membership, batching, other, maintenance, queue, session);
     }
 
     /** Returns a copy with other maintenance intervals. */
-    public NodeSettings with(Upkeep other) {
+    public NodeSettings with(Maintenance other) {
         return new NodeSettings(membership, batching, waiting, other, queue, session);
     }
 
     /** Returns a copy with other queue limits. */
-    public NodeSettings with(Queue other) {
-        return new NodeSettings(membership, batching, waiting, upkeep, other, session);
+    public NodeSettings with(QueueSettings other) {
+        return new NodeSettings(membership, batching, waiting, maintenance, other, session);
     }
 
     /** Returns a copy with other connection limits. */
     public NodeSettings with(SessionSettings other) {
-        return new NodeSettings(membership, batching, waiting, upkeep, queue, other);
+        return new NodeSettings(membership, batching, waiting, maintenance, queue, other);
     }
 
     /** Returns a copy with other linger times. */
@@ -113,12 +113,12 @@ public record NodeSettings(
 
     /** Returns a copy with another limit for the bytes queued in a shard's lanes. */
     public NodeSettings withWaitingBytesMax(long bytes) {
-        return with(new Waiting(waiting.laneCommandsMax, waiting.laneBytesMax, bytes, waiting.unreadBytesMax));
+        return with(new BufferLimits(waiting.laneCommandsMax, waiting.laneBytesMax, bytes, waiting.unreadBytesMax));
     }
 
     /** Returns a copy with another limit for the bytes that a shard buffers for slow consumers. */
     public NodeSettings withUnreadBytesMax(long bytes) {
-        return with(new Waiting(waiting.laneCommandsMax, waiting.laneBytesMax, waiting.shardBytesMax, bytes));
+        return with(new BufferLimits(waiting.laneCommandsMax, waiting.laneBytesMax, waiting.shardBytesMax, bytes));
     }
 
     /** Returns a copy with this lease duration, renewed five times per duration. */
@@ -128,7 +128,7 @@ public record NodeSettings(
 
     /** Returns a copy with another stuck timeout, and a reconcile interval that is short enough for it. */
     public NodeSettings withStuckAfter(int millis) {
-        int reconcileMillis = Math.max(1, Math.min(upkeep.reconcileMillis, millis / 2));
-        return with(new Upkeep(upkeep.tickMillis, reconcileMillis, millis));
+        int reconcileMillis = Math.max(1, Math.min(maintenance.reconcileMillis, millis / 2));
+        return with(new Maintenance(maintenance.tickMillis, reconcileMillis, millis));
     }
 }

@@ -49,14 +49,14 @@ final class OfflineSubscriptionChange {
 
     void begin() {
         if (!shard.takesClients()) {
-            tell(null);
+            report(null);
             return;
         }
-        shard.loop.schedule(1_000L * ClientSearch.MILLIS_MAX, () -> tell(null));
+        shard.loop.schedule(1_000L * ClientSearch.MILLIS_MAX, () -> report(null));
         Command command = change.removes()
                 ? new Command.Unsubscribe(clientId, epoch, List.of(filter()))
                 : new Command.Subscribe(clientId, epoch, List.of(subscription()));
-        lane().submit(command, true, new Lane.Routed(this::stored, this::live));
+        lane().submit(command, true, new Lane.RouteWaiter(this::stored, this::live));
     }
 
     private Lane lane() {
@@ -76,12 +76,12 @@ final class OfflineSubscriptionChange {
     }
 
     private void stored(Result result) {
-        if (result instanceof Result.Refused) {
-            tell(ReasonCode.QUOTA_EXCEEDED);
+        if (result instanceof Result.QuotaExceeded) {
+            report(ReasonCode.QUOTA_EXCEEDED);
         } else if (!(result instanceof Result.SubscriptionsChanged changed)) {
-            tell(null); // a later connection has the session
+            report(null); // a later connection has the session
         } else if (change.removes()) {
-            tell(changed.existed().get(0) ? ReasonCode.SUCCESS : ReasonCode.NO_SUBSCRIPTION_EXISTED);
+            report(changed.existed().get(0) ? ReasonCode.SUCCESS : ReasonCode.NO_SUBSCRIPTION_EXISTED);
         } else {
             int handling = change.request().retainHandling();
             wantsRetained = handling == 0 || handling == 1 && !changed.existed().get(0);
@@ -105,18 +105,18 @@ final class OfflineSubscriptionChange {
             read(nextPartition++, "");
         }
         if (reading == 0) {
-            tell(ReasonCode.granted(change.request().qos()));
+            report(ReasonCode.granted(change.request().qos()));
         }
     }
 
     private void read(int partition, String after) {
         reading++;
         shard.retainedReads.read(partition, filter(), after, page -> {
-            List<Command.Enqueue.Item> items = new ArrayList<>();
+            List<Command.EnqueueRetained.Item> items = new ArrayList<>();
             for (Message message : page.messages()) {
                 QoS qos = message.qos().min(change.request().qos());
                 if (qos != QoS.AT_MOST_ONCE) {
-                    items.add(new Command.Enqueue.Item(message, qos, true, NO_IDS, true));
+                    items.add(new Command.EnqueueRetained.Item(message, qos, true, NO_IDS, true));
                 }
             }
             Runnable next = () -> {
@@ -130,21 +130,21 @@ final class OfflineSubscriptionChange {
             if (items.isEmpty() || answered) {
                 next.run();
             } else {
-                lane().submit(new Command.Enqueue(clientId, epoch, items), true, result -> queued(result, next));
+                lane().submit(new Command.EnqueueRetained(clientId, epoch, items), true, result -> queued(result, next));
             }
         });
     }
 
     private void queued(Result result, Runnable next) {
-        if (result instanceof Result.Handed handed) {
+        if (result instanceof Result.Dispatched handed) {
             full = handed.waiting() > shard.settings.queue().messagesMax() / 4;
             next.run();
         } else {
-            tell(null);
+            report(null);
         }
     }
 
-    private void tell(@Nullable ReasonCode reason) {
+    private void report(@Nullable ReasonCode reason) {
         if (!answered) {
             answered = true;
             full = true; // stops further reads

@@ -1,7 +1,7 @@
 package io.covey.broker;
 
 import io.covey.bucket.Command;
-import io.covey.bucket.Origin;
+import io.covey.bucket.DeduplicationId;
 import io.covey.bucket.OutboxEffect;
 import io.covey.bucket.OutboxEntry;
 import io.covey.bucket.QuotaReason;
@@ -25,15 +25,15 @@ import java.util.Map;
  */
 final class OutboxDelivery implements Publication.Owner {
     private final Shard shard;
-    private final Map<Key, InWork> inWork = new HashMap<>();
+    private final Map<EntryKey, InFlightEntry> inFlight = new HashMap<>();
 
-    private record Key(int partition, long number) {}
+    private record EntryKey(int partition, long number) {}
 
     /** An entry that is still in the outbox, and the callbacks that wait for its removal. */
-    private static final class InWork {
+    private static final class InFlightEntry {
         private final List<Runnable> done = new ArrayList<>(1);
         /** Whether all targets have received the entry. */
-        private boolean carriedOut;
+        private boolean delivered;
     }
 
     OutboxDelivery(Shard shard) {
@@ -41,38 +41,38 @@ final class OutboxDelivery implements Publication.Owner {
     }
 
     /** Returns whether this shard has executed an entry that may still be in the outbox. */
-    boolean isCarriedOut(int partition, long number) {
-        InWork work = inWork.get(new Key(partition, number));
-        return work != null && work.carriedOut;
+    boolean isDelivered(int partition, long number) {
+        InFlightEntry work = inFlight.get(new EntryKey(partition, number));
+        return work != null && work.delivered;
     }
 
     /** Executes an entry. {@code done} runs when the bucket has removed it from the outbox. */
     void publish(int partition, OutboxEntry entry, Runnable done) {
-        Key key = new Key(partition, entry.number());
-        InWork present = inWork.get(key);
+        EntryKey key = new EntryKey(partition, entry.number());
+        InFlightEntry present = inFlight.get(key);
         if (present != null) {
             present.done.add(done);
             return;
         }
-        InWork work = new InWork();
+        InFlightEntry work = new InFlightEntry();
         work.done.add(done);
-        inWork.put(key, work);
+        inFlight.put(key, work);
         start(partition, entry, key, work);
     }
 
-    private void start(int partition, OutboxEntry entry, Key key, InWork work) {
-        Origin origin = Origin.ofOutbox(partition, entry);
-        if (entry.effect() instanceof OutboxEffect.Publish will) {
+    private void start(int partition, OutboxEntry entry, EntryKey key, InFlightEntry work) {
+        DeduplicationId origin = DeduplicationId.ofOutbox(partition, entry);
+        if (entry.effect() instanceof OutboxEffect.PublishWill will) {
             work.done.add(() -> shard.fanOut.willFinished(will.clientId(), origin));
             shard.wills.publish(
                     will.clientId(), partition, entry.number(), () -> publish(partition, entry.number(), origin, will));
-        } else if (entry.effect() instanceof OutboxEffect.HandOver over) {
+        } else if (entry.effect() instanceof OutboxEffect.TransferToSession over) {
             handOver(partition, entry.number(), origin, over);
-        } else if (entry.effect() instanceof OutboxEffect.Offer offer) {
+        } else if (entry.effect() instanceof OutboxEffect.OfferToConnection offer) {
             shard.fanOut.lend(partition, entry, offer);
             shard.channels.whenReceived(offer.shard(), () -> done(key));
-        } else if (entry.effect() instanceof OutboxEffect.GiveBack back) {
-            Command command = new SharedCommand.GiveBack(
+        } else if (entry.effect() instanceof OutboxEffect.ReturnToGroup back) {
+            Command command = new SharedCommand.ReturnToGroup(
                     back.filter(), back.clientId(), back.incarnation(), back.messages(), back.left(), origin);
             lane(shard.lanes.partitionOfShared(back.filter())).submit(command, true, result -> done(key));
         }
@@ -82,7 +82,7 @@ final class OutboxDelivery implements Publication.Owner {
         return shard.lanes.lane(partition);
     }
 
-    private void publish(int partition, long number, Origin origin, OutboxEffect.Publish will) {
+    private void publish(int partition, long number, DeduplicationId origin, OutboxEffect.PublishWill will) {
         Message message = will.message();
         Tracer tracer = shard.tracer;
         if (tracer != null) {
@@ -91,18 +91,18 @@ final class OutboxDelivery implements Publication.Owner {
         Publication publication = new Publication(this, message, will.clientId(), number, partition, origin, 0);
         if (message.retain()) {
             lane(shard.lanes.partitionOfTopic(message.topic()))
-                    .submit(new Command.Retain(message, origin), true, publication);
+                    .submit(new Command.StoreRetained(message, origin), true, publication);
         }
         shard.willQueues.add(publication);
     }
 
     /** Adds a group's message to a member's queue, or returns it to the group if the session does not accept it. */
-    private void handOver(int partition, long number, Origin origin, OutboxEffect.HandOver over) {
+    private void handOver(int partition, long number, DeduplicationId origin, OutboxEffect.TransferToSession over) {
         Command command =
-                new SharedCommand.HandOver(over.filter(), over.clientId(), over.incarnation(), over.message(), origin);
-        Key key = new Key(partition, number);
+                new SharedCommand.TransferToSession(over.filter(), over.clientId(), over.incarnation(), over.message(), origin);
+        EntryKey key = new EntryKey(partition, number);
         lane(shard.lanes.partitionOfClient(over.clientId())).submit(command, true, result -> {
-            if (!(result instanceof Result.HandedOver handed)) {
+            if (!(result instanceof Result.TransferResult handed)) {
                 throw new IllegalStateException("unexpected result for a Shared Subscription transfer: " + result);
             }
             if (handed.taken()) {
@@ -111,32 +111,32 @@ final class OutboxDelivery implements Publication.Owner {
             } else {
                 lane(partition)
                         .submit(
-                                new SharedCommand.Decline(number, handed.gone(), handed.awayEpoch()),
+                                new SharedCommand.DeclineTransfer(number, handed.gone(), handed.offlineEpoch()),
                                 true,
                                 declined -> done(key));
             }
         });
     }
 
-    private void done(Key key) {
-        InWork work = inWork.get(key);
+    private void done(EntryKey key) {
+        InFlightEntry work = inFlight.get(key);
         if (work != null) {
-            work.carriedOut = true;
+            work.delivered = true;
             Command finish = new Command.FinishOutbox(new long[] {key.number});
             // The response to the same batch may still list the entry.
             lane(key.partition).submit(finish, false, result -> shard.loop.atEndOfTurn(() -> finished(key, work)));
         }
     }
 
-    private void finished(Key key, InWork work) {
-        inWork.remove(key);
+    private void finished(EntryKey key, InFlightEntry work) {
+        inFlight.remove(key);
         work.done.forEach(Runnable::run);
     }
 
     /** Leaves a will to the shard that now has the client. The bucket has already listed the will to that shard. */
     void leave(Publication publication) {
-        Key key = new Key(publication.packetId, publication.token);
-        InWork work = inWork.get(key);
+        EntryKey key = new EntryKey(publication.packetId, publication.token);
+        InFlightEntry work = inFlight.get(key);
         if (work != null) {
             finished(key, work);
         }
@@ -170,13 +170,13 @@ final class OutboxDelivery implements Publication.Owner {
         }
         // The client may reconnect to another node, whose messages bypass this shard's channels.
         shard.channels.whenReceived(() -> shard.loop.atEndOfTurn(() -> {
-            done(new Key(publication.packetId, publication.token));
+            done(new EntryKey(publication.packetId, publication.token));
             shard.wills.published(publication.publisher, publication.packetId, publication.token);
         }));
     }
 
     @Override
-    public void numbered(Publication publication, Result.Numbered number) {
+    public void numbered(Publication publication, Result.Qos2Received number) {
         throw new IllegalStateException("an outbox delivery must not request a QoS 2 number");
     }
 
@@ -187,11 +187,11 @@ final class OutboxDelivery implements Publication.Owner {
 
     /** Returns whether no entry is in progress. */
     boolean isIdle() {
-        return inWork.isEmpty();
+        return inFlight.isEmpty();
     }
 
     /** Drops everything. The next owner of each bucket executes its entries. */
     void close() {
-        inWork.clear();
+        inFlight.clear();
     }
 }

@@ -16,16 +16,16 @@ import java.util.Map;
  */
 final class PendingTakeovers {
     private final Shard shard;
-    private final Map<String, Waiting> waiting = new LinkedHashMap<>();
+    private final Map<String, PendingTakeover> waiting = new LinkedHashMap<>();
     private final RepeatingTimer resending;
 
     /** A waiting connection. */
-    private static final class Waiting {
+    private static final class PendingTakeover {
         private final ShardConnection connection;
-        private final Result.Occupied occupied;
+        private final Result.ConnectedElsewhere occupied;
         private int attempts;
 
-        private Waiting(ShardConnection connection, Result.Occupied occupied) {
+        private PendingTakeover(ShardConnection connection, Result.ConnectedElsewhere occupied) {
             this.connection = connection;
             this.occupied = occupied;
         }
@@ -37,9 +37,9 @@ final class PendingTakeovers {
     }
 
     /** Requests that the other shard close its connection, and makes this one wait for that. */
-    void await(ShardConnection connection, Result.Occupied occupied) {
-        Waiting before = waiting.remove(connection.clientId());
-        Waiting now = new Waiting(connection, occupied);
+    void await(ShardConnection connection, Result.ConnectedElsewhere occupied) {
+        PendingTakeover before = waiting.remove(connection.clientId());
+        PendingTakeover now = new PendingTakeover(connection, occupied);
         waiting.put(connection.clientId(), now);
         if (before != null) {
             before.connection.overtaken();
@@ -48,21 +48,21 @@ final class PendingTakeovers {
         resending.schedule();
     }
 
-    private void kick(Waiting asks) {
+    private void kick(PendingTakeover asks) {
         asks.attempts++;
-        Result.Occupied occupied = asks.occupied;
+        Result.ConnectedElsewhere occupied = asks.occupied;
         String clientId = asks.connection.clientId();
         if (Takeovers.isGone(shard, occupied.shard().node(), asks.attempts)) {
             vacated(clientId, occupied.epoch());
         } else {
-            ShardMessage.Kick kick = new ShardMessage.Kick(shard.lanes.self, clientId, occupied.epoch());
+            ShardMessage.TakeoverRequest kick = new ShardMessage.TakeoverRequest(shard.lanes.self, clientId, occupied.epoch());
             shard.link.send(occupied.shard(), kick);
         }
     }
 
     /** Retries opening the session, because the other connection has closed. */
     void vacated(String clientId, long epoch) {
-        Waiting asks = waiting.get(clientId);
+        PendingTakeover asks = waiting.get(clientId);
         if (asks != null && asks.occupied.epoch() == epoch) {
             waiting.remove(clientId);
             asks.connection.opening().askInTurn(asks.occupied.ticket());
@@ -71,7 +71,7 @@ final class PendingTakeovers {
 
     /** Cancels an earlier waiting CONNECT, because a connection on this shard has opened the session. */
     void opened(String clientId, long turn) {
-        Waiting asks = waiting.get(clientId);
+        PendingTakeover asks = waiting.get(clientId);
         if (asks != null && asks.occupied.ticket() < turn) {
             waiting.remove(clientId);
             asks.connection.overtaken();
@@ -80,7 +80,7 @@ final class PendingTakeovers {
 
     /** Cancels a connection's wait. Returns false if it was not waiting. */
     boolean withdraw(ShardConnection connection) {
-        Waiting asks = waiting.get(connection.clientId());
+        PendingTakeover asks = waiting.get(connection.clientId());
         if (asks == null || asks.connection != connection) {
             return false;
         }

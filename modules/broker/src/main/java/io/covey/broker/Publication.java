@@ -1,6 +1,6 @@
 package io.covey.broker;
 
-import io.covey.bucket.Origin;
+import io.covey.bucket.DeduplicationId;
 import io.covey.bucket.QuotaReason;
 import io.covey.bucket.Result;
 import io.covey.protocol.Message;
@@ -31,7 +31,7 @@ final class Publication implements Consumer<Result>, QueuedPacket {
     final long startedMicros;
     /** The number by which buckets detect a duplicate; null for a publish that is never resent. */
     @Nullable
-    Origin origin;
+    DeduplicationId origin;
 
     /** The connection's next queued publication on this topic. Used only by {@link PipelinedRetainedWrites}. */
     @Nullable
@@ -58,7 +58,7 @@ final class Publication implements Consumer<Result>, QueuedPacket {
     /** Receives the progress of a publication. All results have been confirmed by the backups. */
     interface Owner {
         /** The publisher's bucket has assigned the message a number. */
-        void numbered(Publication publication, Result.Numbered number);
+        void numbered(Publication publication, Result.Qos2Received number);
 
         /** The topic's bucket has stored or rejected the retained message. */
         void retained(Publication publication);
@@ -79,7 +79,7 @@ final class Publication implements Consumer<Result>, QueuedPacket {
             String publisher,
             long token,
             int packetId,
-            @Nullable Origin origin,
+            @Nullable DeduplicationId origin,
             long startedMicros) {
         this.owner = owner;
         this.message = message;
@@ -110,7 +110,7 @@ final class Publication implements Consumer<Result>, QueuedPacket {
             retained = true;
             refused = stored.refused();
             owner.retained(this);
-        } else if (result instanceof Result.Numbered number) {
+        } else if (result instanceof Result.Qos2Received number) {
             numbering = false;
             owner.numbered(this, number);
         } else if (result instanceof Result.Fenced) {

@@ -1,6 +1,6 @@
 package io.covey.broker;
 
-import io.covey.bucket.Origin;
+import io.covey.bucket.DeduplicationId;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -18,29 +18,29 @@ final class PublishDeduplicator {
     /** The maximum number of sources. Beyond it, the least recently used one is evicted. */
     static final int SOURCES_MAX = 8_192;
 
-    private final Map<String, Seen> sources = new LinkedHashMap<>(16, 0.75f, true) {
+    private final Map<String, SourceRecord> sources = new LinkedHashMap<>(16, 0.75f, true) {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Seen> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<String, SourceRecord> eldest) {
             return size() > SOURCES_MAX;
         }
     };
 
     /** The publishes of one source. */
-    private static final class Seen {
+    private static final class SourceRecord {
         private final long incarnation;
         private final Set<Long> numbers = new HashSet<>();
         private long floor;
 
-        private Seen(long incarnation) {
+        private SourceRecord(long incarnation) {
             this.incarnation = incarnation;
         }
     }
 
     /** Records a publish and returns whether it is a duplicate. */
-    boolean isRepeat(Origin origin) {
-        Seen seen = sources.get(origin.source());
+    boolean isDuplicate(DeduplicationId origin) {
+        SourceRecord seen = sources.get(origin.source());
         if (seen == null || seen.incarnation < origin.incarnation()) {
-            seen = new Seen(origin.incarnation());
+            seen = new SourceRecord(origin.incarnation());
             sources.put(origin.source(), seen);
         } else if (seen.incarnation > origin.incarnation()) {
             return true; // from a session that has since ended

@@ -1,8 +1,8 @@
 package io.covey.broker;
 
 import io.covey.bucket.Command;
-import io.covey.bucket.Drop;
-import io.covey.bucket.Origin;
+import io.covey.bucket.DropReport;
+import io.covey.bucket.DeduplicationId;
 import io.covey.bucket.QuotaReason;
 import io.covey.bucket.Result;
 import io.covey.connection.PublishHandler;
@@ -37,7 +37,7 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
     private TimerWheel.@Nullable Timer floors;
 
     private @Nullable DeduplicationWatermarks numbers;
-    private int inWork;
+    private int inFlight;
     /** The steps that publishes wait for, or null if there are none. */
     private @Nullable OrderingBarrier before;
 
@@ -62,7 +62,7 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
         if (waiting.isEmpty() && !alone) {
             begin.run();
         } else {
-            inWork++;
+            inFlight++;
             add(new QueuedPacket.Request(begin));
         }
     }
@@ -74,7 +74,7 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
      * @return the callback that completes the step. It must not run from within a call of the connection
      */
     Runnable holdBack(int millisMax) {
-        OrderingBarrier present = before == null ? new OrderingBarrier(shard, this::allInForce) : before;
+        OrderingBarrier present = before == null ? new OrderingBarrier(shard, this::allActive) : before;
         before = present;
         return present.begin(millisMax);
     }
@@ -83,10 +83,10 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
     Runnable holdBackAll() {
         Runnable step = holdBack(OrderingBarrier.BUCKETS_MILLIS_MAX);
         alone = true;
-        inWork++;
+        inFlight++;
         return () -> {
             alone = false;
-            inWork--;
+            inFlight--;
             step.run();
             connection.settle();
         };
@@ -106,7 +106,7 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
         });
     }
 
-    private void allInForce() {
+    private void allActive() {
         before = null;
         if (!waiting.isEmpty()) {
             shard.nowMillis();
@@ -127,13 +127,13 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
             tracer.received(connection.name(), message);
         }
         connection.countInFlight(message, true);
-        inWork++;
+        inFlight++;
         add(publication);
-        if (shard.lanes.state.hasReturned(message.properties())) {
+        if (shard.lanes.state.isBridgeLoop(message.properties())) {
             publication.returned = true;
             connection.events().dropped(DropReason.BRIDGE_LOOP, 1);
             if (answered) {
-                connection.events().lost(Drop.of(connection.clientId(), Drop.Cause.BRIDGE_LOOP, 0, message));
+                connection.events().lost(DropReport.of(connection.clientId(), DropReport.Cause.BRIDGE_LOOP, 0, message));
             }
             if (tracer != null) {
                 tracer.dropped(connection.clientId(), message, DropReason.BRIDGE_LOOP);
@@ -148,7 +148,7 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
             connection
                     .lane()
                     .submit(
-                            new Command.Receive(connection.clientId(), connection.epoch(), packetId),
+                            new Command.ReceiveQos2(connection.clientId(), connection.epoch(), packetId),
                             true,
                             publication);
         }
@@ -203,7 +203,7 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
             return false;
         }
         remove(request);
-        inWork--;
+        inFlight--;
         request.begin().run();
         return true;
     }
@@ -224,14 +224,14 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
             retain(publication);
             return false;
         }
-        boolean forNobody = publication.refused != null || publication.returned;
-        BackPressureSource blocked = forNobody ? null : shard.fanOut.blocked(publication.message);
+        boolean noSubscribers = publication.refused != null || publication.returned;
+        BackPressureSource blocked = noSubscribers ? null : shard.fanOut.blocked(publication.message);
         if (blocked != null) {
             connection.pause(blocked);
             return false;
         }
         remove(publication);
-        if (forNobody) {
+        if (noSubscribers) {
             finished(publication);
             return true;
         }
@@ -249,11 +249,11 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
         Message message = publication.message;
         shard.lanes
                 .lane(shard.lanes.partitionOfTopic(message.topic()))
-                .submit(new Command.Retain(message, publication.origin), true, publication); // [MQTT-3.3.1-5]
+                .submit(new Command.StoreRetained(message, publication.origin), true, publication); // [MQTT-3.3.1-5]
     }
 
     private void noteNumber(Publication publication) {
-        Origin origin = publication.origin;
+        DeduplicationId origin = publication.origin;
         if (origin == null) {
             return;
         }
@@ -269,8 +269,8 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
     }
 
     @Override
-    public void numbered(Publication publication, Result.Numbered number) {
-        publication.origin = Origin.ofClient(
+    public void numbered(Publication publication, Result.Qos2Received number) {
+        publication.origin = DeduplicationId.ofClient(
                 connection.clientId(), connection.incarnation(), number.number(), number.floor()); // [MQTT-4.3.3-10]
         publication.resent = number.repeated();
         shard.nowMillis();
@@ -298,14 +298,14 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
 
     @Override
     public void finished(Publication publication) {
-        if (publication.refused != null && publication.packetId != 0 && connection.tellsRefusals()) {
+        if (publication.refused != null && publication.packetId != 0 && connection.reportsRejections()) {
             // [exactly once] After a rejection the client may reuse the Packet Identifier, so the bucket releases it
             // first. A client that is not notified resends this message, and the bucket must then assign the same
             // number, so that buckets that already have the message drop it.
             connection
                     .lane()
                     .submit(
-                            new Command.Release(connection.clientId(), connection.epoch(), publication.packetId),
+                            new Command.ReleaseQos2(connection.clientId(), connection.epoch(), publication.packetId),
                             true,
                             released -> answer(publication, ReasonCode.QUOTA_EXCEEDED));
             return;
@@ -342,7 +342,7 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
             tracer.done(connection.name(), publication.message, reason);
         }
         connection.countInFlight(publication.message, false);
-        inWork--;
+        inFlight--;
         connection.published(publication.token, reason);
     }
 
@@ -354,9 +354,9 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
 
     @Override
     public void release(int packetId) {
-        Command release = new Command.Release(connection.clientId(), connection.epoch(), packetId);
+        Command release = new Command.ReleaseQos2(connection.clientId(), connection.epoch(), packetId);
         connection.lane().submit(release, true, result -> {
-            if (result instanceof Result.Released released) {
+            if (result instanceof Result.Qos2Released released) {
                 if (numbers != null) {
                     numbers.raise(released.floor());
                     floors = floors == null ? new TimerWheel.Timer(this::raiseFloors) : floors;
@@ -393,7 +393,7 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
                 connection.countInFlight(publication.message, false);
             }
         }
-        inWork -= waiting.size();
+        inFlight -= waiting.size();
         waiting.clear();
         ahead = null;
     }
@@ -405,6 +405,6 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
 
     /** Returns whether all publishes and requests are complete. */
     boolean isIdle() {
-        return inWork == 0;
+        return inFlight == 0;
     }
 }

@@ -21,9 +21,9 @@ public final class QueueMove {
     private static final int PART_MAX = 200;
 
     /** The retry limit for a chunk. A retry is needed when the target client connects during the move. */
-    private static final int TRIES_MAX = 20;
+    private static final int ATTEMPTS_MAX = 20;
 
-    private static final String SILENT = "a partition did not respond in time";
+    private static final String TIMED_OUT = "a partition did not respond in time";
     private static final int[] NO_IDS = {};
 
     private final Shard shard;
@@ -50,10 +50,10 @@ public final class QueueMove {
     }
 
     void begin() {
-        ask(to, new Command.Describe(to), result -> {
-            SessionDescription target = ((Result.Described) result).session();
+        ask(to, new Command.DescribeSession(to), result -> {
+            SessionDescription target = ((Result.SessionDescribed) result).session();
             if (target == null) {
-                tell("no session exists for client id '" + to + "'");
+                report("no session exists for client id '" + to + "'");
             } else {
                 read(target);
             }
@@ -63,16 +63,16 @@ public final class QueueMove {
     private void read(SessionDescription target) {
         int room = shard.settings.queue().messagesMax() - target.queue().messages();
         if (room <= 0 || target.queue().bytes() >= shard.settings.queue().bytesMax()) {
-            tellFull();
+            reportFull();
             return;
         }
         ask(from, new MaintenanceCommand.ReadQueue(from, true, Math.min(PART_MAX, room)), result -> {
-            Result.Queue queue = (Result.Queue) result;
+            Result.QueueContents queue = (Result.QueueContents) result;
             left = left < 0 ? queue.messages() : left; // later arrivals are not moved
             if (!queue.present()) {
-                tell("no session exists for client id '" + from + "'");
+                report("no session exists for client id '" + from + "'");
             } else if (left <= 0 || queue.first().isEmpty()) {
-                tell("");
+                report("");
             } else {
                 append(target, fitting(queue.first(), target));
             }
@@ -95,22 +95,22 @@ public final class QueueMove {
 
     private void append(SessionDescription target, List<QueueEntry> entries) {
         if (entries.isEmpty()) {
-            tellFull();
+            reportFull();
             return;
         }
-        List<Command.Enqueue.Item> items = entries.stream()
-                .map(entry -> new Command.Enqueue.Item(
+        List<Command.EnqueueRetained.Item> items = entries.stream()
+                .map(entry -> new Command.EnqueueRetained.Item(
                         entry.message(), entry.qos(), entry.delivery().retain(), NO_IDS))
                 .toList();
-        ask(to, new Command.Enqueue(to, target.epoch(), items), result -> {
-            if (result instanceof Result.Handed handed) {
+        ask(to, new Command.EnqueueRetained(to, target.epoch(), items), result -> {
+            if (result instanceof Result.Dispatched handed) {
                 tries = 0;
                 send(target, handed);
                 check(target, entries);
-            } else if (++tries < TRIES_MAX && !isTransient(target)) {
+            } else if (++tries < ATTEMPTS_MAX && !isTransient(target)) {
                 begin(); // the client has connected meanwhile
             } else {
-                tell("the session of '" + to + "' is not persistent, so it has no queue");
+                report("the session of '" + to + "' is not persistent, so it has no queue");
             }
         });
     }
@@ -120,7 +120,7 @@ public final class QueueMove {
     }
 
     /** Forwards the messages that the bucket has handed out to the target's connection. */
-    private void send(SessionDescription target, Result.Handed handed) {
+    private void send(SessionDescription target, Result.Dispatched handed) {
         ShardAddress owner = target.owner();
         if (owner == null) {
             return;
@@ -144,12 +144,12 @@ public final class QueueMove {
      * chunk.
      */
     private void check(SessionDescription before, List<QueueEntry> entries) {
-        ask(to, new Command.Describe(to), result -> {
-            SessionDescription target = ((Result.Described) result).session();
+        ask(to, new Command.DescribeSession(to), result -> {
+            SessionDescription target = ((Result.SessionDescribed) result).session();
             if (target == null) {
-                tell("the session of '" + to + "' was deleted or has expired");
+                report("the session of '" + to + "' was deleted or has expired");
             } else if (target.queue().droppedByLimit() > before.queue().droppedByLimit()) {
-                tellFull();
+                reportFull();
             } else {
                 remove(target, entries);
             }
@@ -158,9 +158,9 @@ public final class QueueMove {
 
     private void remove(SessionDescription target, List<QueueEntry> entries) {
         List<Long> fingerprints = entries.stream()
-                .map(entry -> MaintenanceCommand.RemoveWaiting.fingerprint(entry.message()))
+                .map(entry -> MaintenanceCommand.PurgeQueue.fingerprint(entry.message()))
                 .toList();
-        ask(from, new MaintenanceCommand.RemoveWaiting(from, fingerprints), removed -> {
+        ask(from, new MaintenanceCommand.PurgeQueue(from, fingerprints), removed -> {
             moved += entries.size();
             left -= entries.size();
             read(target);
@@ -170,18 +170,18 @@ public final class QueueMove {
     private void ask(String clientId, Command command, Consumer<Result> next) {
         shard.clients.command(clientId, command, (@Nullable Result result) -> {
             if (result == null) {
-                tell(SILENT);
+                report(TIMED_OUT);
             } else {
                 next.accept(result);
             }
         });
     }
 
-    private void tellFull() {
-        tell("the queue of '" + to + "' is full");
+    private void reportFull() {
+        report("the queue of '" + to + "' is full");
     }
 
-    private void tell(String failure) {
+    private void report(String failure) {
         done.accept(new Outcome(moved, failure));
     }
 }

@@ -10,7 +10,7 @@ public interface ReceiversCallback {
      * @param first a sample of them
      * @param partitionsMissing how many partitions timed out
      */
-    void found(int selected, List<Result.Receiver> first, int partitionsMissing);
+    void found(int selected, List<Result.MatchingSubscription> first, int partitionsMissing);
 
     /** Reports that the query cannot be served now. */
     void unavailable(String reason);

@@ -17,7 +17,7 @@ final class Reconciler {
     private static final int SESSIONS_MAX = 512;
 
     /** The poll interval of a shard without connections. */
-    private static final long REST_MICROS = 1_000_000;
+    private static final long IDLE_MICROS = 1_000_000;
 
     private final Shard shard;
     private int nextPartition;
@@ -29,8 +29,8 @@ final class Reconciler {
     /** Starts visiting the partitions round-robin, each once per period. */
     void start() {
         int partitions = shard.lanes.count();
-        long pauseMicros = Math.max(1_000L, shard.settings.upkeep().reconcileMillis() * 1_000L / partitions);
-        shard.loop.schedule(shard.registry.isEmpty() ? Math.max(REST_MICROS, pauseMicros) : pauseMicros, () -> {
+        long pauseMicros = Math.max(1_000L, shard.settings.maintenance().reconcileMillis() * 1_000L / partitions);
+        shard.loop.schedule(shard.registry.isEmpty() ? Math.max(IDLE_MICROS, pauseMicros) : pauseMicros, () -> {
             if (!shard.isOver()) {
                 reconcile(nextPartition);
                 nextPartition = (nextPartition + 1) % partitions;
@@ -47,10 +47,10 @@ final class Reconciler {
     }
 
     private void reconcile(int partition) {
-        List<Command.Reconcile.Progress> sessions = new ArrayList<>();
+        List<Command.Reconcile.ConnectionProgress> sessions = new ArrayList<>();
         for (ShardConnection connection : shard.registry.ofPartition(partition)) {
             if (connection.isOpen()) {
-                sessions.add(new Command.Reconcile.Progress(
+                sessions.add(new Command.Reconcile.ConnectionProgress(
                         connection.clientId(), connection.epoch(), connection.nextSequence()));
                 if (sessions.size() == SESSIONS_MAX) {
                     ask(partition, sessions);
@@ -63,31 +63,31 @@ final class Reconciler {
         }
     }
 
-    private void ask(int partition, List<Command.Reconcile.Progress> sessions) {
+    private void ask(int partition, List<Command.Reconcile.ConnectionProgress> sessions) {
         shard.lanes
                 .lane(partition)
                 .submit(new Command.Reconcile(List.copyOf(sessions)), false, result -> compare(sessions, result));
     }
 
-    private void compare(List<Command.Reconcile.Progress> asked, Result result) {
+    private void compare(List<Command.Reconcile.ConnectionProgress> asked, Result result) {
         if (!(result instanceof Result.Reconciled reconciled)) {
             throw new IllegalStateException("unexpected result for Reconcile: " + result);
         }
         if (reconciled.behind().isEmpty() && reconciled.fenced().isEmpty()) {
             return;
         }
-        Map<String, Command.Reconcile.Progress> progress = new HashMap<>();
+        Map<String, Command.Reconcile.ConnectionProgress> progress = new HashMap<>();
         asked.forEach(each -> progress.put(each.clientId(), each));
         for (String clientId : reconciled.fenced()) {
             ShardConnection connection = shard.registry.current(clientId);
-            Command.Reconcile.Progress then = progress.get(clientId);
+            Command.Reconcile.ConnectionProgress then = progress.get(clientId);
             if (connection != null && then != null && connection.epoch() == then.epoch()) {
                 connection.superseded();
             }
         }
         for (String clientId : reconciled.behind()) {
             ShardConnection connection = shard.registry.current(clientId);
-            Command.Reconcile.Progress then = progress.get(clientId);
+            Command.Reconcile.ConnectionProgress then = progress.get(clientId);
             // A connection that has received messages meanwhile was only busy. If it is stuck, the next round finds it.
             if (connection != null
                     && then != null

@@ -10,7 +10,7 @@ final class RepeatingTimer {
     private final Shard shard;
     private final BooleanSupplier needed;
     private final Runnable again;
-    private boolean comes;
+    private boolean scheduled;
 
     RepeatingTimer(Shard shard, BooleanSupplier needed, Runnable again) {
         this.shard = shard;
@@ -20,10 +20,10 @@ final class RepeatingTimer {
 
     /** Starts the timer if the condition holds and it is not running. */
     void schedule() {
-        if (!comes && needed.getAsBoolean()) {
-            comes = true;
+        if (!scheduled && needed.getAsBoolean()) {
+            scheduled = true;
             shard.loop.schedule(PAUSE_MICROS, () -> {
-                comes = false;
+                scheduled = false;
                 if (!shard.isOver()) {
                     again.run();
                     schedule();

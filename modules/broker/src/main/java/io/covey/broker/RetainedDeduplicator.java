@@ -23,34 +23,34 @@ final class RetainedDeduplicator {
      * The longest that a live message may be in flight; an older one found by a read will not arrive again. A stalled
      * node delays messages for the 12 s until it is expelled, plus some seconds for its buckets to fail over.
      */
-    static final int UNDER_WAY_MILLIS = 20_000;
+    static final int IN_FLIGHT_MILLIS = 20_000;
 
     private final ShardConnection connection;
     private final Shard shard;
     /** Messages that arrived live, each with its arrival number. */
-    private final Map<Identity, Long> arrived = new HashMap<>();
+    private final Map<MessageIdentity, Long> arrived = new HashMap<>();
 
     /** The messages that reads have found, by topic. */
-    private final Map<String, List<Found>> found = new HashMap<>();
+    private final Map<String, List<FoundMessage>> found = new HashMap<>();
 
     private final TimerWheel.Timer timer = new TimerWheel.Timer(this::forgetAll);
     private int foundCount;
     private long arrivals;
 
     /** Identifies a message. */
-    private record Identity(String topic, long publishedAtMillis, long digest) {
-        private static Identity of(Message message) {
+    private record MessageIdentity(String topic, long publishedAtMillis, long digest) {
+        private static MessageIdentity of(Message message) {
             long digest = 0xCBF2_9CE4_8422_2325L;
             for (byte each : message.payload()) {
                 digest = (digest ^ each & 0xFF) * 0x100_0000_01B3L;
             }
-            return new Identity(message.topic(), message.publishedAtMillis(), digest);
+            return new MessageIdentity(message.topic(), message.publishedAtMillis(), digest);
         }
     }
 
     /** A message that reads have found. */
-    private static final class Found {
-        private final Identity identity;
+    private static final class FoundMessage {
+        private final MessageIdentity identity;
         /** The filters of the new subscriptions that matched it. */
         private final List<String> filters = new ArrayList<>(1);
         /** The number of copies still to be sent. */
@@ -58,7 +58,7 @@ final class RetainedDeduplicator {
         /** Whether any subscription wanted a copy. */
         private boolean wanted;
 
-        private Found(Identity identity) {
+        private FoundMessage(MessageIdentity identity) {
             this.identity = identity;
         }
     }
@@ -68,11 +68,11 @@ final class RetainedDeduplicator {
         this.shard = shard;
     }
 
-    private @Nullable Found found(Message message) {
-        List<Found> ofTopic = found.get(message.topic());
+    private @Nullable FoundMessage found(Message message) {
+        List<FoundMessage> ofTopic = found.get(message.topic());
         if (ofTopic != null) {
-            Identity identity = Identity.of(message);
-            for (Found each : ofTopic) {
+            MessageIdentity identity = MessageIdentity.of(message);
+            for (FoundMessage each : ofTopic) {
                 if (each.identity.equals(identity)) {
                     return each;
                 }
@@ -93,7 +93,7 @@ final class RetainedDeduplicator {
 
     /** Returns whether reads have found the message and all those copies have been sent. */
     boolean isDone(Message message) {
-        Found known = found(message);
+        FoundMessage known = found(message);
         return known != null && known.due == 0;
     }
 
@@ -101,7 +101,7 @@ final class RetainedDeduplicator {
     void arrived(Message message) {
         arrivals++;
         if (arrived.size() < MESSAGES_MAX) {
-            arrived.put(Identity.of(message), arrivals);
+            arrived.put(MessageIdentity.of(message), arrivals);
         }
     }
 
@@ -111,11 +111,11 @@ final class RetainedDeduplicator {
      * @param since the value of {@link #arrivals} when the SUBSCRIBE began
      */
     boolean wants(Message message, Subscription subscription, long since) {
-        Long number = arrived.isEmpty() ? null : arrived.get(Identity.of(message));
+        Long number = arrived.isEmpty() ? null : arrived.get(MessageIdentity.of(message));
         if (number != null && number > since) {
             return false;
         }
-        Found now = note(message, subscription);
+        FoundMessage now = note(message, subscription);
         if (now != null) {
             now.due++;
             now.wanted = true;
@@ -124,18 +124,18 @@ final class RetainedDeduplicator {
     }
 
     /** Records a message that was read for a new subscription that skips retained messages. */
-    void passOver(Message message, Subscription subscription) { // [MQTT-3.3.1-11]
+    void skip(Message message, Subscription subscription) { // [MQTT-3.3.1-11]
         note(message, subscription);
     }
 
-    private @Nullable Found note(Message message, Subscription subscription) {
-        Found now = found(message);
+    private @Nullable FoundMessage note(Message message, Subscription subscription) {
+        FoundMessage now = found(message);
         if (now == null) {
-            boolean isOld = shard.lastMillis() - message.publishedAtMillis() > UNDER_WAY_MILLIS;
+            boolean isOld = shard.lastMillis() - message.publishedAtMillis() > IN_FLIGHT_MILLIS;
             if (isOld || foundCount >= MESSAGES_MAX) {
                 return null;
             }
-            now = new Found(Identity.of(message));
+            now = new FoundMessage(MessageIdentity.of(message));
             found.computeIfAbsent(message.topic(), topic -> new ArrayList<>(1)).add(now);
             foundCount++;
         }
@@ -143,7 +143,7 @@ final class RetainedDeduplicator {
             now.filters.add(subscription.filter());
         }
         shard.wheel.clear(timer);
-        shard.wheel.atLatest(timer, shard.lastMillis() + UNDER_WAY_MILLIS);
+        shard.wheel.atLatest(timer, shard.lastMillis() + IN_FLIGHT_MILLIS);
         return now;
     }
 
@@ -151,8 +151,8 @@ final class RetainedDeduplicator {
      * Returns whether to suppress this message, because the client already has it or its subscription skips existing
      * retained messages.
      */
-    boolean isSurplus(Message message) {
-        Found known = found(message);
+    boolean isDuplicateRetained(Message message) {
+        FoundMessage known = found(message);
         if (known == null) {
             forgetSentBefore(message);
             return false;
@@ -176,7 +176,7 @@ final class RetainedDeduplicator {
      * the client ends up with the topic's current value.
      */
     private void forgetSentBefore(Message older) {
-        List<Found> ofTopic = found.get(older.topic());
+        List<FoundMessage> ofTopic = found.get(older.topic());
         if (ofTopic != null) {
             foundCount -= ofTopic.size();
             ofTopic.removeIf(each ->

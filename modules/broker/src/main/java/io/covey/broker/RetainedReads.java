@@ -19,9 +19,9 @@ import java.util.stream.IntStream;
  */
 final class RetainedReads {
     private final Lanes lanes;
-    private final Line[] ofTopics;
-    private final Line[] ofSubtrees;
-    private final Line[] ofManyTopics;
+    private final ReadQueue[] ofTopics;
+    private final ReadQueue[] ofSubtrees;
+    private final ReadQueue[] ofManyTopics;
 
     /** Receives the result of a read. */
     interface Reader {
@@ -37,13 +37,13 @@ final class RetainedReads {
     private record Read(Command.ReadRetained question, Reader reader) {}
 
     /** The reads queued for one partition. */
-    private static final class Line {
+    private static final class ReadQueue {
         private final int partition;
         private final ArrayDeque<Read> waiting = new ArrayDeque<>();
         /** Whether {@link #ask} is in flight or scheduled. */
         private boolean moves;
 
-        Line(int partition) {
+        ReadQueue(int partition) {
             this.partition = partition;
         }
     }
@@ -55,13 +55,13 @@ final class RetainedReads {
         ofManyTopics = lines(lanes.count());
     }
 
-    private static Line[] lines(int partitions) {
-        return IntStream.range(0, partitions).mapToObj(Line::new).toArray(Line[]::new);
+    private static ReadQueue[] lines(int partitions) {
+        return IntStream.range(0, partitions).mapToObj(ReadQueue::new).toArray(ReadQueue[]::new);
     }
 
     /** Reads a page of one partition's retained messages that match the filter and sort after the given topic. */
     void read(int partition, String filter, String after, Reader reader) {
-        Line line = linesFor(filter)[partition];
+        ReadQueue line = linesFor(filter)[partition];
         line.waiting.add(new Read(new Command.ReadRetained(filter, after), reader));
         if (!line.moves) {
             line.moves = true;
@@ -69,7 +69,7 @@ final class RetainedReads {
         }
     }
 
-    private Line[] linesFor(String filter) {
+    private ReadQueue[] linesFor(String filter) {
         if (!TopicFilters.hasWildcard(filter)) {
             return ofTopics;
         }
@@ -85,11 +85,11 @@ final class RetainedReads {
         return namedEnd >= 0 && !TopicFilters.hasWildcard(filter.substring(0, namedEnd));
     }
 
-    private void askAtEndOfTurn(Line line) {
+    private void askAtEndOfTurn(ReadQueue line) {
         lanes.loop.atEndOfTurn(() -> ask(line));
     }
 
-    private void ask(Line line) {
+    private void ask(ReadQueue line) {
         List<Read> reads = new ArrayList<>();
         while (!line.waiting.isEmpty() && reads.size() < MaintenanceCommand.FindRetained.MAX) {
             Read next = line.waiting.remove();
@@ -108,7 +108,7 @@ final class RetainedReads {
         }
     }
 
-    private void answered(Line line, List<Read> reads, List<Result.RetainedPage> pages) {
+    private void answered(ReadQueue line, List<Read> reads, List<Result.RetainedPage> pages) {
         for (int i = reads.size() - 1; i >= pages.size(); i--) {
             line.waiting.addFirst(reads.get(i));
         }

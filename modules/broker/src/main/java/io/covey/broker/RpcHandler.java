@@ -8,5 +8,5 @@ public interface RpcHandler {
      * Handles a request. The response may be sent from any thread, or never. Called on an event loop that serves
      * clients, so it must not block.
      */
-    void answer(byte[] question, Consumer<byte[]> answer);
+    void answer(byte[] request, Consumer<byte[]> answer);
 }

@@ -22,27 +22,27 @@ final class ScatterGather {
     static final int PENDING_MAX = 1_000;
 
     private final Shard shard;
-    private final Map<Long, Pending> pending = new HashMap<>();
+    private final Map<Long, PendingRequest> pending = new HashMap<>();
     private @Nullable RpcHandler rpcHandler;
     private long lastNumber;
 
     /** A pending request and its responses so far. */
-    private static final class Pending {
+    private static final class PendingRequest {
         private final Map<Long, byte[]> answers = new LinkedHashMap<>();
-        private final List<Long> silent;
+        private final List<Long> unresponsive;
         private final Consumer<ScatterGatherResult> done;
         private EventLoop.@Nullable Cancellable limit;
 
-        Pending(List<Long> asked, Consumer<ScatterGatherResult> done) {
-            this.silent = new ArrayList<>(asked);
+        PendingRequest(List<Long> asked, Consumer<ScatterGatherResult> done) {
+            this.unresponsive = new ArrayList<>(asked);
             this.done = done;
         }
 
-        void tell() {
+        void report() {
             if (limit != null) {
                 limit.cancel();
             }
-            done.accept(new ScatterGatherResult(answers, silent));
+            done.accept(new ScatterGatherResult(answers, unresponsive));
         }
     }
 
@@ -51,7 +51,7 @@ final class ScatterGather {
     }
 
     /** Sets the handler for requests to this node. */
-    void answerBy(RpcHandler answering) {
+    void setRpcHandler(RpcHandler answering) {
         rpcHandler = answering;
     }
 
@@ -60,11 +60,11 @@ final class ScatterGather {
      *
      * @param done runs once, when all have responded or on timeout
      */
-    void ask(@Nullable Long wanted, byte[] question, int millisMax, Consumer<ScatterGatherResult> done) {
+    void ask(@Nullable Long wanted, byte[] request, int millisMax, Consumer<ScatterGatherResult> done) {
         List<Long> nodes = wanted == null ? shard.lanes.state.members().nodes() : List.of(wanted);
-        Pending asked = new Pending(nodes, done);
+        PendingRequest asked = new PendingRequest(nodes, done);
         if (!shard.mayServe() || pending.size() >= PENDING_MAX) {
-            asked.tell();
+            asked.report();
             return;
         }
         long number = ++lastNumber;
@@ -72,37 +72,37 @@ final class ScatterGather {
         asked.limit = shard.loop.schedule(1_000L * millisMax, () -> settle(number));
         for (long node : nodes) {
             shard.link.send(
-                    new ShardAddress(node, SHARD), new ShardMessage.Question(shard.lanes.self, number, question));
+                    new ShardAddress(node, SHARD), new ShardMessage.RpcRequest(shard.lanes.self, number, request));
         }
     }
 
     /** Handles a request from this or another node. */
-    void answer(ShardMessage.Question question) {
+    void answer(ShardMessage.RpcRequest request) {
         RpcHandler answering = rpcHandler;
         if (answering != null) {
             answering.answer(
-                    question.text(),
+                    request.text(),
                     text -> shard.link.send(
-                            question.replyTo(),
-                            new ShardMessage.Reply(question.number(), shard.lanes.self.node(), text)));
+                            request.replyTo(),
+                            new ShardMessage.RpcResponse(request.number(), shard.lanes.self.node(), text)));
         }
     }
 
     /** Handles a node's response. */
-    void answered(ShardMessage.Reply reply) {
-        Pending asked = pending.get(reply.number());
-        if (asked != null && asked.silent.remove((Long) reply.from())) {
+    void answered(ShardMessage.RpcResponse reply) {
+        PendingRequest asked = pending.get(reply.number());
+        if (asked != null && asked.unresponsive.remove((Long) reply.from())) {
             asked.answers.put(reply.from(), reply.text());
-            if (asked.silent.isEmpty()) {
+            if (asked.unresponsive.isEmpty()) {
                 settle(reply.number());
             }
         }
     }
 
     private void settle(long number) {
-        Pending asked = pending.remove(number);
+        PendingRequest asked = pending.remove(number);
         if (asked != null) {
-            asked.tell();
+            asked.report();
         }
     }
 

@@ -37,7 +37,7 @@ public final class SelfTest {
     private final int topicPartition;
     private final int partitions;
     private final long number;
-    private final Wire wire = new Wire();
+    private final LoopbackConnection wire = new LoopbackConnection();
     private @Nullable ClientInput input;
     private boolean lost;
     private volatile State state = State.CONNECTING;
@@ -55,7 +55,7 @@ public final class SelfTest {
      * Receives the broker's packets. The connection is the caller, so the next packet is submitted to the event loop
      * instead of being sent directly.
      */
-    private final class Wire implements ClientConnection {
+    private final class LoopbackConnection implements ClientConnection {
         @Override
         public boolean isOwn() {
             return true;
@@ -186,7 +186,7 @@ public final class SelfTest {
     }
 
     /** Cancels the test. Thread-safe. */
-    public void giveUp() {
+    public void abort() {
         loop.submit(this::lose);
     }
 

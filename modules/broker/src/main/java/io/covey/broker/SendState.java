@@ -21,14 +21,14 @@ public enum SendState {
     /** Messages are queued and deliverable. */
     SENDING("messages are being sent");
 
-    private final String words;
+    private final String description;
 
-    SendState(String words) {
-        this.words = words;
+    SendState(String description) {
+        this.description = description;
     }
 
     /** Returns a description for the operator. */
-    public String words() {
-        return words;
+    public String description() {
+        return description;
     }
 }

@@ -26,16 +26,16 @@ final class SessionLookup {
     static final int PENDING_MAX = 256;
 
     private final Shard shard;
-    private final Map<Long, Pending> pending = new LinkedHashMap<>();
+    private final Map<Long, PendingLookup> pending = new LinkedHashMap<>();
     private long lastNumber;
 
     /** A pending lookup. */
-    private static final class Pending {
+    private static final class PendingLookup {
         private final SessionCallback answer;
         private final EventLoop.Cancellable limit;
         private @Nullable SessionDescription described;
 
-        private Pending(SessionCallback answer, EventLoop.Cancellable limit) {
+        private PendingLookup(SessionCallback answer, EventLoop.Cancellable limit) {
             this.answer = answer;
             this.limit = limit;
         }
@@ -58,21 +58,21 @@ final class SessionLookup {
         }
         long number = ++lastNumber;
         EventLoop.Cancellable limit = shard.loop.schedule(1_000L * MILLIS_MAX, () -> {
-            Pending late = pending.remove(number);
+            PendingLookup late = pending.remove(number);
             if (late != null) {
                 late.answer.unavailable("bucket unavailable: the request timed out");
             }
         });
-        pending.put(number, new Pending(answer, limit));
-        lane.submit(new Command.Describe(clientId), true, result -> described(number, result));
+        pending.put(number, new PendingLookup(answer, limit));
+        lane.submit(new Command.DescribeSession(clientId), true, result -> described(number, result));
     }
 
     private void described(long number, Result result) {
-        Pending asked = pending.get(number);
+        PendingLookup asked = pending.get(number);
         if (asked == null) {
             return;
         }
-        SessionDescription session = ((Result.Described) result).session();
+        SessionDescription session = ((Result.SessionDescribed) result).session();
         if (session == null) {
             settle(number);
             asked.answer.unknown();
@@ -91,7 +91,7 @@ final class SessionLookup {
     }
 
     private void owned(long number, @Nullable LiveConnection live, boolean answered) {
-        Pending asked = pending.get(number);
+        PendingLookup asked = pending.get(number);
         if (asked != null && asked.described != null) {
             settle(number);
             asked.answer.found(new SessionReport(asked.described, live, answered));
@@ -99,7 +99,7 @@ final class SessionLookup {
     }
 
     private void settle(long number) {
-        Pending settled = pending.remove(number);
+        PendingLookup settled = pending.remove(number);
         if (settled != null) {
             settled.limit.cancel();
         }
@@ -110,19 +110,19 @@ final class SessionLookup {
         ShardConnection connection = shard.registry.current(query.clientId());
         boolean isMeant = connection != null && connection.epoch() == query.epoch();
         LiveConnection live = connection != null && isMeant ? connection.live() : null;
-        shard.link.send(query.replyTo(), new ShardMessage.ConnectionAnswer(query.number(), live));
+        shard.link.send(query.replyTo(), new ShardMessage.ConnectionReply(query.number(), live));
     }
 
     /** Handles the response of the shard that has the connection. */
-    void answered(ShardMessage.ConnectionAnswer answer) {
+    void answered(ShardMessage.ConnectionReply answer) {
         owned(answer.number(), answer.live(), true);
     }
 
     /** Fails all pending lookups, because the incarnation is over. */
     void close() {
-        List<Pending> left = new ArrayList<>(pending.values());
+        List<PendingLookup> left = new ArrayList<>(pending.values());
         pending.clear();
-        for (Pending asked : left) {
+        for (PendingLookup asked : left) {
             asked.limit.cancel();
             asked.answer.unavailable("this node is not serving clients");
         }

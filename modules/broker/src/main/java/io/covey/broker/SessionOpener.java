@@ -81,7 +81,7 @@ final class SessionOpener {
     }
 
     /** Handles AUTH, before or after the session is open. */
-    void authenticateFurther(Auth packet) {
+    void continueAuthentication(Auth packet) {
         answerWithin(AUTHENTICATED_MILLIS_MAX);
         authentication().proceed(packet);
     }
@@ -151,7 +151,7 @@ final class SessionOpener {
             return;
         }
         client.beginOpening();
-        if (!authentication().mayGoOn()) {
+        if (!authentication().mayContinue()) {
             authentication = null;
         }
         answerWithin(MILLIS_MAX);
@@ -196,7 +196,7 @@ final class SessionOpener {
     }
 
     private void take(Result result) {
-        if (result instanceof Result.Refused) {
+        if (result instanceof Result.QuotaExceeded) {
             client.finish();
             refuse(ReasonCode.QUOTA_EXCEEDED);
         } else if (result instanceof Result.BoundToOtherUser) {
@@ -205,12 +205,12 @@ final class SessionOpener {
                     "the session of this client id belongs to another user (auth.bind-sessions); use another client id,"
                             + " or delete the session";
             refuse(ReasonCode.NOT_AUTHORIZED); // [MQTT-3.1.4-2]
-        } else if (result instanceof Result.Occupied occupied && connection.wantsSession()) {
+        } else if (result instanceof Result.ConnectedElsewhere occupied && connection.wantsSession()) {
             beginWaiting();
             shard.pendingTakeovers.await(client, occupied);
-        } else if (result instanceof Result.Fenced || result instanceof Result.Occupied) {
+        } else if (result instanceof Result.Fenced || result instanceof Result.ConnectedElsewhere) {
             client.overtaken(); // the same client may have connected again elsewhere
-        } else if (result instanceof Result.Opened opened) {
+        } else if (result instanceof Result.SessionOpened opened) {
             client.beginWaiting(opened);
             output.resumed(opened.received());
             long turn = asked().ticket();

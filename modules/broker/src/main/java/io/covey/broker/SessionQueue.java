@@ -57,7 +57,7 @@ final class SessionQueue {
         if (!client.isOpen()) {
             return;
         }
-        if (result instanceof Result.Handed handed) {
+        if (result instanceof Result.Dispatched handed) {
             client.memberships().progressed(handed.shares());
             acknowledgements().moreWaits(handed.waiting() > 0);
             client.subscriptions().queued(handed.waiting());
@@ -70,13 +70,13 @@ final class SessionQueue {
     }
 
     private void handed(List<QueueEntry> entries) {
-        connection.handed(entries, shard.nowMillis());
+        connection.dispatched(entries, shard.nowMillis());
         client.settle();
     }
 
     /** Fetches messages that the bucket has handed out but that have not arrived [persist before delivery]. */
     void behind() {
-        progress.behind(connection.takesMore(), shard.nowMillis());
+        progress.behind(connection.canSendNow(), shard.nowMillis());
         fetch(connection.nextSequence());
     }
 
@@ -85,7 +85,7 @@ final class SessionQueue {
         shard.events.hintsLost();
         Command fetch = new Command.Fetch(client.clientId(), client.epoch(), fromSequence);
         client.lane().submit(fetch, true, result -> {
-            if (result instanceof Result.Handed handed && client.isOpen()) {
+            if (result instanceof Result.Dispatched handed && client.isOpen()) {
                 fetched(handed.entries());
             }
             handed(result);
@@ -99,6 +99,6 @@ final class SessionQueue {
         }
         shard.events.hintsReconciled(entries.size());
         long firstPublishedAtMillis = entries.get(0).message().publishedAtMillis();
-        progress.fetched(connection.takesMore(), firstPublishedAtMillis, shard.nowMillis());
+        progress.fetched(connection.canSendNow(), firstPublishedAtMillis, shard.nowMillis());
     }
 }

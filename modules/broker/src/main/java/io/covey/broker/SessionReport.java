@@ -1,7 +1,7 @@
 package io.covey.broker;
 
 import io.covey.bucket.Result.SessionDescription;
-import io.covey.connection.ConnectionView;
+import io.covey.connection.ConnectionSnapshot;
 import io.covey.routing.Subscription;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +36,7 @@ public record SessionReport(SessionDescription session, @Nullable LiveConnection
         if (live == null) {
             return ownerAnswered ? SendState.CONNECTION_CHANGING : SendState.CONNECTION_UNKNOWN;
         }
-        ConnectionView view = live.view();
+        ConnectionSnapshot view = live.view();
         if (waiting() == 0) {
             return subscriptions().isEmpty() ? SendState.NO_SUBSCRIPTION : SendState.QUEUE_EMPTY;
         }
@@ -54,7 +54,7 @@ public record SessionReport(SessionDescription session, @Nullable LiveConnection
         SendState state = state();
         int inFlight = live == null ? 0 : live.view().inFlight();
         return state == SendState.WINDOW_FULL || state == SendState.QUEUE_EMPTY && inFlight > 0
-                ? state.words() + ", waiting for " + inFlight + " acknowledgements"
-                : state.words();
+                ? state.description() + ", waiting for " + inFlight + " acknowledgements"
+                : state.description();
     }
 }

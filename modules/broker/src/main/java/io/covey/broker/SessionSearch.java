@@ -21,17 +21,17 @@ final class SessionSearch {
     }
 
     /** A request and its partial result. */
-    private final class Question {
+    private final class Query {
         private final MaintenanceCommand command;
-        private final MaintenanceCommand.Order order;
+        private final MaintenanceCommand.SortOrder order;
         private final int max;
         private final SessionsCallback answer;
-        private final List<Result.SessionLine> sessions = new ArrayList<>();
+        private final List<Result.SessionSummary> sessions = new ArrayList<>();
         private int selected;
         private int missing = shard.lanes.count();
         private boolean answered;
 
-        Question(MaintenanceCommand command, MaintenanceCommand.Order order, int max, SessionsCallback answer) {
+        Query(MaintenanceCommand command, MaintenanceCommand.SortOrder order, int max, SessionsCallback answer) {
             this.command = command;
             this.order = order;
             this.max = max;
@@ -43,7 +43,7 @@ final class SessionSearch {
                 answer.unavailable("this node is not serving clients");
                 return;
             }
-            shard.loop.schedule(1_000L * MILLIS_MAX, this::tell);
+            shard.loop.schedule(1_000L * MILLIS_MAX, this::report);
             for (int partition = 0; partition < shard.lanes.count(); partition++) {
                 ask(partition);
             }
@@ -54,23 +54,23 @@ final class SessionSearch {
         }
 
         private void take(int partition, Result result) {
-            if (result instanceof Result.SessionsEnded ended) {
+            if (result instanceof Result.SessionsDeleted ended) {
                 selected += ended.sessions();
                 if (ended.more()) {
                     ask(partition);
                     return;
                 }
             } else {
-                Result.Sessions found = (Result.Sessions) result;
+                Result.SessionList found = (Result.SessionList) result;
                 selected += found.selected();
                 sessions.addAll(found.first());
             }
             if (--missing == 0) {
-                tell();
+                report();
             }
         }
 
-        private void tell() {
+        private void report() {
             if (!answered) {
                 answered = true;
                 answer.found(selected, order.first(max, sessions), missing);
@@ -79,12 +79,12 @@ final class SessionSearch {
     }
 
     /** Lists at most {@code max} sessions, the first ones in this order. */
-    void list(SessionSelection selection, MaintenanceCommand.Order order, int max, SessionsCallback answer) {
-        new Question(new MaintenanceCommand.ListSessions(selection, order, max), order, max, answer).ask();
+    void list(SessionSelection selection, MaintenanceCommand.SortOrder order, int max, SessionsCallback answer) {
+        new Query(new MaintenanceCommand.ListSessions(selection, order, max), order, max, answer).ask();
     }
 
     /** Deletes offline sessions. After {@link #MILLIS_MAX} it reports its progress and continues in the background. */
     void end(SessionSelection selection, SessionsCallback answer) {
-        new Question(new MaintenanceCommand.EndSessions(selection), MaintenanceCommand.Order.ABSENT, 0, answer).ask();
+        new Query(new MaintenanceCommand.DeleteSessions(selection), MaintenanceCommand.SortOrder.ABSENT, 0, answer).ask();
     }
 }

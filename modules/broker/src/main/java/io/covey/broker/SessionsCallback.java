@@ -15,7 +15,7 @@ public interface SessionsCallback {
      * @param first the first of them, for a listing
      * @param partitionsMissing how many partitions timed out; their sessions are missing
      */
-    void found(int selected, List<Result.SessionLine> first, int partitionsMissing);
+    void found(int selected, List<Result.SessionSummary> first, int partitionsMissing);
 
     /** Reports that the query cannot be served now. */
     void unavailable(String reason);

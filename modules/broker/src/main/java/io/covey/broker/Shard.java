@@ -42,7 +42,7 @@ final class Shard implements BucketCommands {
      * period. The limit adapts to the other nodes: if they are busy with reconnecting clients, the close reports slow
      * down.
      */
-    private static final int DISCONNECTED_AT_ONCE = 10;
+    private static final int DISCONNECTS_PER_STEP = 10;
 
     final NodeSettings settings;
     final EventLoop loop;
@@ -54,7 +54,7 @@ final class Shard implements BucketCommands {
     final LocalSubscriptions<ShardConnection> subscriptions = new LocalSubscriptions<>();
     final Channels channels;
     final FanOut fanOut;
-    final SharedLoans loans;
+    final SharedOffers loans;
     final ConnectionRegistry registry;
     final PendingTakeovers pendingTakeovers;
     final Takeovers takeovers;
@@ -68,7 +68,7 @@ final class Shard implements BucketCommands {
     private final Reconciler reconciler;
     private final OutboxDelivery outbox;
     private final SessionLookup sessionLookup;
-    private final StatisticsExchange figures;
+    private final StatisticsExchange statistics;
     final SessionSearch search;
     final ScatterGather scatterGather;
     final TopicSearch topics;
@@ -90,7 +90,7 @@ final class Shard implements BucketCommands {
     private boolean over;
 
     /** The dependencies that a shard receives from its node. */
-    record Ports(
+    record Dependencies(
             NodeSettings settings,
             BucketGateway gateway,
             NodeLink link,
@@ -98,9 +98,9 @@ final class Shard implements BucketCommands {
             RouteAnnouncer announcer,
             Authenticator authenticator,
             BrokerEvents events,
-            Consumer<String> incarnationOver) {}
+            Consumer<String> endIncarnation) {}
 
-    Shard(ShardAddress self, EventLoop loop, Ports ports) {
+    Shard(ShardAddress self, EventLoop loop, Dependencies ports) {
         this.settings = ports.settings;
         this.sessionSettings = ports.settings.session();
         this.loop = loop;
@@ -117,18 +117,18 @@ final class Shard implements BucketCommands {
                 ports.state,
                 ports.announcer,
                 ports.events,
-                new OwnOutbox(),
+                new LocalOutboxHandler(),
                 reason -> {
                     abandon();
-                    ports.incarnationOver.accept(reason);
+                    ports.endIncarnation.accept(reason);
                 });
         this.wheel = new TimerWheel(loop);
         this.channels = new Channels(self, loop, link, ports.state, events, this::arrived);
         this.registry = new ConnectionRegistry(lanes);
-        this.loans = new SharedLoans(lanes, registry, subscriptions);
+        this.loans = new SharedOffers(lanes, registry, subscriptions);
         this.fanOut = new FanOut(lanes, channels, subscriptions, loans);
         this.systemTopics = new SystemTopics(fanOut);
-        this.figures = new StatisticsExchange(link, ports.state);
+        this.statistics = new StatisticsExchange(link, ports.state);
         this.pendingTakeovers = new PendingTakeovers(this);
         this.takeovers = new Takeovers(this);
         this.takeoverRequests = new TakeoverRequests(this);
@@ -162,10 +162,10 @@ final class Shard implements BucketCommands {
     }
 
     /** Sets the tracer, or null for none. */
-    void traceBy(@Nullable Tracer now) {
+    void setTracer(@Nullable Tracer now) {
         tracer = now;
-        channels.traceBy(now);
-        fanOut.traceBy(now);
+        channels.setTracer(now);
+        fanOut.setTracer(now);
     }
 
     /** Accepts a client connection. */
@@ -235,42 +235,42 @@ final class Shard implements BucketCommands {
             channels.arrived(publishes);
         } else if (message instanceof ShardMessage.PublishesReceived received) {
             channels.received(received);
-        } else if (message instanceof ShardMessage.Kick kick) {
+        } else if (message instanceof ShardMessage.TakeoverRequest kick) {
             takeoverRequests.take(kick);
-        } else if (message instanceof ShardMessage.Kicked kicked) {
+        } else if (message instanceof ShardMessage.TakeoverResponse kicked) {
             fanOut.heardOf(kicked.clusterMillis());
             pendingTakeovers.vacated(kicked.clientId(), kicked.epoch());
             takeovers.kicked(kicked);
         } else if (message instanceof ShardMessage.ConnectionQuery query) {
             sessionLookup.answer(query);
-        } else if (message instanceof ShardMessage.ConnectionAnswer answer) {
+        } else if (message instanceof ShardMessage.ConnectionReply answer) {
             sessionLookup.answered(answer);
-        } else if (message instanceof ShardMessage.Question question) {
+        } else if (message instanceof ShardMessage.RpcRequest question) {
             scatterGather.answer(question);
-        } else if (message instanceof ShardMessage.Reply reply) {
+        } else if (message instanceof ShardMessage.RpcResponse reply) {
             scatterGather.answered(reply);
-        } else if (message instanceof ShardMessage.Figures told) {
-            figures.told(told);
+        } else if (message instanceof ShardMessage.NodeStatistics report) {
+            statistics.received(report);
         } else {
             throw new IllegalArgumentException("unexpected message for a shard: " + message);
         }
     }
 
     /** Sends the changed {@code $SYS} topics to this shard's clients. */
-    void tellSystemTopics(List<Message> all) {
+    void publishSystemTopics(List<Message> all) {
         if (mayServe()) {
-            systemTopics.tell(all, nowMillis());
+            systemTopics.report(all, nowMillis());
         }
     }
 
     /** Sends this node's statistics to the other nodes, and passes the latest of every node to the callback. */
-    void exchangeFigures(long[] own, Consumer<List<long[]>> all) {
+    void exchangeStatistics(long[] own, Consumer<List<long[]>> all) {
         if (mayServe()) {
-            figures.tell(own, all);
+            statistics.report(own, all);
         }
     }
 
-    private void arrived(ShardMessage.Publishes.Item item) {
+    private void arrived(ShardMessage.Publishes.PublishItem item) {
         fanOut.arrived(item, lastMillis());
     }
 
@@ -375,8 +375,8 @@ final class Shard implements BucketCommands {
     }
 
     @Override
-    public boolean isBeyondLimits(int partition) {
-        return lanes.gateway.isBeyondLimits(partition);
+    public boolean exceedsLimits(int partition) {
+        return lanes.gateway.exceedsLimits(partition);
     }
 
     @Override
@@ -390,10 +390,10 @@ final class Shard implements BucketCommands {
     }
 
     /** Executes the outbox entries that this shard's batches have created. */
-    private final class OwnOutbox implements Lanes.OutboxHandler {
+    private final class LocalOutboxHandler implements Lanes.OutboxHandler {
         @Override
         public void created(int partition, OutboxEntry entry) {
-            if (!outbox.isCarriedOut(partition, entry.number())) {
+            if (!outbox.isDelivered(partition, entry.number())) {
                 wills.created(partition, entry);
             }
         }
@@ -428,7 +428,7 @@ final class Shard implements BucketCommands {
         // Based on elapsed time, so that a busy loop that runs a step late closes more connections in it.
         long elapsed = Math.min(spreadMillis, loop.monotonicMillis() - begunMillis);
         int due = (int) (leaving.size() * elapsed / spreadMillis);
-        int more = Math.max(0, DISCONNECTED_AT_ONCE - registry.ending());
+        int more = Math.max(0, DISCONNECTS_PER_STEP - registry.ending());
         int to = Math.min(leaving.size(), Math.max(due, from + more));
         for (ShardConnection connection : leaving.subList(from, to)) {
             connection.shutDown(ReasonCode.SERVER_SHUTTING_DOWN);

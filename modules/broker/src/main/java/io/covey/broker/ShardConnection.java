@@ -2,12 +2,12 @@ package io.covey.broker;
 
 import io.covey.bucket.Result;
 import io.covey.connection.Connection;
-import io.covey.connection.ConnectionView;
-import io.covey.connection.EndOfConnection;
+import io.covey.connection.ConnectionSnapshot;
+import io.covey.connection.DisconnectInfo;
 import io.covey.connection.OpenRequest;
 import io.covey.connection.Permissions;
 import io.covey.connection.SessionSettings;
-import io.covey.connection.SharedReceipt;
+import io.covey.connection.SharedDeliveryCallback;
 import io.covey.connection.SubscriptionChange;
 import io.covey.protocol.ControlPacket;
 import io.covey.protocol.Delivery;
@@ -95,7 +95,7 @@ final class ShardConnection implements ClientInput, Subscriber {
                 output,
                 pipeline,
                 effects,
-                wire.isOfCluster() ? settings.ofCluster() : settings,
+                wire.isInternal() ? settings.forInternalClient() : settings,
                 shard.loop::uniqueLong,
                 now);
         this.opening = new SessionOpener(this, shard, output, connection);
@@ -182,12 +182,12 @@ final class ShardConnection implements ClientInput, Subscriber {
     }
 
     /** Returns whether the client is notified of a rejected publish. If not, it keeps the message and resends it. */
-    boolean tellsRefusals() {
+    boolean reportsRejections() {
         return isV5 && phase == Phase.OPEN;
     }
 
     /** Returns whether the client's socket is writable. */
-    boolean takesMore() {
+    boolean canSendNow() {
         return output.isWritable();
     }
 
@@ -195,8 +195,8 @@ final class ShardConnection implements ClientInput, Subscriber {
      * Returns whether a message would be sent immediately: the socket is writable and, above QoS 0, the window has
      * capacity.
      */
-    boolean takesMore(QoS qos) {
-        return qos == QoS.AT_MOST_ONCE ? output.isWritable() : connection.takesMore();
+    boolean canSendNow(QoS qos) {
+        return qos == QoS.AT_MOST_ONCE ? output.isWritable() : connection.canSendNow();
     }
 
     /** Counts a large message of this client in the node's memory for publishes in flight, or stops counting it. */
@@ -214,10 +214,10 @@ final class ShardConnection implements ClientInput, Subscriber {
         if (shard.mayServe()) {
             Tracer tracer = tracer();
             if (tracer != null && phase == Phase.OPEN) {
-                tracer.heard(effects, packet);
+                tracer.packetReceived(effects, packet);
             }
             connection.packet(packet, shard.nowMillis());
-            subscriptions.takesMore(); // the packet may have been an acknowledgement
+            subscriptions.canSendNow(); // the packet may have been an acknowledgement
             settle();
         }
     }
@@ -236,7 +236,7 @@ final class ShardConnection implements ClientInput, Subscriber {
             connection.writable(false, shard.nowMillis()); // may be called while the connection is sending
         } else if (shard.mayServe()) {
             connection.writable(true, shard.nowMillis());
-            subscriptions.takesMore();
+            subscriptions.canSendNow();
             settle();
         }
     }
@@ -312,7 +312,7 @@ final class ShardConnection implements ClientInput, Subscriber {
     }
 
     /** Enters the WAITING phase: the session is open, and CONNACK waits until earlier connections have closed. */
-    void beginWaiting(Result.Opened opened) {
+    void beginWaiting(Result.SessionOpened opened) {
         phase = Phase.WAITING;
         persistent = persistent || opened.sessionPresent(); // a durable session stays durable until it ends
         epoch = opened.epoch();
@@ -321,13 +321,13 @@ final class ShardConnection implements ClientInput, Subscriber {
     }
 
     /** Sends CONNACK, now that no earlier connection of the client id is left. */
-    void proceed(Result.Opened opened) {
+    void proceed(Result.SessionOpened opened) {
         opening.endWaiting();
         if (phase != Phase.WAITING) {
             return;
         }
         if (opening.isKicked(epoch)) {
-            leave().close(new EndOfConnection(-1, true, -1), hasWill);
+            leave().close(new DisconnectInfo(-1, true, -1), hasWill);
             return;
         }
         phase = Phase.OPEN;
@@ -456,18 +456,18 @@ final class ShardConnection implements ClientInput, Subscriber {
     /**
      * Sends a Shared Subscription message that is not in the session's queue. Returns false if there is no capacity.
      */
-    boolean deliverShared(SharedReceipt receipt, Delivery delivery, long nowMillis) {
+    boolean deliverShared(SharedDeliveryCallback receipt, Delivery delivery, long nowMillis) {
         return phase == Phase.OPEN && connection.deliverShared(receipt, delivery, nowMillis);
     }
 
     /** Sends a message that a group's bucket has lent. Returns false if the connection has closed. */
-    boolean deliverLent(SharedReceipt receipt, Delivery delivery, long nowMillis) {
-        return phase == Phase.OPEN && connection.deliverLent(receipt, delivery, nowMillis);
+    boolean deliverOffered(SharedDeliveryCallback receipt, Delivery delivery, long nowMillis) {
+        return phase == Phase.OPEN && connection.deliverOffered(receipt, delivery, nowMillis);
     }
 
     /** Returns whether a Shared Subscription message would be sent immediately. */
-    boolean takesMoreShared() {
-        return phase == Phase.OPEN && connection.takesMore();
+    boolean canSendSharedNow() {
+        return phase == Phase.OPEN && connection.canSendNow();
     }
 
     /** Handles a hint: a message that the bucket handed out to this connection, forwarded by the publisher's shard. */
@@ -488,7 +488,7 @@ final class ShardConnection implements ClientInput, Subscriber {
     // Closing.
 
     /** Starts the teardown after the connection has closed. */
-    void ended(EndOfConnection end) {
+    void ended(DisconnectInfo end) {
         if (phase == Phase.OPEN) {
             leave().close(end, hasWill); // [MQTT311-3.1.2-12]
         }
@@ -523,7 +523,7 @@ final class ShardConnection implements ClientInput, Subscriber {
      * Removes and returns the Shared Subscription messages that the client has not completed, for redelivery to other
      * members.
      */
-    List<SharedReceipt> takeUncompletedShared() {
+    List<SharedDeliveryCallback> takeUncompletedShared() {
         return connection.takeUncompletedShared();
     }
 
@@ -567,7 +567,7 @@ final class ShardConnection implements ClientInput, Subscriber {
     /** Returns a snapshot for the management API, or null while the session is not open. */
     @Nullable
     LiveConnection live() {
-        ConnectionView view = connection.view();
+        ConnectionSnapshot view = connection.view();
         if (view == null || phase != Phase.OPEN) {
             return null;
         }

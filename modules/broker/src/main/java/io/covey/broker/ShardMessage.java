@@ -1,6 +1,6 @@
 package io.covey.broker;
 
-import io.covey.bucket.Origin;
+import io.covey.bucket.DeduplicationId;
 import io.covey.bucket.Result;
 import io.covey.control.NodeMessage;
 import io.covey.protocol.Message;
@@ -20,7 +20,7 @@ public sealed interface ShardMessage extends NodeMessage {
      * Publishes for the receiving shard's transient sessions, and QoS 0 publishes for all its sessions. Numbered per
      * pair of shards.
      */
-    record Publishes(ShardAddress from, long sequence, List<Item> items) implements ShardMessage {
+    record Publishes(ShardAddress from, long sequence, List<PublishItem> items) implements ShardMessage {
         /**
          * One publish.
          *
@@ -28,7 +28,7 @@ public sealed interface ShardMessage extends NodeMessage {
          * @param origin the deduplication number of a publish that may also arrive by another path, or null
          * @param share set if the publish is for one member of a Shared Subscription, otherwise null
          */
-        public record Item(String publisher, Message message, @Nullable Origin origin, @Nullable Share share) {}
+        public record PublishItem(String publisher, Message message, @Nullable DeduplicationId origin, @Nullable SharedTarget share) {}
 
         /**
          * The Shared Subscription of which one member on the receiving shard gets the message.
@@ -37,7 +37,7 @@ public sealed interface ShardMessage extends NodeMessage {
          * @param passes how often the message has been forwarded
          * @param loan set if the group's bucket has chosen the member, otherwise null
          */
-        public record Share(String filter, int passes, @Nullable Loan loan) {}
+        public record SharedTarget(String filter, int passes, @Nullable SharedOffer loan) {}
 
         /**
          * A message that a group's bucket lends to a connection.
@@ -48,21 +48,21 @@ public sealed interface ShardMessage extends NodeMessage {
          * @param clientId the member's client id
          * @param epoch the epoch of its connection
          */
-        public record Loan(int partition, long number, long lowest, String clientId, long epoch) {}
+        public record SharedOffer(int partition, long number, long lowest, String clientId, long epoch) {}
     }
 
     /** Acknowledges all {@link Publishes} up to this sequence number. */
     record PublishesReceived(ShardAddress from, long sequence) implements ShardMessage {}
 
     /** A takeover request: close this client id's connection if its epoch is at most this one. */
-    record Kick(ShardAddress replyTo, String clientId, long epoch) implements ShardMessage {}
+    record TakeoverRequest(ShardAddress replyTo, String clientId, long epoch) implements ShardMessage {}
 
     /**
      * Confirms that the sender has no connection of this client id with this or a lower epoch.
      *
      * @param clusterMillis no earlier than any message that the connection was sent
      */
-    record Kicked(String clientId, long epoch, long clusterMillis) implements ShardMessage {}
+    record TakeoverResponse(String clientId, long epoch, long clusterMillis) implements ShardMessage {}
 
     /** Requests a snapshot of the connection with this client id and epoch, for the management API. */
     record ConnectionQuery(ShardAddress replyTo, long number, String clientId, long epoch) implements ShardMessage {}
@@ -71,14 +71,14 @@ public sealed interface ShardMessage extends NodeMessage {
      * The response to a {@link ConnectionQuery}. {@code live} is null if there is no such connection or its session is
      * not open.
      */
-    record ConnectionAnswer(long number, @Nullable LiveConnection live) implements ShardMessage {}
+    record ConnectionReply(long number, @Nullable LiveConnection live) implements ShardMessage {}
 
     /** A {@link ScatterGather} request. The array must not be modified. */
-    record Question(ShardAddress replyTo, long number, byte[] text) implements ShardMessage {}
+    record RpcRequest(ShardAddress replyTo, long number, byte[] text) implements ShardMessage {}
 
-    /** A node's response to the {@link Question} with this number. The array must not be modified. */
-    record Reply(long number, long from, byte[] text) implements ShardMessage {}
+    /** A node's response to the {@link RpcRequest} with this number. The array must not be modified. */
+    record RpcResponse(long number, long from, byte[] text) implements ShardMessage {}
 
     /** A node's statistics, for the cluster totals. The array must not be modified. */
-    record Figures(long from, long[] values) implements ShardMessage {}
+    record NodeStatistics(long from, long[] values) implements ShardMessage {}
 }

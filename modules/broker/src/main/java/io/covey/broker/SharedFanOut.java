@@ -1,9 +1,9 @@
 package io.covey.broker;
 
-import io.covey.bucket.Drop;
-import io.covey.bucket.Origin;
+import io.covey.bucket.DropReport;
+import io.covey.bucket.DeduplicationId;
 import io.covey.bucket.SharedCommand;
-import io.covey.connection.SharedReceipt;
+import io.covey.connection.SharedDeliveryCallback;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
@@ -37,7 +37,7 @@ final class SharedFanOut {
     private final LocalSubscriptions<ShardConnection> subscriptions;
     private final Routes routes;
     private final PublishDeduplicator recent = new PublishDeduplicator();
-    private final TopicCache<Turn> turns = new TopicCache<>(TURNS_MAX);
+    private final TopicCache<RoundRobinCursor> turns = new TopicCache<>(TURNS_MAX);
     private @Nullable Tracer tracer;
 
     /** Provides the current routes. */
@@ -46,18 +46,18 @@ final class SharedFanOut {
         List<SharedRoute> shared(String topic, boolean qosAbove0);
     }
 
-    private static final class Turn {
+    private static final class RoundRobinCursor {
         private int next;
     }
 
     /** A message in flight to a member of one group. It is also the receipt for the member that accepts it. */
-    private final class Passed implements SharedReceipt {
+    private final class ForwardedReceipt implements SharedDeliveryCallback {
         private final String filter;
         private final String publisher;
         private final Message message;
         private final int passes;
 
-        private Passed(String filter, String publisher, Message message, int passes) {
+        private ForwardedReceipt(String filter, String publisher, Message message, int passes) {
             this.filter = filter;
             this.publisher = publisher;
             this.message = message;
@@ -71,7 +71,7 @@ final class SharedFanOut {
 
         @Override
         public void returned() {
-            passOn(this);
+            forward(this);
         }
     }
 
@@ -83,7 +83,7 @@ final class SharedFanOut {
     }
 
     /** Sets the tracer for dropped messages, or null for none. */
-    void traceBy(@Nullable Tracer now) {
+    void setTracer(@Nullable Tracer now) {
         tracer = now;
     }
 
@@ -111,7 +111,7 @@ final class SharedFanOut {
             return null;
         }
         publication.matched++;
-        Origin origin = publication.origin;
+        DeduplicationId origin = publication.origin;
         int turn = origin == null ? turn(route.filter()) : (int) origin.number();
         ShardAddress chosen = chosen(route, turn, publication.message, null);
         if (chosen.equals(lanes.self)) {
@@ -119,23 +119,23 @@ final class SharedFanOut {
             return null;
         }
         publication.channelled = true;
-        return send(chosen, new Passed(route.filter(), publication.publisher, publication.message, 0), origin);
+        return send(chosen, new ForwardedReceipt(route.filter(), publication.publisher, publication.message, 0), origin);
     }
 
-    private @Nullable BackPressureSource send(ShardAddress shard, Passed passed, @Nullable Origin origin) {
+    private @Nullable BackPressureSource send(ShardAddress shard, ForwardedReceipt passed, @Nullable DeduplicationId origin) {
         return channels.offer(
                 shard,
-                new ShardMessage.Publishes.Item(
+                new ShardMessage.Publishes.PublishItem(
                         passed.publisher,
                         passed.message,
                         origin,
-                        new ShardMessage.Publishes.Share(passed.filter, passed.passes, null)));
+                        new ShardMessage.Publishes.SharedTarget(passed.filter, passed.passes, null)));
     }
 
     private int turn(String filter) {
-        Turn turn = turns.get(filter);
+        RoundRobinCursor turn = turns.get(filter);
         if (turn == null) {
-            turn = new Turn();
+            turn = new RoundRobinCursor();
             // Shards start at different members.
             turn.next = (int) (lanes.self.node() * 31 + lanes.self.shard());
             turns.put(filter, turn);
@@ -165,29 +165,29 @@ final class SharedFanOut {
     }
 
     /** Delivers a publish from another shard to a member on this one. */
-    void arrived(ShardMessage.Publishes.Item item, ShardMessage.Publishes.Share share) {
+    void arrived(ShardMessage.Publishes.PublishItem item, ShardMessage.Publishes.SharedTarget share) {
         deliver(share.filter(), share.passes(), item.publisher(), item.message(), item.origin());
     }
 
     /** @param origin the deduplication number, checked on the message's first shard [exactly once], or null */
-    private void deliver(String filter, int passes, String publisher, Message message, @Nullable Origin origin) {
-        if (origin != null && passes == 0 && recent.isRepeat(ofGroup(origin, filter))) {
+    private void deliver(String filter, int passes, String publisher, Message message, @Nullable DeduplicationId origin) {
+        if (origin != null && passes == 0 && recent.isDuplicate(ofGroup(origin, filter))) {
             return;
         }
-        Passed passed = new Passed(filter, publisher, message, passes);
+        ForwardedReceipt passed = new ForwardedReceipt(filter, publisher, message, passes);
         if (!delivered(passed)) {
-            passOn(passed);
+            forward(passed);
         }
     }
 
-    private static Origin ofGroup(Origin origin, String filter) {
-        return new Origin(origin.source() + '\n' + filter, origin.incarnation(), origin.number(), origin.floor());
+    private static DeduplicationId ofGroup(DeduplicationId origin, String filter) {
+        return new DeduplicationId(origin.source() + '\n' + filter, origin.incarnation(), origin.number(), origin.floor());
     }
 
-    private boolean delivered(Passed passed) {
+    private boolean delivered(ForwardedReceipt passed) {
         boolean above0 = passed.message.qos() != QoS.AT_MOST_ONCE;
         LocalSubscriptions.SharedMember<ShardConnection> member =
-                subscriptions.nextShared(passed.filter, above0, ShardConnection::takesMoreShared);
+                subscriptions.nextShared(passed.filter, above0, ShardConnection::canSendSharedNow);
         if (member != null && delivered(passed, member)) {
             return true;
         }
@@ -203,7 +203,7 @@ final class SharedFanOut {
         return false;
     }
 
-    private boolean delivered(Passed passed, LocalSubscriptions.SharedMember<ShardConnection> member) {
+    private boolean delivered(ForwardedReceipt passed, LocalSubscriptions.SharedMember<ShardConnection> member) {
         Message message = passed.message;
         QoS qos = message.qos().min(member.subscription().qos()); // [MQTT-4.8.2-3]
         boolean retain = message.retain() && member.subscription().retainAsPublished();
@@ -215,24 +215,24 @@ final class SharedFanOut {
     }
 
     /** Passes a message to another member, if there is one. */
-    private void passOn(Passed passed) {
+    private void forward(ForwardedReceipt passed) {
         boolean above0 = passed.message.qos() != QoS.AT_MOST_ONCE;
         SharedRoute route = route(passed, above0);
         if (route == null) {
-            reportLoss(passed, Drop.Cause.GROUP_ENDED);
+            reportLoss(passed, DropReport.Cause.GROUP_ENDED);
             return;
         }
         if (above0 && route.partition() != SharedRoute.NO_PARTITION) {
             // The group has gained a persistent member.
             lanes.lane(route.partition())
                     .submit(
-                            new SharedCommand.GiveBack(passed.filter, "", 0, List.of(passed.message), false, null),
+                            new SharedCommand.ReturnToGroup(passed.filter, "", 0, List.of(passed.message), false, null),
                             true,
                             result -> {});
             return;
         }
         int passes = passed.passes + 1;
-        Passed next = new Passed(passed.filter, passed.publisher, passed.message, passes);
+        ForwardedReceipt next = new ForwardedReceipt(passed.filter, passed.publisher, passed.message, passes);
         if (passes <= PASSES_MAX) {
             if (delivered(next)) {
                 return;
@@ -243,34 +243,34 @@ final class SharedFanOut {
                 return;
             }
             if (subscriptions.nextShared(passed.filter, above0, connection -> true) == null) {
-                reportLoss(passed, Drop.Cause.GROUP_ENDED);
+                reportLoss(passed, DropReport.Cause.GROUP_ENDED);
                 return; // the last member has left, but the routes are not updated yet
             }
         }
         if (above0 || !awaitsReader(next)) {
             lanes.events.dropped(DropReason.SHARED_NO_ROOM, 1);
-            reportLoss(next, Drop.Cause.GROUP_FULL);
+            reportLoss(next, DropReport.Cause.GROUP_FULL);
             if (tracer != null) {
                 tracer.dropped(next.publisher, next.message, DropReason.SHARED_NO_ROOM);
             }
         }
     }
 
-    private void reportLoss(Passed passed, Drop.Cause cause) {
+    private void reportLoss(ForwardedReceipt passed, DropReport.Cause cause) {
         if (passed.message.qos() != QoS.AT_MOST_ONCE) {
-            lanes.events.lost(Drop.of(passed.filter, cause, 0, passed.message));
+            lanes.events.lost(DropReport.of(passed.filter, cause, 0, passed.message));
         }
     }
 
     /**
      * Buffers a QoS 0 message for one of this shard's members when none is writable, within that connection's limits.
      */
-    private boolean awaitsReader(Passed passed) {
+    private boolean awaitsReader(ForwardedReceipt passed) {
         LocalSubscriptions.SharedMember<ShardConnection> member =
                 subscriptions.nextShared(passed.filter, false, ShardConnection::isOpen);
         return member != null
                 && member.session()
-                        .deliverLent(
+                        .deliverOffered(
                                 passed,
                                 new Delivery(
                                         passed.message,
@@ -281,7 +281,7 @@ final class SharedFanOut {
                                 lanes.loop.clusterMillis());
     }
 
-    private @Nullable SharedRoute route(Passed passed, boolean above0) {
+    private @Nullable SharedRoute route(ForwardedReceipt passed, boolean above0) {
         for (SharedRoute route : routes.shared(passed.message.topic(), above0)) {
             if (route.filter().equals(passed.filter)) {
                 return route;

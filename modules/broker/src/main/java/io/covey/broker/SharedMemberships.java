@@ -98,7 +98,7 @@ final class SharedMemberships {
             Result.ShareProgress share = shares.get(i);
             submit(
                     share.filter(),
-                    new SharedCommand.Progress(
+                    new SharedCommand.ReportProgress(
                             share.filter(), connection.clientId(), connection.incarnation(), share.completed()),
                     result -> {});
         }
@@ -108,7 +108,7 @@ final class SharedMemberships {
     void end() {
         for (String filter : List.copyOf(filters)) {
             if (connection.persistent()) {
-                submit(filter, new SharedCommand.Away(filter, connection.clientId(), connection.epoch()), result -> {});
+                submit(filter, new SharedCommand.MemberOffline(filter, connection.clientId(), connection.epoch()), result -> {});
             } else {
                 leave(filter);
             }

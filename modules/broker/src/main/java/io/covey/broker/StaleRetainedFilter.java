@@ -13,13 +13,13 @@ import java.util.Set;
  * not sent. Confined to the shard's event loop.
  */
 final class StaleRetainedFilter {
-    private static final int SIFT_AT_MIN = 1_024;
+    private static final int PRUNE_AT_MIN = 1_024;
 
     /** The maximum number of tracked topics. Beyond it, an old value may follow a newer one. */
     private static final int TOPICS_MAX = 65_536;
 
     private final Map<String, Long> publishedAtMillis = new HashMap<>();
-    private int siftAt = SIFT_AT_MIN;
+    private int pruneAt = PRUNE_AT_MIN;
 
     /**
      * Records that the client was sent a message that is newer than the retained ones that were read.
@@ -27,8 +27,8 @@ final class StaleRetainedFilter {
      * @param flows the SUBSCRIBEs whose retained messages have been or are being read
      */
     void add(Message message, List<SubscribeFlow> flows) {
-        if (publishedAtMillis.size() >= siftAt) {
-            sift(flows);
+        if (publishedAtMillis.size() >= pruneAt) {
+            prune(flows);
         }
         if (publishedAtMillis.size() < TOPICS_MAX) {
             publishedAtMillis.merge(message.topic(), message.publishedAtMillis(), Math::max);
@@ -36,7 +36,7 @@ final class StaleRetainedFilter {
     }
 
     /** Removes the topics for which no older value is waiting to be sent. */
-    private void sift(List<SubscribeFlow> flows) {
+    private void prune(List<SubscribeFlow> flows) {
         Set<String> waiting = new HashSet<>();
         for (SubscribeFlow flow : flows) {
             if (flow.isReading()) {
@@ -45,7 +45,7 @@ final class StaleRetainedFilter {
             flow.addWaitingTopics(waiting);
         }
         publishedAtMillis.keySet().retainAll(waiting);
-        siftAt = Math.max(SIFT_AT_MIN, 2 * publishedAtMillis.size());
+        pruneAt = Math.max(PRUNE_AT_MIN, 2 * publishedAtMillis.size());
     }
 
     /** Returns whether the client has received a newer value than this retained message. */

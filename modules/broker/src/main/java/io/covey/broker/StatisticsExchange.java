@@ -19,7 +19,7 @@ final class StatisticsExchange {
 
     private final NodeLink link;
     private final NodeState state;
-    private final Map<Long, long[]> told = new HashMap<>();
+    private final Map<Long, long[]> received = new HashMap<>();
 
     StatisticsExchange(NodeLink link, NodeState state) {
         this.link = link;
@@ -27,23 +27,23 @@ final class StatisticsExchange {
     }
 
     /** Stores the statistics that another node has sent. */
-    void told(ShardMessage.Figures figures) {
-        told.put(figures.from(), figures.values());
+    void received(ShardMessage.NodeStatistics statistics) {
+        received.put(statistics.from(), statistics.values());
     }
 
     /**
      * Sends this node's statistics to the other members, and passes the latest of all members to {@code all}, this
      * node's first.
      */
-    void tell(long[] own, Consumer<List<long[]>> all) {
+    void report(long[] own, Consumer<List<long[]>> all) {
         List<Long> members = state.members().nodes();
-        told.keySet().retainAll(members);
+        received.keySet().retainAll(members);
         List<long[]> values = new ArrayList<>();
         values.add(own);
         for (long node : members) {
             if (node != state.node()) {
-                link.send(new ShardAddress(node, SHARD), new ShardMessage.Figures(state.node(), own));
-                long[] others = told.get(node);
+                link.send(new ShardAddress(node, SHARD), new ShardMessage.NodeStatistics(state.node(), own));
+                long[] others = received.get(node);
                 if (others != null) {
                     values.add(others);
                 }

@@ -40,7 +40,7 @@ final class StoredRetained implements RetainedMessages {
         shard.lanes
                 .lane(shard.lanes.partitionOfTopic(message.topic()))
                 .submit(
-                        new Command.Retain(message, null),
+                        new Command.StoreRetained(message, null),
                         true,
                         result -> done.accept(
                                 result instanceof Result.RetainedStored stored && stored.refused() == null));

@@ -50,7 +50,7 @@ final class SubscribeFlow {
     private final int packetId;
     private final List<Subscription> subscriptions;
     /** Releases the client's later publishes. */
-    private Runnable inForce = () -> {};
+    private Runnable active = () -> {};
 
     private int awaitingRoutes;
     /** The number of live retained messages that had arrived when the SUBSCRIBE began. */
@@ -75,22 +75,22 @@ final class SubscribeFlow {
     private int plannedPartition;
 
     /** Reads that must continue, because they found more than one page. */
-    private final ArrayDeque<Read> continued = new ArrayDeque<>();
+    private final ArrayDeque<RetainedRead> continued = new ArrayDeque<>();
 
     private int reading;
     /** The number of consecutive reads that found nothing. */
     private int emptyReads;
 
-    private final ArrayDeque<Found> found = new ArrayDeque<>();
+    private final ArrayDeque<FoundMessage> found = new ArrayDeque<>();
     private long foundBytes;
 
     /** A read of the retained messages in one partition that match one subscription. */
-    private final class Read implements RetainedReads.Reader {
+    private final class RetainedRead implements RetainedReads.Reader {
         private final Subscription subscription;
         private final int partition;
         private final String after;
 
-        Read(Subscription subscription, int partition, String after) {
+        RetainedRead(Subscription subscription, int partition, String after) {
             this.subscription = subscription;
             this.partition = partition;
             this.after = after;
@@ -117,7 +117,7 @@ final class SubscribeFlow {
     }
 
     /** A retained message and the subscription that it is for. */
-    private record Found(Message message, Subscription subscription) {
+    private record FoundMessage(Message message, Subscription subscription) {
         private QoS qos() {
             return message.qos().min(subscription.qos());
         }
@@ -183,20 +183,20 @@ final class SubscribeFlow {
             joinGroups(); // a disconnected client joins when it reconnects
         }
         if (connection.persistent()) {
-            inForce = pipeline.holdBack(OrderingBarrier.BUCKETS_MILLIS_MAX);
+            active = pipeline.holdBack(OrderingBarrier.BUCKETS_MILLIS_MAX);
             connection
                     .lane()
                     .submit(
                             new Command.Subscribe(connection.clientId(), connection.epoch(), subscriptions),
                             true,
-                            new Lane.Routed(this::stored, this::routesLive));
+                            new Lane.RouteWaiter(this::stored, this::routesLive));
         } else {
             List<Boolean> existed = new ArrayList<>(subscriptions.size());
             for (Subscription subscription : subscriptions) {
                 existed.add(shard.subscriptions.add(connection, subscription));
             }
             planReads(existed);
-            inForce = pipeline.holdBack(OrderingBarrier.ROUTES_MILLIS_MAX);
+            active = pipeline.holdBack(OrderingBarrier.ROUTES_MILLIS_MAX);
             shard.announceRoutes(this::routesLive);
         }
     }
@@ -208,21 +208,21 @@ final class SubscribeFlow {
                 awaitingRoutes++;
                 connection
                         .memberships()
-                        .join(subscription, new Lane.Routed(result -> joined(filter, result), this::routesLive));
+                        .join(subscription, new Lane.RouteWaiter(result -> joined(filter, result), this::routesLive));
             }
         }
     }
 
     private void joined(String filter, Result result) {
-        if (result instanceof Result.Refused) {
+        if (result instanceof Result.QuotaExceeded) {
             refused.add(filter);
         }
     }
 
     private void stored(Result result) {
-        Runnable atBucket = inForce;
+        Runnable atBucket = active;
         if (result instanceof Result.SubscriptionsChanged) {
-            inForce = pipeline.holdBack(OrderingBarrier.ROUTES_MILLIS_MAX);
+            active = pipeline.holdBack(OrderingBarrier.ROUTES_MILLIS_MAX);
         }
         atBucket.run();
         if (!connection.isOpen()) {
@@ -235,7 +235,7 @@ final class SubscribeFlow {
             }
             planReads(changed.existed());
             shard.announceRoutes(this::routesLive);
-        } else if (result instanceof Result.Refused) {
+        } else if (result instanceof Result.QuotaExceeded) {
             subscriptions.forEach(subscription -> connection.memberships().leave(subscription.filter()));
             connection.subscribed(packetId, Collections.nCopies(subscriptions.size(), ReasonCode.QUOTA_EXCEEDED));
             connection.subscriptions().done(this);
@@ -254,7 +254,7 @@ final class SubscribeFlow {
             if (wanted && SystemTopics.areAllOf(subscription.filter())) {
                 shard.systemTopics
                         .matching(subscription.filter())
-                        .forEach(message -> found.add(new Found(message, subscription)));
+                        .forEach(message -> found.add(new FoundMessage(message, subscription)));
             } else if (wanted && !TopicFilters.isShared(subscription.filter())) {
                 toRead.add(subscription);
             }
@@ -266,17 +266,17 @@ final class SubscribeFlow {
     }
 
     /** Returns the next read. There must be one. */
-    private Read nextRead() {
-        Read more = continued.poll();
+    private RetainedRead nextRead() {
+        RetainedRead more = continued.poll();
         if (more != null) {
             return more;
         }
         Subscription subscription = toRead.get(planned);
         if (plannedPartition == 0 && !TopicFilters.hasWildcard(subscription.filter())) {
             planned++;
-            return new Read(subscription, shard.lanes.partitionOfTopic(subscription.filter()), "");
+            return new RetainedRead(subscription, shard.lanes.partitionOfTopic(subscription.filter()), "");
         }
-        Read next = new Read(subscription, plannedPartition, "");
+        RetainedRead next = new RetainedRead(subscription, plannedPartition, "");
         plannedPartition++;
         if (plannedPartition == shard.lanes.count()) {
             plannedPartition = 0;
@@ -289,7 +289,7 @@ final class SubscribeFlow {
         awaitingRoutes--;
         if (awaitingRoutes == 0) {
             read();
-            inForce.run();
+            active.run();
         }
     }
 
@@ -298,7 +298,7 @@ final class SubscribeFlow {
             return;
         }
         while (reading < readsMax() && hasMoreToRead() && !isChunkFull()) {
-            Read read = nextRead();
+            RetainedRead read = nextRead();
             reading++;
             shard.retainedReads.read(read.partition, read.subscription.filter(), read.after, read);
         }
@@ -331,16 +331,16 @@ final class SubscribeFlow {
                 || foundBytes >= CHUNK_BYTES_MAX;
     }
 
-    private void found(Read read, Result.RetainedPage page) {
+    private void found(RetainedRead read, Result.RetainedPage page) {
         reading--;
         List<Message> messages = page.messages();
         emptyReads = messages.isEmpty() ? emptyReads + 1 : 0;
         for (int i = 0; i < messages.size(); i++) {
-            found.add(new Found(messages.get(i), read.subscription));
+            found.add(new FoundMessage(messages.get(i), read.subscription));
             foundBytes += messages.get(i).sizeBytes();
         }
         if (page.more()) {
-            continued.addFirst(new Read(read.subscription, read.partition, page.after()));
+            continued.addFirst(new RetainedRead(read.subscription, read.partition, page.after()));
         }
         read();
     }
@@ -350,7 +350,7 @@ final class SubscribeFlow {
      * cannot lose them.
      */
     private void answer() {
-        List<Command.Enqueue.Item> items = connection.persistent() ? takeQueued() : List.of();
+        List<Command.EnqueueRetained.Item> items = connection.persistent() ? takeQueued() : List.of();
         if (items.isEmpty()) {
             deliver(null);
             return;
@@ -358,19 +358,19 @@ final class SubscribeFlow {
         enqueuing = true;
         connection
                 .lane()
-                .submit(new Command.Enqueue(connection.clientId(), connection.epoch(), items), true, this::deliver);
+                .submit(new Command.EnqueueRetained(connection.clientId(), connection.epoch(), items), true, this::deliver);
     }
 
-    private List<Command.Enqueue.Item> takeQueued() {
-        List<Command.Enqueue.Item> items = new ArrayList<>();
+    private List<Command.EnqueueRetained.Item> takeQueued() {
+        List<Command.EnqueueRetained.Item> items = new ArrayList<>();
         long bytes = 0;
         for (int i = found.size(); i > 0; i--) {
-            Found next = found.remove();
+            FoundMessage next = found.remove();
             if (next.qos() == QoS.AT_MOST_ONCE || !fitsQueue(items.size(), bytes + next.message.sizeBytes())) {
                 found.add(next);
             } else if (connection.subscriptions().wantsRetained(next.message, next.subscription, arrivalsBefore)) {
                 // unlessOutdated: the queue may hold a newer value that this shard has not seen.
-                items.add(new Command.Enqueue.Item(
+                items.add(new Command.EnqueueRetained.Item(
                         next.message, next.qos(), true, next.subscriptionIds(), true)); // [MQTT-3.3.1-8]
                 enqueuedMessages++;
                 enqueuedBytes += next.message.sizeBytes();
@@ -385,7 +385,7 @@ final class SubscribeFlow {
      * whole queue.
      */
     private boolean fitsQueue(int others, long bytes) {
-        NodeSettings.Queue queue = shard.settings.queue();
+        NodeSettings.QueueSettings queue = shard.settings.queue();
         return others == 0 || others < queue.messagesMax() / 4 && bytes <= queue.bytesMax() / 4;
     }
 
@@ -421,14 +421,14 @@ final class SubscribeFlow {
             return;
         }
         while (!found.isEmpty() && connection.isOpen()) {
-            Found next = found.element();
+            FoundMessage next = found.element();
             if (connection.persistent() && next.qos() != QoS.AT_MOST_ONCE) {
-                if (queueHasRoom()) {
+                if (queueHasCapacity()) {
                     answer();
                 }
                 return;
             }
-            if (!connection.takesMore(next.qos())) {
+            if (!connection.canSendNow(next.qos())) {
                 return;
             }
             found.remove();
@@ -440,7 +440,7 @@ final class SubscribeFlow {
         foundBytes = 0;
         if (!hasMoreToRead()) {
             connection.subscriptions().done(this);
-        } else if (queueHasRoom()) {
+        } else if (queueHasCapacity()) {
             read();
         }
     }
@@ -455,8 +455,8 @@ final class SubscribeFlow {
      * Returns whether the session's queue can take another chunk. It may be at most a quarter full, to leave space for
      * live messages.
      */
-    private boolean queueHasRoom() {
-        NodeSettings.Queue queue = shard.settings.queue();
+    private boolean queueHasCapacity() {
+        NodeSettings.QueueSettings queue = shard.settings.queue();
         return queued == 0
                 || queued <= queue.messagesMax() / 4
                         && queued * (enqueuedBytes / Math.max(1, enqueuedMessages)) <= queue.bytesMax() / 4;

@@ -36,7 +36,7 @@ final class SystemTopics {
     }
 
     /** Stores the latest messages of all topics, and sends those that have changed. */
-    void tell(List<Message> all, long nowMillis) {
+    void report(List<Message> all, long nowMillis) {
         for (Message message : all) {
             if (message.qos() != QoS.AT_MOST_ONCE || !isOne(message.topic())) {
                 throw new IllegalArgumentException("a system message must have QoS 0 and a topic under $SYS");

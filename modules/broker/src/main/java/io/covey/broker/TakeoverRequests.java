@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Handles takeover requests ({@link ShardMessage.Kick}) from other shards. The response is sent as soon as the
+ * Handles takeover requests ({@link ShardMessage.TakeoverRequest}) from other shards. The response is sent as soon as the
  * connection has closed and its bucket knows. It does not wait for the request to be resent, because one client id may
  * have a chain of connections that each wait for the previous one. Bounded by the connections waiting on other shards,
  * each of which requests one epoch. Confined to the shard's event loop.
  */
 final class TakeoverRequests {
     private final Shard shard;
-    private final Map<String, List<Waiting>> waiting = new HashMap<>();
+    private final Map<String, List<PendingRequest>> waiting = new HashMap<>();
     private long openings;
 
     /**
@@ -21,7 +21,7 @@ final class TakeoverRequests {
      *
      * @param openings how many connections had started opening when it arrived
      */
-    private record Waiting(ShardMessage.Kick kick, long openings) {}
+    private record PendingRequest(ShardMessage.TakeoverRequest kick, long openings) {}
 
     TakeoverRequests(Shard shard) {
         this.shard = shard;
@@ -36,14 +36,14 @@ final class TakeoverRequests {
      * Closes the connection that a request names. The response is sent when its publishes are complete and its close is
      * reported.
      */
-    void take(ShardMessage.Kick kick) {
+    void take(ShardMessage.TakeoverRequest kick) {
         ShardConnection current = shard.registry.current(kick.clientId());
         if (current != null) {
             current.kicked(kick.epoch());
         }
-        List<Waiting> ofClient = waiting.computeIfAbsent(kick.clientId(), id -> new ArrayList<>(1));
+        List<PendingRequest> ofClient = waiting.computeIfAbsent(kick.clientId(), id -> new ArrayList<>(1));
         if (ofClient.stream().noneMatch(each -> each.kick().equals(kick))) {
-            ofClient.add(new Waiting(kick, openings));
+            ofClient.add(new PendingRequest(kick, openings));
             for (ShardConnection connection : shard.registry.unsettled(kick.clientId())) {
                 if (!connection.isEnding()) {
                     connection.kicked(kick.epoch());
@@ -57,7 +57,7 @@ final class TakeoverRequests {
      * Responds to the requests that are now satisfied. Call when a connection of the client id has opened or closed.
      */
     void reconsider(String clientId) {
-        List<Waiting> ofClient = waiting.get(clientId);
+        List<PendingRequest> ofClient = waiting.get(clientId);
         if (ofClient == null) {
             return;
         }
@@ -67,8 +67,8 @@ final class TakeoverRequests {
         }
     }
 
-    private boolean answer(Waiting asked) {
-        ShardMessage.Kick kick = asked.kick();
+    private boolean answer(PendingRequest asked) {
+        ShardMessage.TakeoverRequest kick = asked.kick();
         ShardConnection current = shard.registry.current(kick.clientId());
         if (current != null && current.epoch() <= kick.epoch()
                 || shard.takeovers.isPending(kick.clientId(), kick.epoch())) {
@@ -85,7 +85,7 @@ final class TakeoverRequests {
             }
         }
         long millis = shard.fanOut.notBeforeArrivedMillis(shard.nowMillis());
-        shard.link.send(kick.replyTo(), new ShardMessage.Kicked(kick.clientId(), kick.epoch(), millis));
+        shard.link.send(kick.replyTo(), new ShardMessage.TakeoverResponse(kick.clientId(), kick.epoch(), millis));
         return true;
     }
 }

@@ -31,13 +31,13 @@ final class Takeovers { // [MQTT311-3.1.4-2]
     /** A waiting connection. */
     private static final class Takeover {
         private final ShardConnection connection;
-        private final Result.Opened opened;
+        private final Result.SessionOpened opened;
         /** The earlier connections on other shards whose close is not confirmed yet. */
-        private final List<Result.Predecessor> remote;
+        private final List<Result.SupersededConnection> remote;
 
         private int attempts;
 
-        private Takeover(ShardConnection connection, Result.Opened opened, List<Result.Predecessor> remote) {
+        private Takeover(ShardConnection connection, Result.SessionOpened opened, List<Result.SupersededConnection> remote) {
             this.connection = connection;
             this.opened = opened;
             this.remote = remote;
@@ -50,7 +50,7 @@ final class Takeovers { // [MQTT311-3.1.4-2]
     }
 
     /** Lets the connection proceed once it is the only one with its client id. */
-    void begin(ShardConnection connection, Result.Opened opened) {
+    void begin(ShardConnection connection, Result.SessionOpened opened) {
         String clientId = connection.clientId();
         shard.wills.sessionOpened(clientId);
         ShardConnection current = shard.registry.current(clientId);
@@ -58,7 +58,7 @@ final class Takeovers { // [MQTT311-3.1.4-2]
             current.superseded();
         }
         shard.registry.register(connection);
-        List<Result.Predecessor> remote = new ArrayList<>(opened.predecessors());
+        List<Result.SupersededConnection> remote = new ArrayList<>(opened.predecessors());
         remote.removeIf(predecessor -> predecessor.shard().equals(shard.lanes.self));
         List<Takeover> ofClient = pending.get(clientId);
         if (remote.isEmpty() && ofClient == null && !shard.registry.isDraining(clientId, opened.epoch())) {
@@ -77,11 +77,11 @@ final class Takeovers { // [MQTT311-3.1.4-2]
         resending.schedule();
     }
 
-    private void proceed(ShardConnection connection, Result.Opened opened) {
+    private void proceed(ShardConnection connection, Result.SessionOpened opened) {
         shard.wills.release(connection.clientId());
         connection.proceed(opened);
         if (!opened.predecessors().isEmpty()) {
-            Command settle = new Command.Settle(connection.clientId(), opened.epoch());
+            Command settle = new Command.CompleteTakeover(connection.clientId(), opened.epoch());
             connection.lane().submit(settle, false, result -> {});
         }
     }
@@ -93,8 +93,8 @@ final class Takeovers { // [MQTT311-3.1.4-2]
         takeover.attempts++;
         takeover.remote.removeIf(each -> isGone(shard, each.shard().node(), takeover.attempts));
         String clientId = takeover.connection.clientId();
-        for (Result.Predecessor each : takeover.remote) {
-            shard.link.send(each.shard(), new ShardMessage.Kick(shard.lanes.self, clientId, each.epoch()));
+        for (Result.SupersededConnection each : takeover.remote) {
+            shard.link.send(each.shard(), new ShardMessage.TakeoverRequest(shard.lanes.self, clientId, each.epoch()));
         }
     }
 
@@ -108,7 +108,7 @@ final class Takeovers { // [MQTT311-3.1.4-2]
     }
 
     /** Handles another shard's confirmation that its connection has closed. */
-    void kicked(ShardMessage.Kicked kicked) {
+    void kicked(ShardMessage.TakeoverResponse kicked) {
         List<Takeover> ofClient = pending.get(kicked.clientId());
         if (ofClient == null) {
             return;

@@ -35,39 +35,39 @@ final class TopicSearch {
         if (!shard.takesClients()) {
             answer.unavailable(NOT_SERVING);
         } else {
-            new Receivers(new MaintenanceCommand.FindReceivers(topic, max), answer).ask();
+            new Receivers(new MaintenanceCommand.FindSubscriptions(topic, max), answer).ask();
         }
     }
 
     private final class Receivers {
-        private final MaintenanceCommand.FindReceivers command;
+        private final MaintenanceCommand.FindSubscriptions command;
         private final ReceiversCallback answer;
-        private final List<Result.Receiver> first = new ArrayList<>();
+        private final List<Result.MatchingSubscription> first = new ArrayList<>();
         private int selected;
         private int missing = shard.lanes.count();
         private boolean answered;
 
-        Receivers(MaintenanceCommand.FindReceivers command, ReceiversCallback answer) {
+        Receivers(MaintenanceCommand.FindSubscriptions command, ReceiversCallback answer) {
             this.command = command;
             this.answer = answer;
         }
 
         void ask() {
-            shard.loop.schedule(1_000L * MILLIS_MAX, this::tell);
+            shard.loop.schedule(1_000L * MILLIS_MAX, this::report);
             for (int partition = 0; partition < shard.lanes.count(); partition++) {
-                shard.lanes.ask(partition, command, result -> take((Result.Receivers) result));
+                shard.lanes.ask(partition, command, result -> take((Result.SubscriptionList) result));
             }
         }
 
-        private void take(Result.Receivers found) {
+        private void take(Result.SubscriptionList found) {
             selected += found.selected();
             first.addAll(found.first());
             if (--missing == 0) {
-                tell();
+                report();
             }
         }
 
-        private void tell() {
+        private void report() {
             if (!answered) {
                 answered = true;
                 answer.found(selected, first, missing);
@@ -76,11 +76,11 @@ final class TopicSearch {
     }
 
     /** Reports at most {@code max} subscriptions of this shard's transient sessions that match a topic. */
-    void transientReceivers(String topic, int max, Consumer<List<Result.Receiver>> answer) {
-        List<Result.Receiver> found = new ArrayList<>();
+    void transientReceivers(String topic, int max, Consumer<List<Result.MatchingSubscription>> answer) {
+        List<Result.MatchingSubscription> found = new ArrayList<>();
         shard.subscriptions.findTransient(topic, (connection, subscription) -> {
             if (found.size() < max) {
-                found.add(new Result.Receiver(
+                found.add(new Result.MatchingSubscription(
                         connection.clientId(),
                         true,
                         subscription.filter(),
@@ -104,7 +104,7 @@ final class TopicSearch {
     }
 
     /** Reports this shard's diagnostics for a client and a topic. */
-    void clue(String clientId, String topic, Consumer<TopicDiagnostics> answer) {
+    void diagnose(String clientId, String topic, Consumer<TopicDiagnostics> answer) {
         ShardConnection connection = shard.registry.current(clientId);
         Permissions permissions = connection == null ? null : connection.permissions();
         answer.accept(new TopicDiagnostics(
@@ -129,7 +129,7 @@ final class TopicSearch {
         }
         int first = TopicFilters.hasWildcard(filter) ? 0 : shard.lanes.partitionOfTopic(filter);
         int end = TopicFilters.hasWildcard(filter) ? shard.lanes.count() : first + 1;
-        MergedListing.Reader<Message> reader = (partition, from, found) -> shard.retainedReads.read(
+        MergedListing.PartitionReader<Message> reader = (partition, from, found) -> shard.retainedReads.read(
                 partition,
                 filter,
                 from,

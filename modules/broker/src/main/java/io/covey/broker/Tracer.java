@@ -20,10 +20,10 @@ public interface Tracer extends QueueObserver {
     void connection(ClientName client, ConnectionEvent event, ReasonCode reason, String detail);
 
     /** Reports a packet other than PUBLISH and DISCONNECT from a client whose session is open. */
-    void heard(ClientName client, ControlPacket packet);
+    void packetReceived(ClientName client, ControlPacket packet);
 
     /** Reports a packet other than PUBLISH that is sent to a client. */
-    void told(ClientName client, ControlPacket packet);
+    void packetSent(ClientName client, ControlPacket packet);
 
     /** Reports that a client's message has passed validation and is being published. */
     void received(ClientName client, Message message);

@@ -33,7 +33,7 @@ final class UnreadMemoryBudget {
     }
 
     /** Releases a reference to a message. */
-    void letGo(Message message) {
+    void releaseMemory(Message message) {
         if (clients.merge(message, -1, (before, less) -> before == 1 ? null : before + less) == null) {
             bytes -= message.sizeBytes();
             if (clients.isEmpty()) {

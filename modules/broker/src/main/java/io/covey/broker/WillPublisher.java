@@ -54,7 +54,7 @@ final class WillPublisher {
 
     /** Records a new outbox entry. If it is a will, the publishes of connections that open from now on wait for it. */
     void created(int partition, OutboxEntry entry) {
-        if (entry.effect() instanceof OutboxEffect.Publish will) {
+        if (entry.effect() instanceof OutboxEffect.PublishWill will) {
             find(will.clientId(), partition, entry.number());
         }
     }

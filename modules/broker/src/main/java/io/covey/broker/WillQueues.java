@@ -108,12 +108,12 @@ final class WillQueues {
         }
         queue.lookupPending = true;
         Lane lane = shard.lanes.lane(shard.lanes.partitionOfClient(clientId));
-        lane.submit(new Command.Describe(clientId), true, result -> {
+        lane.submit(new Command.DescribeSession(clientId), true, result -> {
             queue.lookupPending = false;
             if (queue.wills.isEmpty()) {
                 return; // dispatched meanwhile
             }
-            Result.SessionDescription session = ((Result.Described) result).session();
+            Result.SessionDescription session = ((Result.SessionDescribed) result).session();
             ShardAddress owner = session == null ? null : session.owner();
             if (owner == null || owner.equals(shard.lanes.self) || shard.wills.isAwaited(clientId)) {
                 dispatch(clientId, true);

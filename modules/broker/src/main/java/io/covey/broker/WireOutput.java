@@ -34,7 +34,7 @@ final class WireOutput implements PacketOutput {
         if (!closed) {
             Tracer tracer = client.tracer();
             if (tracer != null) {
-                tracer.told(client.name(), packet);
+                tracer.packetSent(client.name(), packet);
             }
             wire.send(packet);
         }
@@ -60,7 +60,7 @@ final class WireOutput implements PacketOutput {
         wire.addPublishBytes(bytes);
     }
 
-    void resumed(List<Result.Receipt> received) {
+    void resumed(List<Result.PendingPubrel> received) {
         wire.resumed(received);
     }
 

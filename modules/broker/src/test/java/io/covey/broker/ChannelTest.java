@@ -25,8 +25,8 @@ class ChannelTest {
         return new Message(topic, new byte[bytes], qos, false, Properties.EMPTY, 0, Message.NEVER);
     }
 
-    private static ShardMessage.Publishes.Item item(Message message) {
-        return new ShardMessage.Publishes.Item("p", message, null, null);
+    private static ShardMessage.Publishes.PublishItem item(Message message) {
+        return new ShardMessage.Publishes.PublishItem("p", message, null, null);
     }
 
     private boolean offer(String topic, QoS qos) {
@@ -116,7 +116,7 @@ class ChannelTest {
             assertThat(offer("a", QoS.AT_MOST_ONCE)).isTrue();
         }
 
-        channel.resend(900 + Channel.PATIENCE_MILLIS);
+        channel.resend(900 + Channel.TIMEOUT_MILLIS);
         assertThat(channel.isBusy()).as("it answers nothing").isFalse();
         channel.acknowledged(2, 5_000);
         while (!channel.isBusy()) {

@@ -17,15 +17,15 @@ class ClientOfClusterTest {
     private static final String CLIENT = "client";
 
     private final TestCluster cluster =
-            new TestCluster().with(NodeSettings.SINGLE.with(settings(new SessionSettings.Rate(1, 0), 1, "#")));
+            new TestCluster().with(NodeSettings.SINGLE.with(settings(new SessionSettings.RateLimit(1, 0), 1, "#")));
     private final TestCluster.TestNode node = cluster.start(1, 1);
 
-    private static SessionSettings settings(SessionSettings.Rate refusedBeyond, int subscriptionsMax, String filter) {
+    private static SessionSettings settings(SessionSettings.RateLimit refusedBeyond, int subscriptionsMax, String filter) {
         SessionSettings usual = SessionSettings.DEFAULT;
         return new SessionSettings(
                 usual.times(),
                 usual.expiry(),
-                new SessionSettings.Packets(usual.packets().bytesMax(), CLIENT.length(), 1, 1, false),
+                new SessionSettings.PacketLimits(usual.packets().bytesMax(), CLIENT.length(), 1, 1, false),
                 usual.topicAliases(),
                 usual.inFlight(),
                 refusedBeyond,

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.bucket.Result;
 import io.covey.bucket.SessionFilter;
-import io.covey.bucket.SessionFilter.Presence;
+import io.covey.bucket.SessionFilter.ConnectionState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -25,7 +25,7 @@ class ClientSearchTest {
         private int missing;
 
         @Override
-        public void found(List<Result.SessionLine> page, @Nullable String after, int partitionsMissing) {
+        public void found(List<Result.SessionSummary> page, @Nullable String after, int partitionsMissing) {
             page.forEach(line -> clientIds.add(line.clientId()));
             next = after;
             missing = partitionsMissing;
@@ -55,7 +55,7 @@ class ClientSearchTest {
             cluster.time.pass(1);
         }
         cluster.time.pass(500);
-        SessionFilter all = new SessionFilter("*", List.of(), Presence.ANY, false, false, 0);
+        SessionFilter all = new SessionFilter("*", List.of(), ConnectionState.ANY, false, false, 0);
 
         for (int max : new int[] {1000, 500, 499, 33}) {
             List<String> found = new ArrayList<>();
@@ -69,7 +69,7 @@ class ClientSearchTest {
             }
             assertThat(found).isEqualTo(clientIds);
         }
-        assertThat(page(all.among(List.of("c1003", "c1001", "x")), "", 9).clientIds)
+        assertThat(page(all.restrictedTo(List.of("c1003", "c1001", "x")), "", 9).clientIds)
                 .containsExactly("c1001", "c1003");
     }
 }

@@ -6,7 +6,7 @@ import io.covey.broker.TestBuckets.Fault;
 import io.covey.bucket.Batch;
 import io.covey.bucket.BucketLimits;
 import io.covey.bucket.Command;
-import io.covey.bucket.Origin;
+import io.covey.bucket.DeduplicationId;
 import io.covey.bucket.OutboxEntry;
 import io.covey.bucket.Result;
 import io.covey.bucket.SharedCommand;
@@ -158,12 +158,12 @@ class LaneTest {
                         "c", shard, false, 60, 10, new Will(large, 0, -1), Command.OpenSession.NO_TICKET),
                 new Command.Subscribe("c", 1, List.of(subscription)),
                 new Command.Unsubscribe("c", 1, List.of(filter)),
-                new Command.Retain(large, null),
-                new Command.Enqueue(
-                        "c", 1, List.of(new Command.Enqueue.Item(large, QoS.AT_LEAST_ONCE, true, new int[0]))),
-                new SharedCommand.HandOver(filter, "c", 1, large, Origin.ofOutbox(0, 1, 1)),
-                new SharedCommand.GiveBack(filter, "c", 1, List.of(large), false, null));
-        NodeSettings settings = SETTINGS.with(new NodeSettings.Waiting(16_384, 100_000, 1L << 40, 1L << 40));
+                new Command.StoreRetained(large, null),
+                new Command.EnqueueRetained(
+                        "c", 1, List.of(new Command.EnqueueRetained.Item(large, QoS.AT_LEAST_ONCE, true, new int[0]))),
+                new SharedCommand.TransferToSession(filter, "c", 1, large, DeduplicationId.ofOutbox(0, 1, 1)),
+                new SharedCommand.ReturnToGroup(filter, "c", 1, List.of(large), false, null));
+        NodeSettings settings = SETTINGS.with(new NodeSettings.BufferLimits(16_384, 100_000, 1L << 40, 1L << 40));
 
         for (Command command : commands) {
             Lane bounded = lane(settings);
@@ -289,7 +289,7 @@ class LaneTest {
 
     @Test
     void aLargePayloadThatWaitsSeveralTimesCountsOnceForTheShard() {
-        Lane bounded = lane(SETTINGS.with(new NodeSettings.Waiting(16_384, 1L << 40, 300_000, 1L << 40)));
+        Lane bounded = lane(SETTINGS.with(new NodeSettings.BufferLimits(16_384, 1L << 40, 300_000, 1L << 40)));
         Message shared = new Message("t", new byte[200_000], QoS.AT_LEAST_ONCE, false, Properties.EMPTY, 0, 1);
         Message other = new Message("t", new byte[200_000], QoS.AT_LEAST_ONCE, false, Properties.EMPTY, 0, 1);
         for (int round = 0; round < 2; round++) {

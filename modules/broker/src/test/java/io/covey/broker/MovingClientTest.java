@@ -175,7 +175,7 @@ class MovingClientTest {
     @Test
     void aConnectThatWasRefusedWhileItWaitedChangesNothing() {
         TestClient first = one.client().connect("c", true, 60);
-        cluster.lost = message -> message instanceof ShardMessage.Kick;
+        cluster.lost = message -> message instanceof ShardMessage.TakeoverRequest;
         TestClient refused = two.client().connect("c", true, 60);
         pass(SessionOpener.MILLIS_MAX + 100L);
         assertThat(Objects.requireNonNull(refused.connAck()).reason()).isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
@@ -209,7 +209,7 @@ class MovingClientTest {
     @Test
     void aConnectThatItsClientGivesUpWhileItWaitsDoesNotEndWhatItWaitedFor() {
         TestClient first = one.client().connect("c", true, 60);
-        cluster.lost = message -> message instanceof ShardMessage.Kick;
+        cluster.lost = message -> message instanceof ShardMessage.TakeoverRequest;
         TestClient givenUp = two.client().connect("c", true, 60);
         pass(500);
         givenUp.breakConnection();
@@ -238,7 +238,7 @@ class MovingClientTest {
     @Test // [single session owner]
     void ofConnectsThatWaitForTheSameConnectionTheLastHasTheSession() {
         TestClient first = one.client().connect("c", true, 60);
-        cluster.lost = message -> message instanceof ShardMessage.Kick;
+        cluster.lost = message -> message instanceof ShardMessage.TakeoverRequest;
         TestClient second = three.client().connect("c", false, 60);
         pass(30);
         TestClient third = two.client().connect("c", false, 60);
@@ -246,7 +246,7 @@ class MovingClientTest {
         assertThat(third.closed).as("overtaken at its own shard").isTrue();
         pass(30);
         cluster.lost = message ->
-                message instanceof ShardMessage.Kick kick && kick.replyTo().node() == 3;
+                message instanceof ShardMessage.TakeoverRequest kick && kick.replyTo().node() == 3;
         pass(200);
         assertThat(isConnected(fourth)).isTrue();
 
@@ -262,12 +262,12 @@ class MovingClientTest {
     @Test // [single session owner]
     void aConnectionThatIsClosedWhileItTakesOverStillSeesToTheOneBeforeIt() {
         one.client().connect("c", true, 60);
-        cluster.lost = message -> message instanceof ShardMessage.Kick;
+        cluster.lost = message -> message instanceof ShardMessage.TakeoverRequest;
         TestClient earlier = three.client().connect("c", false, 60);
         TestClient later = two.client().connect("c", false, 60);
         boolean[] asked = new boolean[4];
         cluster.lost = message -> {
-            if (message instanceof ShardMessage.Kick kick) {
+            if (message instanceof ShardMessage.TakeoverRequest kick) {
                 // One for each of those that wait; then the later one waits for the earlier, which is not told.
                 int node = (int) kick.replyTo().node();
                 boolean again = asked[node];
@@ -281,7 +281,7 @@ class MovingClientTest {
         assertThat(later.connAck()).isNull();
 
         cluster.lost = message ->
-                message instanceof ShardMessage.Kick kick && kick.replyTo().node() == 2;
+                message instanceof ShardMessage.TakeoverRequest kick && kick.replyTo().node() == 2;
         TestClient last = one.client(1).connect("c", false, 60);
         pass(50);
         assertThat(later.closed).isTrue();

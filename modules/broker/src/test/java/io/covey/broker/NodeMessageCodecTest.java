@@ -3,10 +3,10 @@ package io.covey.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.covey.bucket.Origin;
+import io.covey.bucket.DeduplicationId;
 import io.covey.bucket.Result;
 import io.covey.connection.ConnectionEvent;
-import io.covey.connection.ConnectionView;
+import io.covey.connection.ConnectionSnapshot;
 import io.covey.control.ControlMessage;
 import io.covey.control.NodeLink;
 import io.covey.control.NodeMessage;
@@ -34,7 +34,7 @@ class NodeMessageCodecTest {
     private static final List<NodeMessage> EACH_KIND = List.of(
             new ControlMessage.LeaseRequest(NODE, 4, 1_700_000_000_000L, List.of(NODE, 7L)),
             new ControlMessage.LeaseGrant(1, 5, 1_700_000_000_000L, 1_700_000_000_123L),
-            new ControlMessage.LeaseReturned(NODE),
+            new ControlMessage.LeaseRelease(NODE),
             new ControlMessage.RouteBatch(
                     2,
                     6,
@@ -45,8 +45,8 @@ class NodeMessageCodecTest {
                     9,
                     true,
                     List.of(
-                            new ControlMessage.RouteConfirm.Backed(NODE, 0),
-                            new ControlMessage.RouteConfirm.Backed(1, 1_999))),
+                            new ControlMessage.RouteConfirm.LeaseHolder(NODE, 0),
+                            new ControlMessage.RouteConfirm.LeaseHolder(1, 1_999))),
             new ControlMessage.RoutePull(4),
             new ControlMessage.RouteSet(SHARD, 2, 10, 1, 3, List.of(new ShardRoute("g", 1), new ShardRoute("h", 2))),
             new ControlMessage.RouteDigest(
@@ -55,21 +55,21 @@ class NodeMessageCodecTest {
                     List.of(new ControlMessage.RouteDigest.ShardDigest(SHARD, 13, 14)),
                     List.of(15L)),
             new ShardMessage.PublishesReceived(SHARD, 16),
-            new ShardMessage.Kick(SHARD, "client", 17),
-            new ShardMessage.Kicked("client", 18, 0),
-            new ShardMessage.Kicked("client", 18, 1_700_000_000_000L),
+            new ShardMessage.TakeoverRequest(SHARD, "client", 17),
+            new ShardMessage.TakeoverResponse("client", 18, 0),
+            new ShardMessage.TakeoverResponse("client", 18, 1_700_000_000_000L),
             new ShardMessage.ConnectionQuery(SHARD, 19, "client", 20),
-            new ShardMessage.ConnectionAnswer(21, null),
-            new ShardMessage.ConnectionAnswer(
+            new ShardMessage.ConnectionReply(21, null),
+            new ShardMessage.ConnectionReply(
                     22,
                     new LiveConnection(
-                            new ConnectionView("client", ProtocolVersion.V3_1_1, 23, 24, 25, 26, 27, 28, 29, true),
+                            new ConnectionSnapshot("client", ProtocolVersion.V3_1_1, 23, 24, 25, 26, 27, 28, 29, true),
                             "tcp",
                             "10.0.0.1:30",
                             List.of(new Subscription("a/#", QoS.AT_LEAST_ONCE, true, false, 1, 31)),
                             Map.of(ConnectionEvent.DROPPED_EXPIRED, 32L, ConnectionEvent.DROPPED_NOT_AUTHORIZED, 33L),
                             34,
-                            new LiveConnection.Stuck(true, 35, 36))));
+                            new LiveConnection.StuckStatus(true, 35, 36))));
 
     private static byte[] written(List<NodeMessage> messages) {
         ByteWriter out = new ByteWriter(16);
@@ -106,11 +106,11 @@ class NodeMessageCodecTest {
                         SHARD,
                         9,
                         List.of(
-                                new ShardMessage.Publishes.Item("p", MESSAGE, null, null),
-                                new ShardMessage.Publishes.Item("q", MESSAGE, Origin.ofClient("q", 2, 5, 3), null),
-                                new ShardMessage.Publishes.Item(
-                                        "r", MESSAGE, null, new ShardMessage.Publishes.Share("$share/g/a", 2, LOAN)))),
-                new ShardMessage.Figures(7, new long[] {3, Long.MAX_VALUE}));
+                                new ShardMessage.Publishes.PublishItem("p", MESSAGE, null, null),
+                                new ShardMessage.Publishes.PublishItem("q", MESSAGE, DeduplicationId.ofClient("q", 2, 5, 3), null),
+                                new ShardMessage.Publishes.PublishItem(
+                                        "r", MESSAGE, null, new ShardMessage.Publishes.SharedTarget("$share/g/a", 2, LOAN)))),
+                new ShardMessage.NodeStatistics(7, new long[] {3, Long.MAX_VALUE}));
         List<NodeMessage> read = new ArrayList<>();
 
         NodeMessageCodec.read(new ByteReader(written(messages)), (to, message) -> read.add(message));
@@ -124,13 +124,13 @@ class NodeMessageCodecTest {
         assertThat(publishes.sequence()).isEqualTo(9);
         assertThat(publishes.items().get(0).message().qos()).isEqualTo(QoS.EXACTLY_ONCE);
         assertThat(publishes.items().get(0).origin()).isNull();
-        assertThat(publishes.items().get(1).origin()).isEqualTo(Origin.ofClient("q", 2, 5, 3));
-        assertThat(((ShardMessage.Figures) read.get(2)).values()).containsExactly(3, Long.MAX_VALUE);
-        assertThat(publishes.items().get(2).share()).isEqualTo(new ShardMessage.Publishes.Share("$share/g/a", 2, LOAN));
+        assertThat(publishes.items().get(1).origin()).isEqualTo(DeduplicationId.ofClient("q", 2, 5, 3));
+        assertThat(((ShardMessage.NodeStatistics) read.get(2)).values()).containsExactly(3, Long.MAX_VALUE);
+        assertThat(publishes.items().get(2).share()).isEqualTo(new ShardMessage.Publishes.SharedTarget("$share/g/a", 2, LOAN));
         assertThat(written(read)).isEqualTo(written(messages));
     }
 
-    private static final ShardMessage.Publishes.Loan LOAN = new ShardMessage.Publishes.Loan(3, 9, 7, "c", 5);
+    private static final ShardMessage.Publishes.SharedOffer LOAN = new ShardMessage.Publishes.SharedOffer(3, 9, 7, "c", 5);
 
     @Test
     void anotherFormatIsRefusedByName() {

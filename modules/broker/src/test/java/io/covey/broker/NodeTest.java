@@ -146,7 +146,7 @@ class NodeTest {
         TestCluster.TestNode first = node(three, 1);
         TestClient client = first.client().connect("s", true, 60);
 
-        first.node.incarnationOver("joined again");
+        first.node.endIncarnation("joined again");
         three.time.pass(20_000);
 
         assertThat(first.restarts).containsExactly("joined again");

@@ -48,7 +48,7 @@ class OperatorChangesTest {
 
     private ReasonCode away(String clientId, long epoch, SubscriptionChange change) {
         List<ReasonCode> answers = new ArrayList<>();
-        node.node.changeAwaySubscription(clientId, epoch, change, answers::add);
+        node.node.changeOfflineSubscription(clientId, epoch, change, answers::add);
         cluster.time.pass(500);
         assertThat(answers).hasSize(1);
         return answers.get(0);

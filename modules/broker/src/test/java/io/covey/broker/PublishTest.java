@@ -283,7 +283,7 @@ class PublishTest {
         TestCluster tight = new TestCluster()
                 .with(NodeSettings.SINGLE
                         .with(new NodeSettings.Batching(500, 20_000, 8, 256 << 10))
-                        .with(new NodeSettings.Waiting(40, 1 << 20, 64 << 20, 64 << 20)));
+                        .with(new NodeSettings.BufferLimits(40, 1 << 20, 64 << 20, 64 << 20)));
         TestCluster.TestNode tightNode = tight.start(1, 1);
         TestClient subscriber = tightNode.client().connect("s", true, 60);
         subscriber.subscribe("a", QoS.AT_LEAST_ONCE);

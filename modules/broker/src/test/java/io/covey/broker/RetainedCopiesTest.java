@@ -132,7 +132,7 @@ class RetainedCopiesTest {
         for (int i = 1; i <= 15; i++) {
             client.subscribe("a", QoS.AT_LEAST_ONCE);
             client.unsubscribe("a");
-            pass(RetainedDeduplicator.UNDER_WAY_MILLIS / 10);
+            pass(RetainedDeduplicator.IN_FLIGHT_MILLIS / 10);
             assertThat(client.payloads()).hasSize(i);
         }
     }
@@ -171,6 +171,6 @@ class RetainedCopiesTest {
         pass(20);
 
         assertThat(client.payloads()).containsExactly("v", "v");
-        assertThat(cluster.buckets.commands(Command.Enqueue.class)).hasSize(1);
+        assertThat(cluster.buckets.commands(Command.EnqueueRetained.class)).hasSize(1);
     }
 }

@@ -67,7 +67,7 @@ class RetainedTest {
                     .containsExactly(QoS.AT_LEAST_ONCE);
             assertThat(client.got.get(1)).as("SUBACK comes first").isInstanceOf(SubAck.class);
         }
-        assertThat(cluster.buckets.commands(Command.Enqueue.class)).hasSize(1);
+        assertThat(cluster.buckets.commands(Command.EnqueueRetained.class)).hasSize(1);
     }
 
     @Test
@@ -119,7 +119,7 @@ class RetainedTest {
     }
 
     private List<String> stored() {
-        return cluster.buckets.commands(Command.Retain.class).stream()
+        return cluster.buckets.commands(Command.StoreRetained.class).stream()
                 .map(retain -> retain.message().topic())
                 .toList();
     }
@@ -130,7 +130,7 @@ class RetainedTest {
         TestClient publisher = node.client().connect("publisher", true, 0);
         TestClient subscriber = node.client().connect("subscriber", true, 0);
         subscriber.subscribe("#", QoS.AT_LEAST_ONCE);
-        cluster.buckets.script = submission -> submission.has(Command.Retain.class) ? Fault.ANSWER_HELD : Fault.NONE;
+        cluster.buckets.script = submission -> submission.has(Command.StoreRetained.class) ? Fault.ANSWER_HELD : Fault.NONE;
 
         for (String topic : List.of("a", "b", "c", "a", "d")) {
             publisher.publish(topic, "v", QoS.AT_LEAST_ONCE, true);
@@ -152,7 +152,7 @@ class RetainedTest {
         TestClient publisher = node.client().connect("publisher", true, 0);
         TestClient subscriber = node.client().connect("subscriber", true, 0);
         subscriber.subscribe("#", QoS.AT_LEAST_ONCE);
-        cluster.buckets.script = submission -> submission.has(Command.Retain.class) ? Fault.ANSWER_HELD : Fault.NONE;
+        cluster.buckets.script = submission -> submission.has(Command.StoreRetained.class) ? Fault.ANSWER_HELD : Fault.NONE;
 
         for (int i = 0; i < 50; i++) {
             publisher.publish("state/" + i, "v", QoS.AT_LEAST_ONCE, true);
@@ -179,7 +179,7 @@ class RetainedTest {
     @Test
     void aRetainedMessageIsNotStoredBeforeAnEarlierSubscribeHasItsTurn() {
         TestClient client = node.client().connect("c", true, 0);
-        cluster.buckets.script = submission -> submission.has(Command.Retain.class) ? Fault.ANSWER_HELD : Fault.NONE;
+        cluster.buckets.script = submission -> submission.has(Command.StoreRetained.class) ? Fault.ANSWER_HELD : Fault.NONE;
 
         client.publish("a", "v", QoS.AT_LEAST_ONCE, true);
         client.packet(new Subscribe(
@@ -198,7 +198,7 @@ class RetainedTest {
     @Test
     void aRetainedMessageIsNotStoredBeforeAnEarlierOneOfItsTopicHasItsTurn() {
         TestClient publisher = node.client().connect("publisher", true, 0);
-        cluster.buckets.script = submission -> submission.has(Command.Retain.class) ? Fault.ANSWER_HELD : Fault.NONE;
+        cluster.buckets.script = submission -> submission.has(Command.StoreRetained.class) ? Fault.ANSWER_HELD : Fault.NONE;
 
         publisher.publish("a", "v", QoS.AT_LEAST_ONCE, true);
         publisher.publish("b", "v", QoS.AT_LEAST_ONCE);
@@ -248,7 +248,7 @@ class RetainedTest {
         TestClient publisher = node.client().connect("p", true, 0);
         TestClient subscriber = node.client().connect("s", true, 0);
         subscriber.subscribe("#", QoS.AT_LEAST_ONCE);
-        cluster.buckets.script = submission -> submission.has(Command.Retain.class) ? Fault.ANSWER_HELD : Fault.NONE;
+        cluster.buckets.script = submission -> submission.has(Command.StoreRetained.class) ? Fault.ANSWER_HELD : Fault.NONE;
 
         publisher.publish("a", "1", QoS.AT_LEAST_ONCE, true);
         publisher.publish("b", "2", QoS.AT_LEAST_ONCE);
@@ -261,7 +261,7 @@ class RetainedTest {
         pass(20);
 
         assertThat(publisher.pubAcks()).hasSize(2);
-        assertThat(cluster.buckets.commands(Command.Retain.class)).hasSize(1);
+        assertThat(cluster.buckets.commands(Command.StoreRetained.class)).hasSize(1);
         assertThat(subscriber.payloads()).containsExactly("1", "2");
     }
 
@@ -291,7 +291,7 @@ class RetainedTest {
     void moreRetainedMessagesThanAQueueHoldsWaitForRoomInIt() {
         int queueMax = 1_000;
         TestCluster small = new TestCluster(new BucketLimits(queueMax, 64 << 20, 1 << 30, 2))
-                .with(NodeSettings.SINGLE.with(new NodeSettings.Queue(queueMax, 64 << 20)));
+                .with(NodeSettings.SINGLE.with(new NodeSettings.QueueSettings(queueMax, 64 << 20)));
         TestCluster.TestNode only = small.start(1, 1);
         TestClient publisher = only.client().connect("publisher", true, 0);
         for (int i = 0; i < 3 * queueMax; i++) {
@@ -319,7 +319,7 @@ class RetainedTest {
     void retainedMessagesComeToQueuesOfAnySize() {
         for (int queueMax = 1; queueMax <= 5; queueMax++) {
             TestCluster tiny = new TestCluster(new BucketLimits(queueMax, 64 << 20, 1 << 30, 2))
-                    .with(NodeSettings.SINGLE.with(new NodeSettings.Queue(queueMax, 64 << 20)));
+                    .with(NodeSettings.SINGLE.with(new NodeSettings.QueueSettings(queueMax, 64 << 20)));
             TestCluster.TestNode only = tiny.start(1, 1);
             TestClient publisher = only.client().connect("publisher", true, 0);
             for (int i = 0; i < 10; i++) {

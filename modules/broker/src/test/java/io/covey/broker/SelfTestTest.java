@@ -47,7 +47,7 @@ class SelfTestTest {
             if (submission.has(Command.OpenSession.class)) {
                 opened.add(submission.partition());
             }
-            if (submission.has(Command.Retain.class)) {
+            if (submission.has(Command.StoreRetained.class)) {
                 retained.add(submission.partition());
             }
         });
@@ -65,7 +65,7 @@ class SelfTestTest {
         assertThat(connects).hasToString("a CONNECT at event loop 0 for partition 2");
 
         cluster.buckets.script = submission ->
-                submission.has(Command.Retain.class) ? TestBuckets.Fault.REQUEST_LOST : TestBuckets.Fault.NONE;
+                submission.has(Command.StoreRetained.class) ? TestBuckets.Fault.REQUEST_LOST : TestBuckets.Fault.NONE;
         cluster.time.pass(5_000);
         assertThat(connects.isOver()).isFalse();
         assertThat(connects).hasToString("a PUBLISH at event loop 0 for partition 5");
@@ -92,7 +92,7 @@ class SelfTestTest {
         cluster.buckets.script = submission -> TestBuckets.Fault.REQUEST_LOST;
         SelfTest test = node.node.test(0);
         cluster.time.pass(1_000);
-        test.giveUp();
+        test.abort();
         cluster.time.pass(1_000);
         cluster.buckets.script = submission -> TestBuckets.Fault.NONE;
         cluster.time.pass(5_000);

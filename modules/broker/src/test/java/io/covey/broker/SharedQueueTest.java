@@ -211,7 +211,7 @@ class SharedQueueTest {
         TestClient a = persistent(first, "a");
         TestClient publisher = second.client().connect("p", true, 0);
         cluster.buckets.script =
-                submission -> submission.has(SharedCommand.HandOver.class) ? Fault.REQUEST_LOST : Fault.NONE;
+                submission -> submission.has(SharedCommand.TransferToSession.class) ? Fault.REQUEST_LOST : Fault.NONE;
         publish(publisher, QoS.EXACTLY_ONCE, "1", "2");
         assertThat(publisher.all(PubRec.class)).hasSize(2);
         assertThat(a.payloads()).isEmpty();

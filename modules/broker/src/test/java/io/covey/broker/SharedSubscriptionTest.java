@@ -2,7 +2,7 @@ package io.covey.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.covey.bucket.Drop;
+import io.covey.bucket.DropReport;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import java.util.ArrayList;
@@ -206,7 +206,7 @@ class SharedSubscriptionTest {
         a.breakConnection();
         cluster.time.pass(1_000);
 
-        Drop one = new Drop("$share/g/t", Drop.Cause.GROUP_ENDED, 0, "t", 1);
+        DropReport one = new DropReport("$share/g/t", DropReport.Cause.GROUP_ENDED, 0, "t", 1);
         assertThat(first.events.lost).containsExactly(one, one);
         assertThat(second.events.lost).isEmpty();
     }

@@ -3,9 +3,9 @@ package io.covey.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.bucket.Command;
-import io.covey.bucket.Result.QueueFigures;
+import io.covey.bucket.Result.QueueStatistics;
 import io.covey.bucket.Result.SessionDescription;
-import io.covey.connection.ConnectionView;
+import io.covey.connection.ConnectionSnapshot;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.QoS;
 import io.covey.routing.ShardAddress;
@@ -30,7 +30,7 @@ class StuckSessionTest {
     /** Hints are looked for so seldom that one that is lost leaves the session stuck. */
     private static NodeSettings seldomReconciled() {
         NodeSettings usual = NodeSettings.SINGLE;
-        return usual.with(new NodeSettings.Upkeep(usual.upkeep().tickMillis(), RECONCILE_MILLIS, STUCK_MILLIS));
+        return usual.with(new NodeSettings.Maintenance(usual.maintenance().tickMillis(), RECONCILE_MILLIS, STUCK_MILLIS));
     }
 
     private LiveConnection live() {
@@ -157,10 +157,10 @@ class StuckSessionTest {
     @Test
     void theReasonIsShown() {
         SessionDescription session = new SessionDescription(
-                "s", 1, new ShardAddress(1, 0), 60, -1, List.of(), new QueueFigures(5, 50, 0, 0, 0, 0), 0);
-        ConnectionView view = new ConnectionView("s", ProtocolVersion.V5, 0, 60, 60, 10, 2, 0, 0, true);
+                "s", 1, new ShardAddress(1, 0), 60, -1, List.of(), new QueueStatistics(5, 50, 0, 0, 0, 0), 0);
+        ConnectionSnapshot view = new ConnectionSnapshot("s", ProtocolVersion.V5, 0, 60, 60, 10, 2, 0, 0, true);
         LiveConnection stuck = new LiveConnection(
-                view, "tcp", "10.0.0.1:1", List.of(), Map.of(), 7, new LiveConnection.Stuck(true, 3, 9));
+                view, "tcp", "10.0.0.1:1", List.of(), Map.of(), 7, new LiveConnection.StuckStatus(true, 3, 9));
 
         SessionReport report = new SessionReport(session, stuck, true);
 

@@ -22,7 +22,7 @@ class SystemTopicsTest {
 
     private void tell(String topic, String value) {
         byte[] payload = value.getBytes(StandardCharsets.UTF_8);
-        one.node.tellSystemTopics(List.of(new Message(
+        one.node.publishSystemTopics(List.of(new Message(
                 topic,
                 payload,
                 QoS.AT_MOST_ONCE,
@@ -102,8 +102,8 @@ class SystemTopicsTest {
                                 commands,
                                 cluster.buckets.commands(Command.class).size()))
                 .noneMatch(command -> command instanceof Command.Append
-                        || command instanceof Command.Retain
-                        || command instanceof Command.Enqueue
+                        || command instanceof Command.StoreRetained
+                        || command instanceof Command.EnqueueRetained
                         || command instanceof MaintenanceCommand.FindRetained);
         assertThat(cluster.sent).isEmpty();
         assertThat(sent).as("sent messages").isEmpty();
@@ -127,10 +127,10 @@ class SystemTopicsTest {
     @Test
     void nodesTellEachOtherTheirFigures() {
         List<List<long[]>> heard = new ArrayList<>();
-        one.node.exchangeFigures(new long[] {1, 2}, heard::add);
-        two.node.exchangeFigures(new long[] {10, 20}, heard::add);
+        one.node.exchangeStatistics(new long[] {1, 2}, heard::add);
+        two.node.exchangeStatistics(new long[] {10, 20}, heard::add);
         cluster.time.pass(5);
-        one.node.exchangeFigures(new long[] {3, 4}, heard::add);
+        one.node.exchangeStatistics(new long[] {3, 4}, heard::add);
         cluster.time.pass(5);
 
         assertThat(heard).hasSize(3);
@@ -138,7 +138,7 @@ class SystemTopicsTest {
         assertThat(heard.get(2)).containsExactly(new long[] {3, 4}, new long[] {10, 20});
 
         cluster.kill(two);
-        one.node.exchangeFigures(new long[] {5, 6}, heard::add);
+        one.node.exchangeStatistics(new long[] {5, 6}, heard::add);
         cluster.time.pass(5);
         assertThat(heard.get(3)).as("who has left counts no more").containsExactly(new long[] {5, 6});
     }

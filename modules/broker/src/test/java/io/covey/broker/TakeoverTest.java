@@ -68,13 +68,13 @@ class TakeoverTest {
     @DisplayName("[MQTT-3.1.4-3] on another node, and the CONNACK waits for the end of the first")
     void aSecondConnectionOnAnotherNodeWaitsUntilTheFirstIsClosed() {
         TestClient first = one.client().connect("c", true, 0);
-        cluster.lost = message -> message instanceof ShardMessage.Kick;
+        cluster.lost = message -> message instanceof ShardMessage.TakeoverRequest;
         TestClient second = two.client().connect("c", true, 0);
         pass(2_000);
         assertThat(isConnected(first)).isTrue();
         assertThat(second.got).isEmpty();
 
-        cluster.lost = message -> message instanceof ShardMessage.Kicked;
+        cluster.lost = message -> message instanceof ShardMessage.TakeoverResponse;
         pass(200);
         assertTakenOver(first);
         assertThat(second.got).as("repeated until it is answered").isEmpty();
@@ -85,7 +85,7 @@ class TakeoverTest {
         assertThat(cluster.buckets.commands(Command.CloseSession.class))
                 .as("the first reports its end")
                 .hasSize(1);
-        assertThat(cluster.buckets.commands(Command.Settle.class)).isEmpty();
+        assertThat(cluster.buckets.commands(Command.CompleteTakeover.class)).isEmpty();
     }
 
     @Test
@@ -95,12 +95,12 @@ class TakeoverTest {
         TestClient publisher = one.client().connect("publisher", true, 0);
         boolean[] ahead = {false};
         cluster.lost = message -> {
-            if (!(message instanceof ShardMessage.Kicked kicked) || ahead[0]) {
+            if (!(message instanceof ShardMessage.TakeoverResponse kicked) || ahead[0]) {
                 return false;
             }
             ahead[0] = true;
             long later = kicked.clusterMillis() + 1_000;
-            two.node.deliver(new ShardAddress(2, 0), new ShardMessage.Kicked("c", kicked.epoch(), later));
+            two.node.deliver(new ShardAddress(2, 0), new ShardMessage.TakeoverResponse("c", kicked.epoch(), later));
             return true;
         };
         TestClient second = two.client().connect("c", false, 60);
@@ -117,20 +117,20 @@ class TakeoverTest {
     private void answerForOneThatIsNotGone() {
         boolean[] answered = {false};
         cluster.lost = message -> {
-            if (message instanceof ShardMessage.Kick kick && !answered[0]) {
+            if (message instanceof ShardMessage.TakeoverRequest kick && !answered[0]) {
                 answered[0] = true;
                 TestCluster.TestNode asking = cluster.nodes.get(kick.replyTo().node());
-                ShardMessage.Kicked answer = new ShardMessage.Kicked(kick.clientId(), kick.epoch(), 0);
+                ShardMessage.TakeoverResponse answer = new ShardMessage.TakeoverResponse(kick.clientId(), kick.epoch(), 0);
                 cluster.time.after(100, () -> asking.node.deliver(kick.replyTo(), answer));
             }
-            return message instanceof ShardMessage.Kick;
+            return message instanceof ShardMessage.TakeoverRequest;
         };
     }
 
     @Test
     void theConnectionOfADeadNodeIsNotWaitedFor() {
         one.client().connect("c", true, 60);
-        cluster.lost = message -> message instanceof ShardMessage.Kick;
+        cluster.lost = message -> message instanceof ShardMessage.TakeoverRequest;
         TestClient second = two.client().connect("c", false, 60);
         assertThat(second.connAck()).isNull();
 
@@ -162,7 +162,7 @@ class TakeoverTest {
         assertTakenOver(first);
         assertThat(isConnected(third)).isTrue();
         pass(200);
-        assertThat(cluster.buckets.commands(Command.Settle.class)).hasSize(1);
+        assertThat(cluster.buckets.commands(Command.CompleteTakeover.class)).hasSize(1);
     }
 
     @Test // [message ordering]
@@ -370,7 +370,7 @@ class TakeoverTest {
         answerForOneThatIsNotGone();
         two.client().connect("c", false, 60);
 
-        pass(NodeSettings.SINGLE.upkeep().reconcileMillis() + 100L);
+        pass(NodeSettings.SINGLE.maintenance().reconcileMillis() + 100L);
 
         assertTakenOver(first);
     }
@@ -410,13 +410,13 @@ class TakeoverTest {
 
         assertThat(isConnected(second)).isTrue();
         assertThat(Objects.requireNonNull(second.connAck()).sessionPresent()).isTrue();
-        assertThat(cluster.sent).as("nobody held the session").noneMatch(ShardMessage.Kick.class::isInstance);
+        assertThat(cluster.sent).as("nobody held the session").noneMatch(ShardMessage.TakeoverRequest.class::isInstance);
     }
 
     @Test
     void aClientThatLeavesWhileItTakesOverEndsItsSession() {
         TestClient first = one.client().connect("c", true, 0);
-        cluster.lost = message -> message instanceof ShardMessage.Kicked;
+        cluster.lost = message -> message instanceof ShardMessage.TakeoverResponse;
         TestClient second = two.client().connect("c", true, 0);
         second.breakConnection();
         cluster.lost = message -> false;
@@ -427,8 +427,8 @@ class TakeoverTest {
 
         assertThat(isConnected(third)).isTrue();
         assertThat(cluster.sent.stream()
-                        .filter(ShardMessage.Kick.class::isInstance)
-                        .filter(kick -> ((ShardMessage.Kick) kick).replyTo().node() == 1))
+                        .filter(ShardMessage.TakeoverRequest.class::isInstance)
+                        .filter(kick -> ((ShardMessage.TakeoverRequest) kick).replyTo().node() == 1))
                 .as("nobody held the session any more")
                 .isEmpty();
     }

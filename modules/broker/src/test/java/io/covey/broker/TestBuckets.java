@@ -71,7 +71,7 @@ final class TestBuckets {
             }
 
             @Override
-            public void submit(int partition, Batch batch, Answer answer) {
+            public void submit(int partition, Batch batch, BatchCallback answer) {
                 Submission submission = new Submission(partition, batch);
                 submissions.add(submission);
                 time.after(LATENCY_MICROS, () -> arrive(submission, script.fault(submission), answer));
@@ -79,7 +79,7 @@ final class TestBuckets {
         };
     }
 
-    private void arrive(Submission submission, Fault fault, BucketGateway.Answer answer) {
+    private void arrive(Submission submission, Fault fault, BucketGateway.BatchCallback answer) {
         switch (fault) {
             case REQUEST_LOST -> answer(() -> answer.unknown("request lost"));
             case REFUSED -> answer(() -> answer.refused(BatchRejection.REPLICAS_MISSING));
@@ -103,17 +103,17 @@ final class TestBuckets {
         time.after(LATENCY_MICROS, action);
     }
 
-    private static void give(BatchOutcome outcome, BucketGateway.Answer answer) {
+    private static void give(BatchOutcome outcome, BucketGateway.BatchCallback answer) {
         if (outcome instanceof BatchOutcome.Applied applied) {
             answer.confirmed(applied.result());
-        } else if (outcome instanceof BatchOutcome.Refused refused) {
-            answer.refused(refused.refusal());
+        } else if (outcome instanceof BatchOutcome.Rejected refused) {
+            answer.refused(refused.rejection());
         }
     }
 
     private BatchOutcome apply(Submission submission) {
         ApplyContext standing = new ApplyContext(
-                1, ApplyContext.ALONE, true, members::contains, time.loop().clusterMillis());
+                1, ApplyContext.STANDALONE_TERM, true, members::contains, time.loop().clusterMillis());
         BatchOutcome outcome = owners.get(submission.partition).apply(submission.batch, standing);
         if (outcome instanceof BatchOutcome.Applied applied
                 && !backups.get(submission.partition).replicate(submission.batch, applied.step())) {
@@ -131,7 +131,7 @@ final class TestBuckets {
 
     /** What a partition's owner shows. */
     BucketStatistics figures(int partition) {
-        return owners.get(partition).figures();
+        return owners.get(partition).statistics();
     }
 
     /** Whether owners and backups are equal. */

@@ -116,7 +116,7 @@ final class TestClient implements ClientConnection {
     }
 
     @Override
-    public boolean isOfCluster() {
+    public boolean isInternal() {
         return isOfCluster;
     }
 

@@ -2,14 +2,14 @@ package io.covey.broker;
 
 import io.covey.bucket.BucketLimits;
 import io.covey.bucket.Command;
-import io.covey.bucket.Drop;
+import io.covey.bucket.DropReport;
 import io.covey.bucket.QuotaReason;
 import io.covey.bucket.Result;
 import io.covey.bucket.RouteDelta;
 import io.covey.connection.AuthenticationStep;
 import io.covey.connection.ConnectionEvent;
 import io.covey.control.BucketCommands;
-import io.covey.control.Control;
+import io.covey.control.ControlPlane;
 import io.covey.control.ControlMessage;
 import io.covey.control.EventLoop;
 import io.covey.control.MembershipView;
@@ -126,7 +126,7 @@ final class TestCluster {
     /** Counts what is reported. */
     static final class Events extends NoOpEvents {
         final Map<DropReason, Integer> dropped = new EnumMap<>(DropReason.class);
-        final List<Drop> lost = new ArrayList<>();
+        final List<DropReport> lost = new ArrayList<>();
         final List<QuotaReason> shortages = new ArrayList<>();
         final List<ConnectionEvent> connections = new ArrayList<>();
         IntConsumer sent = payloadBytes -> {};
@@ -166,12 +166,12 @@ final class TestCluster {
         }
 
         @Override
-        public void lost(Drop drop) {
+        public void lost(DropReport drop) {
             lost.add(drop);
         }
 
         @Override
-        public void batchRepeated(String cause) {
+        public void batchRetried(String cause) {
             repeated++;
         }
 
@@ -192,11 +192,11 @@ final class TestCluster {
     }
 
     /** What a control does, without agreeing on anything with anyone. */
-    private final class StandInControl implements Control {
-        private final Control.Ports ports;
+    private final class StandInControl implements ControlPlane {
+        private final ControlPlane.Dependencies ports;
         private boolean over;
 
-        private StandInControl(Control.Ports ports) {
+        private StandInControl(ControlPlane.Dependencies ports) {
             this.ports = ports;
         }
 
@@ -218,7 +218,7 @@ final class TestCluster {
         public void agreedSize(int nodes) {}
 
         @Override
-        public void processEnded(long node) {}
+        public void processExited(long node) {}
 
         @Override
         public void ownedPartitions(int[] partitions) {}
@@ -227,7 +227,7 @@ final class TestCluster {
         public void message(ControlMessage message) {}
 
         @Override
-        public void incarnationOver(String reason) {
+        public void endIncarnation(String reason) {
             if (!over) {
                 over = true;
                 ports.abandon().run();
@@ -307,7 +307,7 @@ final class TestCluster {
         TestNode other = nodes.values().iterator().next();
         time.turn(() -> {
             for (int partition = 0; partition < PARTITIONS; partition++) {
-                other.commands.submit(partition, new Command.NodeGone(node.incarnation), true, result -> {});
+                other.commands.submit(partition, new Command.NodeDeparted(node.incarnation), true, result -> {});
             }
         });
     }
@@ -350,7 +350,7 @@ final class TestCluster {
         time.turn(() -> {
             for (int partition = 0; partition < PARTITIONS; partition++) {
                 int of = partition;
-                any.commands.submit(of, new Command.Tick(), true, result -> ((Result.Ticked) result)
+                any.commands.submit(of, new Command.Tick(), true, result -> ((Result.TickResult) result)
                         .outbox()
                         .forEach(entry -> any.commands.publish(of, entry, () -> {})));
             }

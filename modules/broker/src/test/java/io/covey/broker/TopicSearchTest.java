@@ -114,10 +114,10 @@ class TopicSearchTest {
         away.disconnect();
         cluster.time.pass(100);
 
-        List<Result.Receiver> found = new ArrayList<>();
+        List<Result.MatchingSubscription> found = new ArrayList<>();
         node.node.findReceivers("a/b", 10, new ReceiversCallback() {
             @Override
-            public void found(int selected, List<Result.Receiver> first, int partitionsMissing) {
+            public void found(int selected, List<Result.MatchingSubscription> first, int partitionsMissing) {
                 assertThat(selected).isEqualTo(3);
                 assertThat(partitionsMissing).isZero();
                 found.addAll(first);
@@ -133,18 +133,18 @@ class TopicSearchTest {
 
         assertThat(found)
                 .containsExactlyInAnyOrder(
-                        new Result.Receiver("durable", true, "a/+", 1),
-                        new Result.Receiver("away", false, "a/#", 2),
-                        new Result.Receiver("member", true, "$share/group/a/b", 1),
-                        new Result.Receiver("brief", true, "a/b", 0),
-                        new Result.Receiver("brief", true, "$share/others/+/b", 0));
+                        new Result.MatchingSubscription("durable", true, "a/+", 1),
+                        new Result.MatchingSubscription("away", false, "a/#", 2),
+                        new Result.MatchingSubscription("member", true, "$share/group/a/b", 1),
+                        new Result.MatchingSubscription("brief", true, "a/b", 0),
+                        new Result.MatchingSubscription("brief", true, "$share/others/+/b", 0));
     }
 
     @Test
     void aQuestionGoesToAllNodesAndTellsWhoIsSilent() {
         TestCluster.TestNode second = cluster.start(2, 1);
         cluster.time.pass(100);
-        second.node.answerBy((question, answer) -> answer.accept(new byte[] {(byte) (question[0] + 1)}));
+        second.node.setRpcHandler((question, answer) -> answer.accept(new byte[] {(byte) (question[0] + 1)}));
         List<ScatterGatherResult> results = new ArrayList<>();
 
         node.node.ask(null, new byte[] {7}, 1_000, results::add);

@@ -33,12 +33,12 @@ class TracerTest {
         }
 
         @Override
-        public void heard(ClientName client, ControlPacket packet) {
+        public void packetReceived(ClientName client, ControlPacket packet) {
             all.add(client.clientId() + " says " + packet.type());
         }
 
         @Override
-        public void told(ClientName client, ControlPacket packet) {
+        public void packetSent(ClientName client, ControlPacket packet) {
             all.add(client.clientId() + " is told " + packet.type());
         }
 
@@ -94,11 +94,11 @@ class TracerTest {
         public void shared(String filter, Message message) {}
 
         @Override
-        public void dropped(String receiver, Message message, Loss loss) {}
+        public void dropped(String receiver, Message message, DropKind loss) {}
     }
 
     private void trace(@Nullable Tracer tracer) {
-        node.node.traceBy(tracer);
+        node.node.setTracer(tracer);
         cluster.time.pass(1);
     }
 

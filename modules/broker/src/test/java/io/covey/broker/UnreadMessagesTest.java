@@ -23,10 +23,10 @@ class UnreadMessagesTest {
             assertThat(unread.hold(second)).isFalse();
         }
         for (int client = 0; client < 9; client++) {
-            unread.letGo(first);
+            unread.releaseMemory(first);
             assertThat(unread.hold(second)).isFalse();
         }
-        unread.letGo(first);
+        unread.releaseMemory(first);
 
         assertThat(unread.hold(second)).isTrue();
         assertThat(unread.hold(first)).isFalse();

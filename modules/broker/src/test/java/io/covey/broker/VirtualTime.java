@@ -92,7 +92,7 @@ final class VirtualTime {
             }
 
             @Override
-            public boolean isCrowded() {
+            public boolean isBusy() {
                 return true;
             }
 

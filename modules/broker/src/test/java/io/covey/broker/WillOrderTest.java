@@ -125,10 +125,10 @@ class WillOrderTest {
     @Test
     void aWillIsNotLeftToAnotherShardWhileItsClientConnectsHere() {
         cluster.buckets.script = submission -> {
-            if (submission.has(Command.NodeGone.class)) {
+            if (submission.has(Command.NodeDeparted.class)) {
                 return Fault.REQUEST_LOST;
             }
-            boolean held = submission.has(Command.Retain.class) || submission.has(Command.OpenSession.class);
+            boolean held = submission.has(Command.StoreRetained.class) || submission.has(Command.OpenSession.class);
             return held ? Fault.ANSWER_HELD : Fault.NONE;
         };
         TestClient first = node.client(1).connect(DEVICE, true, 0, will("offline", true));
@@ -141,12 +141,12 @@ class WillOrderTest {
         cluster.kill(dying);
         node.client(1).connect(DEVICE, true, 0).publish(STATE, "online", QoS.AT_LEAST_ONCE);
 
-        cluster.buckets.script = submission -> submission.has(Command.NodeGone.class) ? Fault.REQUEST_LOST : Fault.NONE;
+        cluster.buckets.script = submission -> submission.has(Command.NodeDeparted.class) ? Fault.REQUEST_LOST : Fault.NONE;
         cluster.buckets.release();
         pass(200);
 
         assertThat(cluster.buckets.submissions)
-                .anyMatch(batch -> batch.has(Command.Describe.class) && batch.has(Command.OpenSession.class));
+                .anyMatch(batch -> batch.has(Command.DescribeSession.class) && batch.has(Command.OpenSession.class));
         assertReceived("offline", "online");
     }
 

@@ -240,7 +240,7 @@ class WillTest {
         TestClient client = node.client().connect("c", true, 0, will(0, true));
         boolean[] held = new boolean[1];
         cluster.buckets.script = submission -> {
-            boolean holds = !held[0] && submission.has(Command.Retain.class);
+            boolean holds = !held[0] && submission.has(Command.StoreRetained.class);
             held[0] |= holds;
             return holds ? TestBuckets.Fault.ANSWER_HELD : TestBuckets.Fault.NONE;
         };

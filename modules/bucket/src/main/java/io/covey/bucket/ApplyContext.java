@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param replicasPresent whether the partition has all configured backups, each on a current member
  * @param isMember tests whether a node incarnation is a current member
  * @param timeMillis the cluster time at which the batch is applied
- * @param room the memory pressure level of the node
- * @param watch receives queue events for message tracing; null while no trace is active
+ * @param pressure the memory pressure level of the node
+ * @param observer receives queue events for message tracing; null while no trace is active
  */
 public record ApplyContext(
         long self,
@@ -21,23 +21,23 @@ public record ApplyContext(
         boolean replicasPresent,
         LongPredicate isMember,
         long timeMillis,
-        NodeCapacity room,
-        @Nullable QueueObserver watch) {
+        MemoryPressure pressure,
+        @Nullable QueueObserver observer) {
     /** The term of a node that must not change buckets. */
     public static final long NO_TERM = -1;
 
     /** The term of a standalone node. */
-    public static final long ALONE = 0;
+    public static final long STANDALONE_TERM = 0;
 
     /** Creates the context of a node without memory pressure. */
     public ApplyContext(long self, long term, boolean replicasPresent, LongPredicate isMember, long timeMillis) {
-        this(self, term, replicasPresent, isMember, timeMillis, NodeCapacity.ALL);
+        this(self, term, replicasPresent, isMember, timeMillis, MemoryPressure.ALL);
     }
 
     /** Creates the context of a node without an active message trace. */
     public ApplyContext(
-            long self, long term, boolean replicasPresent, LongPredicate isMember, long timeMillis, NodeCapacity room) {
-        this(self, term, replicasPresent, isMember, timeMillis, room, null);
+            long self, long term, boolean replicasPresent, LongPredicate isMember, long timeMillis, MemoryPressure pressure) {
+        this(self, term, replicasPresent, isMember, timeMillis, pressure, null);
     }
 
     /** Returns whether the node holds its lease, and a majority has renewed it since the last member left. */

@@ -16,7 +16,7 @@ import java.util.List;
  */
 public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Command> commands) {
     /** A no-op command. No session has an empty client id, so the result is {@link BatchResult#NO_SESSION}. */
-    private static final Command NOTHING = new Command.Describe("");
+    private static final Command NO_OP = new Command.DescribeSession("");
 
     /** Returns a copy of this batch with the given time. */
     public Batch at(long millis) {
@@ -29,9 +29,9 @@ public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Co
      */
     public Batch forLog() {
         for (Command command : commands) {
-            if (isQuestion(command)) {
+            if (isQuery(command)) {
                 List<Command> known = commands.stream()
-                        .map(each -> isQuestion(each) ? NOTHING : each)
+                        .map(each -> isQuery(each) ? NO_OP : each)
                         .toList();
                 return new Batch(sender, sequence, timeMillis, known);
             }
@@ -63,19 +63,19 @@ public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Co
     private static List<byte[]> withLargePayloads(List<byte[]> before, Command command) {
         return switch (command.type()) {
             case APPEND -> ((Command.Append) command).message().addIfLarge(before);
-            case STORE_RETAINED -> ((Command.Retain) command).message().addIfLarge(before);
+            case STORE_RETAINED -> ((Command.StoreRetained) command).message().addIfLarge(before);
             case TRANSFER_TO_SESSION ->
-                ((SharedCommand.HandOver) command).message().addIfLarge(before);
+                ((SharedCommand.TransferToSession) command).message().addIfLarge(before);
             case ENQUEUE_RETAINED -> {
                 List<byte[]> found = before;
-                for (Command.Enqueue.Item item : ((Command.Enqueue) command).items()) {
+                for (Command.EnqueueRetained.Item item : ((Command.EnqueueRetained) command).items()) {
                     found = item.message().addIfLarge(found);
                 }
                 yield found;
             }
             case RETURN_TO_GROUP -> {
                 List<byte[]> found = before;
-                for (Message message : ((SharedCommand.GiveBack) command).messages()) {
+                for (Message message : ((SharedCommand.ReturnToGroup) command).messages()) {
                     found = message.addIfLarge(found);
                 }
                 yield found;
@@ -117,7 +117,7 @@ public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Co
     }
 
     /** Returns whether the command is a read-only query, which older releases may not know. */
-    static boolean isQuestion(Command command) {
-        return command instanceof MaintenanceCommand asked && asked.isQuestion();
+    static boolean isQuery(Command command) {
+        return command instanceof MaintenanceCommand maintenance && maintenance.isQuery();
     }
 }

@@ -2,7 +2,7 @@ package io.covey.bucket;
 
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
-import io.covey.protocol.Lists;
+import io.covey.protocol.ListCodec;
 import io.covey.routing.ShardAddress;
 import java.util.List;
 
@@ -10,8 +10,8 @@ import java.util.List;
  * Serializes batches and their results for the network and the write-ahead log. The first byte is the format version;
  * reading a newer version throws {@link UnknownFormatException}.
  *
- * <p>Version 2 has {@link Command.Settle}, and a list of predecessors in {@link Result.Opened} where version 1 has one
- * connection. Version 3 also has {@link Command.OpenSession#ticket} and {@link Result.Occupied}.
+ * <p>Version 2 has {@link Command.CompleteTakeover}, and a list of predecessors in {@link Result.SessionOpened} where version 1 has one
+ * connection. Version 3 also has {@link Command.OpenSession#ticket} and {@link Result.ConnectedElsewhere}.
  */
 public final class BatchCodec {
     /** The version that this release writes. It also reads the earlier ones. */
@@ -23,7 +23,7 @@ public final class BatchCodec {
         out.u8(FORMAT);
         batch.sender().write(out);
         out.varLong(batch.sequence()).varLong(batch.timeMillis());
-        Lists.write(batch.commands(), CommandCodec::write, out);
+        ListCodec.write(batch.commands(), CommandCodec::write, out);
     }
 
     /**
@@ -54,30 +54,30 @@ public final class BatchCodec {
                 ShardAddress.read(in),
                 in.varLong(),
                 in.varLong(),
-                Lists.read(in, reader -> CommandCodec.read(reader, format)));
+                ListCodec.read(in, reader -> CommandCodec.read(reader, format)));
     }
 
     public static void write(BatchResult result, ByteWriter out) {
         out.u8(FORMAT);
-        Lists.write(result.results(), ResultCodec::write, out);
+        ListCodec.write(result.results(), ResultCodec::write, out);
         RouteDelta routes = result.routes();
         out.varLong(routes.version()).bool(routes.changed());
         if (routes.changed()) {
-            Lists.write(routes.added(), ByteWriter::string, out);
-            Lists.write(routes.removed(), ByteWriter::string, out);
+            ListCodec.write(routes.added(), ByteWriter::string, out);
+            ListCodec.write(routes.removed(), ByteWriter::string, out);
         }
-        Lists.write(result.outbox(), (writer, entry) -> entry.write(writer), out);
+        ListCodec.write(result.outbox(), (writer, entry) -> entry.write(writer), out);
     }
 
     /** Reads what {@link #write(BatchResult, ByteWriter)} wrote. */
     public static BatchResult readResult(ByteReader in) {
         int format = checkFormat("a batch's result", in.u8());
-        List<Result> results = Lists.read(in, reader -> ResultCodec.read(reader, format));
+        List<Result> results = ListCodec.read(in, reader -> ResultCodec.read(reader, format));
         long version = in.varLong();
         RouteDelta routes = in.bool()
-                ? new RouteDelta(version, true, Lists.read(in, ByteReader::string), Lists.read(in, ByteReader::string))
+                ? new RouteDelta(version, true, ListCodec.read(in, ByteReader::string), ListCodec.read(in, ByteReader::string))
                 : new RouteDelta(version, false, List.of(), List.of());
-        return new BatchResult(results, routes, Lists.read(in, OutboxEntry::read));
+        return new BatchResult(results, routes, ListCodec.read(in, OutboxEntry::read));
     }
 
     private static int checkFormat(String what, int format) {

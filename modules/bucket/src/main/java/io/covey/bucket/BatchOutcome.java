@@ -11,5 +11,5 @@ public sealed interface BatchOutcome {
     record Applied(BatchResult result, ReplicationStep step) implements BatchOutcome {}
 
     /** The owner did not apply the batch, and nothing changed. */
-    record Refused(BatchRejection refusal) implements BatchOutcome {}
+    record Rejected(BatchRejection rejection) implements BatchOutcome {}
 }

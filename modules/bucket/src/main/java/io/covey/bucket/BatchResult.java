@@ -12,23 +12,23 @@ import java.util.List;
  */
 public record BatchResult(List<Result> results, RouteDelta routes, List<OutboxEntry> outbox) {
     /** The result of the no-op that {@link Batch#forLog} substitutes for a query. */
-    static final Result NO_SESSION = new Result.Described(null);
+    static final Result NO_SESSION = new Result.SessionDescribed(null);
 
     /**
      * Returns the result that the bucket caches for a retry of the batch. The cache is replicated state, which an older
      * release must be able to read after a downgrade, so results of {@link MaintenanceCommand}s are replaced.
      */
-    BatchResult remembered() {
+    BatchResult forRetryCache() {
         for (Result result : results) {
-            if (result instanceof Result.OfUpkeep) {
+            if (result instanceof Result.MaintenanceResult) {
                 return new BatchResult(
-                        results.stream().map(BatchResult::remembered).toList(), routes, outbox);
+                        results.stream().map(BatchResult::forRetryCache).toList(), routes, outbox);
             }
         }
         return this;
     }
 
-    private static Result remembered(Result result) {
+    private static Result forRetryCache(Result result) {
         return switch (result.type()) {
             case SESSION_LIST, SUBSCRIPTION_LIST, QUEUE_CONTENTS, RETAINED_PAGES -> NO_SESSION;
             case MESSAGES_DROPPED, SESSIONS_DELETED -> EmptyResults.DONE;

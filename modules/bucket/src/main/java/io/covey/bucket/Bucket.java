@@ -26,7 +26,7 @@ public final class Bucket {
 
     private final BucketLimits limits;
     private final BucketState state;
-    private final SenderTable senders;
+    private final BatchRetryCache senders;
     private BucketVersion version = BucketVersion.ZERO;
 
     /** The node that applied the last batch as owner; 0 before the first. */
@@ -43,7 +43,7 @@ public final class Bucket {
      */
     public Bucket(BucketLimits limits) {
         this.limits = limits;
-        senders = new SenderTable();
+        senders = new BatchRetryCache();
         state = new BucketState(limits, senders);
     }
 
@@ -74,30 +74,30 @@ public final class Bucket {
      * @throws IllegalStateException if an earlier batch failed midway: this replica is corrupt, and its node must halt
      */
     public BatchOutcome apply(Batch batch, ApplyContext applyContext) {
-        checkWhole();
-        BatchRejection refusal = refusal(batch, applyContext);
-        if (refusal != null) {
-            return new BatchOutcome.Refused(refusal);
+        checkNotCorrupt();
+        BatchRejection rejection = rejection(batch, applyContext);
+        if (rejection != null) {
+            return new BatchOutcome.Rejected(rejection);
         }
-        SenderTable.Last last = senders.last(batch.sender());
+        BatchRetryCache.LastBatch last = senders.last(batch.sender());
         if (last != null && last.sequence() == batch.sequence()) {
-            return new BatchOutcome.Applied(repeated(batch, last.result()), last.step());
+            return new BatchOutcome.Applied(resultOfRetry(batch, last.result()), last.step());
         }
         // A node that was declared dead must rejoin as a new incarnation, even if it reappears in the member list.
-        if (!isNext(batch, last) || senders.isGone(batch.sender().node())) {
-            return new BatchOutcome.Refused(BatchRejection.SEQUENCE_GAP);
+        if (!isNext(batch, last) || senders.hasDeparted(batch.sender().node())) {
+            return new BatchOutcome.Rejected(BatchRejection.SEQUENCE_GAP);
         }
         BucketVersion after = version.next(applyContext.self() == owner, applyContext.term());
         // Use the owner's time, not the sender's: a sender with a fast clock would expire messages too early.
         long now = Math.max(timeMillis, applyContext.timeMillis());
         now += now == ReplicationStep.TIME_OF_BATCH ? 1 : 0;
         ReplicationStep step = new ReplicationStep(
-                applyContext.self(), owner, version, after, limitsFor(batch), now, applyContext.room());
-        state.memoryAccount().watchBy(applyContext.watch());
+                applyContext.self(), owner, version, after, limitsFor(batch), now, applyContext.pressure());
+        state.memoryAccount().setObserver(applyContext.observer());
         state.memoryAccount().drops().start();
         BatchResult result = mutate(batch, step);
         state.memoryAccount().drops().stop();
-        state.memoryAccount().watchBy(null); // only the owner reports trace events
+        state.memoryAccount().setObserver(null); // only the owner reports trace events
         return new BatchOutcome.Applied(result, step);
     }
 
@@ -125,19 +125,19 @@ public final class Bucket {
      * Returns the result of a retried batch. Query results are not cached, so queries run again. Making the sender use
      * a new batch instead would add one replication step for each step that a lagging backup catches up.
      */
-    private BatchResult repeated(Batch batch, BatchResult remembered) {
+    private BatchResult resultOfRetry(Batch batch, BatchResult cached) {
         List<Result> results = null;
         for (int i = 0; i < batch.commands().size(); i++) {
             Command command = batch.commands().get(i);
-            if (Batch.isQuestion(command)) {
-                results = results == null ? new ArrayList<>(remembered.results()) : results;
+            if (Batch.isQuery(command)) {
+                results = results == null ? new ArrayList<>(cached.results()) : results;
                 results.set(i, state.apply(command, timeMillis));
             }
         }
-        return results == null ? remembered : new BatchResult(results, remembered.routes(), remembered.outbox());
+        return results == null ? cached : new BatchResult(results, cached.routes(), cached.outbox());
     }
 
-    private @Nullable BatchRejection refusal(Batch batch, ApplyContext applyContext) {
+    private @Nullable BatchRejection rejection(Batch batch, ApplyContext applyContext) {
         long sender = batch.sender().node();
         if (!applyContext.isMember().test(sender)) {
             return BatchRejection.SENDER_NOT_MEMBER;
@@ -157,8 +157,8 @@ public final class Bucket {
      * @throws IllegalStateException if an earlier batch failed midway: this replica is corrupt, and its node must halt
      */
     public boolean replicate(Batch batch, ReplicationStep step) {
-        checkWhole();
-        SenderTable.Last last = senders.last(batch.sender());
+        checkNotCorrupt();
+        BatchRetryCache.LastBatch last = senders.last(batch.sender());
         if (last != null && last.sequence() >= batch.sequence()) {
             // A sender starts a batch only after the previous one is confirmed, so older batches are safe to confirm.
             // For the latest batch the steps must match, or two owners applied it to diverged states.
@@ -171,15 +171,15 @@ public final class Bucket {
             return false;
         }
         mutate(batch.forLog(), step); // skip queries: a backup's results are unused, and some queries scan all sessions
-        state.takeLosses(); // discard the counts: the owner reports them
+        state.takeEvictionCounts(); // discard the counts: the owner reports them
         return true;
     }
 
-    private static boolean isNext(Batch batch, SenderTable.@Nullable Last last) {
+    private static boolean isNext(Batch batch, BatchRetryCache.@Nullable LastBatch last) {
         return batch.sequence() == (last == null ? 1 : last.sequence() + 1);
     }
 
-    private void checkWhole() {
+    private void checkNotCorrupt() {
         if (mutating) {
             throw new IllegalStateException("bucket replica is corrupt: an earlier batch failed midway");
         }
@@ -188,7 +188,7 @@ public final class Bucket {
     private BatchResult mutate(Batch batch, ReplicationStep step) {
         mutating = true;
         timeMillis = Math.max(timeMillis, step.timeOf(batch));
-        state.boundBy(step.limits(), step.room());
+        state.setLimits(step.limits(), step.pressure());
         List<Command> commands = batch.commands();
         List<Result> results = new ArrayList<>(commands.size());
         for (int i = 0; i < commands.size(); i++) {
@@ -197,8 +197,8 @@ public final class Bucket {
         BatchResult result = state.finishBatch(results);
         owner = step.owner();
         version = step.after();
-        if (!senders.isGone(batch.sender().node())) {
-            senders.remember(batch.sender(), new SenderTable.Last(batch.sequence(), step, result.remembered()));
+        if (!senders.hasDeparted(batch.sender().node())) {
+            senders.put(batch.sender(), new BatchRetryCache.LastBatch(batch.sequence(), step, result.forRetryCache()));
         }
         mutating = false;
         return result;
@@ -210,7 +210,7 @@ public final class Bucket {
      * @throws IllegalStateException if an earlier batch failed midway
      */
     public void write(ByteWriter out) {
-        checkWhole();
+        checkNotCorrupt();
         new SnapshotWriter(out, state.nextSnapshotPass()).write(version, owner, timeMillis, senders, state);
     }
 
@@ -220,8 +220,8 @@ public final class Bucket {
      *
      * @throws IllegalStateException if an earlier batch failed midway
      */
-    public ByteWriter written() {
-        long estimate = Math.min(figures().bytes(), Integer.MAX_VALUE / 2);
+    public ByteWriter serialize() {
+        long estimate = Math.min(statistics().bytes(), Integer.MAX_VALUE / 2);
         ByteWriter out = new ByteWriter((int) Math.max(WRITTEN_BYTES_MIN, estimate));
         write(out);
         return out;
@@ -301,8 +301,8 @@ public final class Bucket {
     }
 
     /** Returns this replica's statistics for metrics. They are maintained incrementally, so the call is cheap. */
-    public BucketStatistics figures() {
-        return state.figures();
+    public BucketStatistics statistics() {
+        return state.statistics();
     }
 
     /** Returns the publish time of the oldest queued message, or -1 if all queues are empty. Scans every session. */
@@ -312,24 +312,24 @@ public final class Bucket {
 
     /**
      * Returns whether any session exceeds this node's limits, which happens after an operator lowers them.
-     * {@link MaintenanceCommand.KeepToLimits} drops the excess. Scans every session.
+     * {@link MaintenanceCommand.EnforceLimits} drops the excess. Scans every session.
      */
-    public boolean isBeyondLimits(long expirySecondsMax) {
-        return state.isBeyond(limits, expirySecondsMax);
+    public boolean exceedsLimits(long expirySecondsMax) {
+        return state.exceedsLimits(limits, expirySecondsMax);
     }
 
     /**
      * Returns and resets the counts of messages evicted from offline sessions because of memory pressure or lowered
      * limits.
      */
-    public OfflineDropCounts takeLosses() {
-        return state.takeLosses();
+    public OfflineDropCounts takeEvictionCounts() {
+        return state.takeEvictionCounts();
     }
 
     /**
      * Returns what the last batch that this replica applied as the owner has dropped. A second call returns nothing.
      */
-    public List<Drop> takeDrops() {
+    public List<DropReport> takeDrops() {
         return state.memoryAccount().drops().take();
     }
 

@@ -15,7 +15,7 @@ import io.covey.protocol.ByteWriter;
  * @param sessionsMax maximum sessions in the bucket, including transient ones. New client ids are rejected at the limit
  * @param retainedMessagesMax maximum retained messages in the bucket. New topics are rejected at the limit
  * @param retainedBytesMax maximum bytes of retained messages in the bucket
- * @param handedAheadMin the minimum number of messages that a connection prefetches beyond its Receive Maximum, so that
+ * @param prefetchMin the minimum number of messages that a connection prefetches beyond its Receive Maximum, so that
  *     it can send the next message as soon as the client acknowledges one
  */
 public record BucketLimits(
@@ -26,7 +26,7 @@ public record BucketLimits(
         int sessionsMax,
         int retainedMessagesMax,
         long retainedBytesMax,
-        int handedAheadMin) {
+        int prefetchMin) {
     /** The defaults: 100,000 messages and 64 MiB per session, 64 MiB per bucket, and a prefetch of 128 messages. */
     public static final BucketLimits DEFAULT = new BucketLimits(100_000, 64L << 20, 64L << 20, 128);
 
@@ -36,7 +36,7 @@ public record BucketLimits(
     /**
      * Creates limits that drop the newest message of a full queue, and allow unlimited sessions and retained messages.
      */
-    public BucketLimits(int queueMessagesMax, long queueBytesMax, long bucketBytesMax, int handedAheadMin) {
+    public BucketLimits(int queueMessagesMax, long queueBytesMax, long bucketBytesMax, int prefetchMin) {
         this(
                 queueMessagesMax,
                 queueBytesMax,
@@ -45,7 +45,7 @@ public record BucketLimits(
                 Integer.MAX_VALUE,
                 Integer.MAX_VALUE,
                 Long.MAX_VALUE,
-                handedAheadMin);
+                prefetchMin);
     }
 
     /** Returns a copy with the given overflow policy. */
@@ -58,7 +58,7 @@ public record BucketLimits(
                 sessionsMax,
                 retainedMessagesMax,
                 retainedBytesMax,
-                handedAheadMin);
+                prefetchMin);
     }
 
     /** Returns a copy with the given limits for sessions and retained messages. */
@@ -71,7 +71,7 @@ public record BucketLimits(
                 sessions,
                 retainedMessages,
                 retainedBytes,
-                handedAheadMin);
+                prefetchMin);
     }
 
     /** Returns these limits with a larger {@link #bucketBytesMax}. */
@@ -84,7 +84,7 @@ public record BucketLimits(
                 sessionsMax,
                 retainedMessagesMax,
                 retainedBytesMax,
-                handedAheadMin);
+                prefetchMin);
     }
 
     /** Returns whether a queue of the given size can take one more entry of {@code entryBytes}. */
@@ -97,13 +97,13 @@ public record BucketLimits(
      * prefetched ones.
      */
     int window(int receiveMaximum) {
-        return Math.min(WINDOW_MAX, receiveMaximum + Math.max(receiveMaximum, handedAheadMin));
+        return Math.min(WINDOW_MAX, receiveMaximum + Math.max(receiveMaximum, prefetchMin));
     }
 
     void write(ByteWriter out) {
         out.varInt(queueMessagesMax).varLong(queueBytesMax).u8(queueOverflow.ordinal());
         out.varLong(bucketBytesMax).varInt(sessionsMax).varInt(retainedMessagesMax);
-        out.varLong(retainedBytesMax).varInt(handedAheadMin);
+        out.varLong(retainedBytesMax).varInt(prefetchMin);
     }
 
     static BucketLimits read(ByteReader in) {

@@ -12,51 +12,51 @@ final class BucketState {
     private static final int TICK_RECORDS_MAX = 1_000;
 
     /** Placeholder for the result of ReadRoutes, replaced once all commands of the batch are applied. */
-    private static final Result ROUTES_PLACEHOLDER = new Result.Routes(0, List.of());
+    private static final Result ROUTES_PLACEHOLDER = new Result.RouteList(0, List.of());
 
     private final MemoryAccount memoryAccount;
-    private final SenderTable senders;
+    private final BatchRetryCache senders;
     private final SubscriptionIndex index = new SubscriptionIndex();
     private final Outbox outbox;
-    private final OriginTable appendOrigins;
-    private final OriginTable retainOrigins;
+    private final DeduplicationTable appendOrigins;
+    private final DeduplicationTable retainOrigins;
     private final SessionTable sessions;
     private final MessageQueues queues;
     private final SessionCommands connections;
     private final RetainedStore retained;
     private final SharedGroups groups;
-    private final SharedHandOvers handOvers;
-    private final OfflineQueueEviction absent;
-    private final SessionMaintenance upkeep;
+    private final SharedMessageTransfer handOvers;
+    private final OfflineQueueEviction eviction;
+    private final SessionMaintenance maintenance;
     private final OperatorQueries queries;
-    private final ReceiverSearch receivers;
+    private final SubscriptionSearch receivers;
     private boolean routesRequested;
     private long snapshotPasses;
 
-    BucketState(BucketLimits limits, SenderTable senders) {
+    BucketState(BucketLimits limits, BatchRetryCache senders) {
         this.senders = senders;
         memoryAccount = new MemoryAccount(limits);
         outbox = new Outbox(memoryAccount);
         // A retained publish arrives as a Retain and an Append with the same origin, so each needs its own
         // deduplication table.
-        appendOrigins = new OriginTable(memoryAccount);
-        retainOrigins = new OriginTable(memoryAccount);
+        appendOrigins = new DeduplicationTable(memoryAccount);
+        retainOrigins = new DeduplicationTable(memoryAccount);
         sessions = new SessionTable(memoryAccount, index, outbox);
         groups = new SharedGroups(memoryAccount, index.routes(), outbox, appendOrigins);
-        handOvers = new SharedHandOvers(memoryAccount, sessions, appendOrigins);
+        handOvers = new SharedMessageTransfer(memoryAccount, sessions, appendOrigins);
         queues = new MessageQueues(memoryAccount, index, sessions, appendOrigins, groups);
         connections = new SessionCommands(memoryAccount, index, sessions);
         retained = new RetainedStore(memoryAccount, retainOrigins);
-        absent = new OfflineQueueEviction(memoryAccount, sessions, groups);
-        memoryAccount.makeRoomFrom(absent);
-        upkeep = new SessionMaintenance(memoryAccount, sessions, absent);
+        eviction = new OfflineQueueEviction(memoryAccount, sessions, groups);
+        memoryAccount.setEviction(eviction);
+        maintenance = new SessionMaintenance(memoryAccount, sessions, eviction);
         queries = new OperatorQueries(sessions);
-        receivers = new ReceiverSearch(index, groups);
+        receivers = new SubscriptionSearch(index, groups);
     }
 
     /** Sets the owner's limits for the next batch, so that all replicas make the same decisions. */
-    void boundBy(BucketLimits limits, NodeCapacity room) {
-        memoryAccount.boundBy(limits, room);
+    void setLimits(BucketLimits limits, MemoryPressure pressure) {
+        memoryAccount.setLimits(limits, pressure);
     }
 
     /** Applies one command and returns its result. */
@@ -75,42 +75,42 @@ final class BucketState {
             case CLOSE_SESSION -> sessions.close((Command.CloseSession) command, nowMillis);
             case SUBSCRIBE -> connections.subscribe((Command.Subscribe) command);
             case UNSUBSCRIBE -> connections.unsubscribe((Command.Unsubscribe) command);
-            case ENQUEUE_RETAINED -> queues.enqueue((Command.Enqueue) command, nowMillis);
+            case ENQUEUE_RETAINED -> queues.enqueue((Command.EnqueueRetained) command, nowMillis);
             case FETCH -> queues.fetch((Command.Fetch) command, nowMillis);
-            case RECEIVE_QOS2 -> connections.receive((Command.Receive) command);
-            case RELEASE_QOS2 -> connections.release((Command.Release) command);
-            case ADVANCE_WATERMARK -> advanceWatermark((Command.RaiseFloor) command, nowMillis);
-            case STORE_RETAINED -> retained.retain((Command.Retain) command, nowMillis);
+            case RECEIVE_QOS2 -> connections.receive((Command.ReceiveQos2) command);
+            case RELEASE_QOS2 -> connections.release((Command.ReleaseQos2) command);
+            case ADVANCE_WATERMARK -> advanceWatermark((Command.AdvanceWatermark) command, nowMillis);
+            case STORE_RETAINED -> retained.retain((Command.StoreRetained) command, nowMillis);
             case READ_RETAINED -> retained.read((Command.ReadRetained) command, nowMillis);
             case READ_ROUTES -> requestRoutes();
             case RECONCILE -> connections.reconcile((Command.Reconcile) command);
             case TICK -> tick(nowMillis);
-            case NODE_DEPARTED -> removeNode((Command.NodeGone) command, nowMillis);
+            case NODE_DEPARTED -> removeNode((Command.NodeDeparted) command, nowMillis);
             case FINISH_OUTBOX -> finishOutbox((Command.FinishOutbox) command, nowMillis);
-            case DESCRIBE_SESSION -> connections.describe((Command.Describe) command);
-            case COMPLETE_TAKEOVER -> sessions.settle((Command.Settle) command);
-            case READ_NODES -> new Result.Nodes(nodes().boxed().toList());
+            case DESCRIBE_SESSION -> connections.describe((Command.DescribeSession) command);
+            case COMPLETE_TAKEOVER -> sessions.settle((Command.CompleteTakeover) command);
+            case READ_NODES -> new Result.NodeList(nodes().boxed().toList());
             case JOIN -> groups.join((SharedCommand.Join) command, nowMillis);
             case LEAVE -> groups.leave((SharedCommand.Leave) command);
-            case MEMBER_OFFLINE -> groups.markOffline((SharedCommand.Away) command);
-            case REPORT_PROGRESS -> groups.progress((SharedCommand.Progress) command, nowMillis);
-            case SETTLE_OFFERS -> groups.settle((SharedCommand.Settle) command, nowMillis);
-            case TRANSFER_TO_SESSION -> handOvers.handOver((SharedCommand.HandOver) command, nowMillis);
-            case DECLINE_TRANSFER -> groups.decline((SharedCommand.Decline) command, nowMillis);
-            case RETURN_TO_GROUP -> groups.giveBack((SharedCommand.GiveBack) command, nowMillis);
-            case EVICT_MESSAGES -> upkeep.evict((MaintenanceCommand.MakeRoom) command);
-            case ENFORCE_LIMITS -> upkeep.keepToLimits((MaintenanceCommand.KeepToLimits) command);
-            case LIST_SESSIONS -> upkeep.list((MaintenanceCommand.ListSessions) command, nowMillis);
-            case DELETE_SESSIONS -> upkeep.delete((MaintenanceCommand.EndSessions) command, nowMillis);
-            case FIND_SUBSCRIPTIONS -> receivers.find((MaintenanceCommand.FindReceivers) command);
+            case MEMBER_OFFLINE -> groups.markOffline((SharedCommand.MemberOffline) command);
+            case REPORT_PROGRESS -> groups.progress((SharedCommand.ReportProgress) command, nowMillis);
+            case SETTLE_OFFERS -> groups.settle((SharedCommand.SettleOffers) command, nowMillis);
+            case TRANSFER_TO_SESSION -> handOvers.handOver((SharedCommand.TransferToSession) command, nowMillis);
+            case DECLINE_TRANSFER -> groups.decline((SharedCommand.DeclineTransfer) command, nowMillis);
+            case RETURN_TO_GROUP -> groups.giveBack((SharedCommand.ReturnToGroup) command, nowMillis);
+            case EVICT_MESSAGES -> maintenance.evict((MaintenanceCommand.EvictMessages) command);
+            case ENFORCE_LIMITS -> maintenance.enforceLimits((MaintenanceCommand.EnforceLimits) command);
+            case LIST_SESSIONS -> maintenance.list((MaintenanceCommand.ListSessions) command, nowMillis);
+            case DELETE_SESSIONS -> maintenance.delete((MaintenanceCommand.DeleteSessions) command, nowMillis);
+            case FIND_SUBSCRIPTIONS -> receivers.find((MaintenanceCommand.FindSubscriptions) command);
             case FIND_SESSIONS -> queries.find((MaintenanceCommand.FindSessions) command, nowMillis);
             case READ_QUEUE -> queries.read((MaintenanceCommand.ReadQueue) command);
-            case PURGE_QUEUE -> queries.remove((MaintenanceCommand.RemoveWaiting) command);
+            case PURGE_QUEUE -> queries.remove((MaintenanceCommand.PurgeQueue) command);
             case FIND_RETAINED -> retained.read((MaintenanceCommand.FindRetained) command, nowMillis);
         };
     }
 
-    private Result advanceWatermark(Command.RaiseFloor advance, long nowMillis) {
+    private Result advanceWatermark(Command.AdvanceWatermark advance, long nowMillis) {
         appendOrigins.raiseFloor(advance, nowMillis);
         retainOrigins.raiseFloor(advance, nowMillis);
         return EmptyResults.DONE;
@@ -127,12 +127,12 @@ final class BucketState {
         return EmptyResults.DONE;
     }
 
-    private Result removeNode(Command.NodeGone departed, long nowMillis) {
+    private Result removeNode(Command.NodeDeparted departed, long nowMillis) {
         long node = departed.node();
-        if (!senders.isGone(node)) {
+        if (!senders.hasDeparted(node)) {
             sessions.endConnectionsOf(node, nowMillis);
             groups.removeNode(node, nowMillis);
-            senders.markGone(node);
+            senders.markDeparted(node);
         }
         return EmptyResults.DONE;
     }
@@ -150,7 +150,7 @@ final class BucketState {
         retained.dropExpired(nowMillis, TICK_RECORDS_MAX);
         appendOrigins.drop(nowMillis, TICK_RECORDS_MAX);
         retainOrigins.drop(nowMillis, TICK_RECORDS_MAX);
-        return new Result.Ticked(outbox.oldest());
+        return new Result.TickResult(outbox.oldest());
     }
 
     /**
@@ -170,7 +170,7 @@ final class BucketState {
         RouteDelta delta = index.routes().takeDelta();
         if (routesRequested) {
             routesRequested = false;
-            Result routes = new Result.Routes(delta.version(), index.routes().filters());
+            Result routes = new Result.RouteList(delta.version(), index.routes().filters());
             results.replaceAll(result -> result == ROUTES_PLACEHOLDER ? routes : result);
         }
         return new BatchResult(results, delta, outbox.takeCreated());
@@ -180,35 +180,35 @@ final class BucketState {
         return sessions.oldestQueuedAtMillis();
     }
 
-    boolean isBeyond(BucketLimits limits, long expirySecondsMax) {
-        return upkeep.isBeyond(limits, expirySecondsMax);
+    boolean exceedsLimits(BucketLimits limits, long expirySecondsMax) {
+        return maintenance.exceedsLimits(limits, expirySecondsMax);
     }
 
-    OfflineDropCounts takeLosses() {
-        return absent.takeLosses();
+    OfflineDropCounts takeEvictionCounts() {
+        return eviction.takeEvictionCounts();
     }
 
-    BucketStatistics figures() {
+    BucketStatistics statistics() {
         return new BucketStatistics(
-                new BucketStatistics.Sessions(
+                new BucketStatistics.SessionCounts(
                         sessions.sessions().size() - sessions.selfTests(),
                         sessions.connected() - sessions.selfTests(),
                         memoryAccount.expiredSessions()),
-                new BucketStatistics.Subscriptions(index.size(), index.sharedSize()),
-                new BucketStatistics.Queues(memoryAccount.queuedMessages(), memoryAccount.queuedBytes()),
-                new BucketStatistics.Retained(retained.size(), retained.bytes()),
-                new BucketStatistics.Losses(
+                new BucketStatistics.SubscriptionCounts(index.size(), index.sharedSize()),
+                new BucketStatistics.QueueTotals(memoryAccount.queuedMessages(), memoryAccount.queuedBytes()),
+                new BucketStatistics.RetainedTotals(retained.size(), retained.bytes()),
+                new BucketStatistics.DropCounts(
                         memoryAccount.droppedByQueueLimit(),
                         memoryAccount.droppedByExpiry(),
                         outbox.dropped(),
                         memoryAccount.refused(),
-                        appendOrigins.forgotten() + retainOrigins.forgotten()),
+                        appendOrigins.evicted() + retainOrigins.evicted()),
                 outbox.entries().size(),
                 memoryAccount.bytes());
     }
 
     /**
-     * Returns a new snapshot number, by which a {@link HeldMessage} detects that the snapshot already contains it. Not
+     * Returns a new snapshot number, by which a {@link RefCountedMessage} detects that the snapshot already contains it. Not
      * part of the replicated state.
      */
     long nextSnapshotPass() {
@@ -227,11 +227,11 @@ final class BucketState {
         return outbox;
     }
 
-    OriginTable appendOrigins() {
+    DeduplicationTable appendOrigins() {
         return appendOrigins;
     }
 
-    OriginTable retainOrigins() {
+    DeduplicationTable retainOrigins() {
         return retainOrigins;
     }
 

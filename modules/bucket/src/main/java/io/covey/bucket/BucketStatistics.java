@@ -7,20 +7,20 @@ package io.covey.bucket;
  * @param bytes the estimated size of the whole bucket
  */
 public record BucketStatistics(
-        Sessions sessions,
-        Subscriptions subscriptions,
-        Queues queues,
-        Retained retained,
-        Losses losses,
+        SessionCounts sessions,
+        SubscriptionCounts subscriptions,
+        QueueTotals queues,
+        RetainedTotals retained,
+        DropCounts losses,
         int outbox,
         long bytes) {
     /** The statistics of an empty bucket. */
     public static final BucketStatistics NONE = new BucketStatistics(
-            new Sessions(0, 0, 0),
-            new Subscriptions(0, 0),
-            new Queues(0, 0),
-            new Retained(0, 0),
-            new Losses(0, 0, 0, 0, 0),
+            new SessionCounts(0, 0, 0),
+            new SubscriptionCounts(0, 0),
+            new QueueTotals(0, 0),
+            new RetainedTotals(0, 0),
+            new DropCounts(0, 0, 0, 0, 0),
             0,
             0);
 
@@ -30,29 +30,29 @@ public record BucketStatistics(
      * @param connected sessions with a connection
      * @param expired sessions that have expired since this replica was created
      */
-    public record Sessions(int all, int connected, long expired) {
-        Sessions plus(Sessions other) {
-            return new Sessions(all + other.all, connected + other.connected, expired + other.expired);
+    public record SessionCounts(int all, int connected, long expired) {
+        SessionCounts plus(SessionCounts other) {
+            return new SessionCounts(all + other.all, connected + other.connected, expired + other.expired);
         }
     }
 
     /** Subscription counts of persistent sessions. Shared Subscriptions are counted only in {@code shared}. */
-    public record Subscriptions(int plain, int shared) {
-        Subscriptions plus(Subscriptions other) {
-            return new Subscriptions(plain + other.plain, shared + other.shared);
+    public record SubscriptionCounts(int plain, int shared) {
+        SubscriptionCounts plus(SubscriptionCounts other) {
+            return new SubscriptionCounts(plain + other.plain, shared + other.shared);
         }
     }
 
     /** Messages in all queues. A message that several queues share counts in each of them. */
-    public record Queues(long messages, long bytes) {
-        Queues plus(Queues other) {
-            return new Queues(messages + other.messages, bytes + other.bytes);
+    public record QueueTotals(long messages, long bytes) {
+        QueueTotals plus(QueueTotals other) {
+            return new QueueTotals(messages + other.messages, bytes + other.bytes);
         }
     }
 
-    public record Retained(int messages, long bytes) {
-        Retained plus(Retained other) {
-            return new Retained(messages + other.messages, bytes + other.bytes);
+    public record RetainedTotals(int messages, long bytes) {
+        RetainedTotals plus(RetainedTotals other) {
+            return new RetainedTotals(messages + other.messages, bytes + other.bytes);
         }
     }
 
@@ -66,9 +66,9 @@ public record BucketStatistics(
      * @param forgottenOrigins publishers of unfinished QoS 2 messages whose deduplication records were evicted to free
      *     memory
      */
-    public record Losses(long byQueueLimit, long byExpiry, long wills, long refusals, long forgottenOrigins) {
-        Losses plus(Losses other) {
-            return new Losses(
+    public record DropCounts(long byQueueLimit, long byExpiry, long wills, long refusals, long forgottenOrigins) {
+        DropCounts plus(DropCounts other) {
+            return new DropCounts(
                     byQueueLimit + other.byQueueLimit,
                     byExpiry + other.byExpiry,
                     wills + other.wills,

@@ -30,7 +30,7 @@ public sealed interface Command {
     /**
      * Opens a session for a connection that has sent CONNECT.
      *
-     * <p>If the client id is still connected on another shard, the first attempt returns {@link Result.Occupied} with
+     * <p>If the client id is still connected on another shard, the first attempt returns {@link Result.ConnectedElsewhere} with
      * that shard and a ticket. The sender asks the shard to close the old connection, waits until it has reported its
      * final acknowledgements and its disconnect, and retries with the ticket. Among competing connections the highest
      * ticket wins, and the others get {@link Result.Fenced}. If the old connection is on the sender's own shard, the
@@ -44,8 +44,8 @@ public sealed interface Command {
      * @param expirySeconds the Session Expiry Interval: 0 deletes the session on disconnect, 0xFFFFFFFF never expires
      *     it
      * @param receiveMaximum how many unacknowledged QoS 1 and 2 messages the client accepts, 1 to 65535
-     * @param ticket {@link #NO_TICKET} on the first attempt, {@link Result.Occupied#ticket} on the retry, or
-     *     {@link #AT_ONCE}
+     * @param ticket {@link #NO_TICKET} on the first attempt, {@link Result.ConnectedElsewhere#ticket} on the retry, or
+     *     {@link #IMMEDIATE}
      * @param queue the limits of the session's queue
      * @param user the authenticated user to bind the session to, or {@link #ANONYMOUS}. Null disables binding: any
      *     client may open the session, and an existing binding is removed
@@ -72,7 +72,7 @@ public sealed interface Command {
          * The ticket value that takes over the session without waiting for the old connection to close. Commands in
          * formats 1 and 2 are read with this value.
          */
-        public static final long AT_ONCE = -1;
+        public static final long IMMEDIATE = -1;
 
         /** Creates a command that does not bind the session to a user. */
         public OpenSession(
@@ -96,11 +96,11 @@ public sealed interface Command {
                 int receiveMaximum,
                 @Nullable Will will,
                 long ticket) {
-            this(clientId, owner, cleanStart, expirySeconds, receiveMaximum, will, ticket, QueueLimits.OF_BUCKET);
+            this(clientId, owner, cleanStart, expirySeconds, receiveMaximum, will, ticket, QueueLimits.BUCKET_DEFAULTS);
         }
 
         public OpenSession {
-            check(ticket >= AT_ONCE, "ticket");
+            check(ticket >= IMMEDIATE, "ticket");
             check(expirySeconds >= 0 && expirySeconds <= 0xFFFF_FFFFL, "expirySeconds");
             check(receiveMaximum >= 1 && receiveMaximum <= 65_535, "receiveMaximum");
         }
@@ -145,9 +145,9 @@ public sealed interface Command {
     }
 
     /**
-     * Confirms that all {@link Result.Opened#predecessors} of this connection are closed, which completes the takeover.
+     * Confirms that all {@link Result.SessionOpened#predecessors} of this connection are closed, which completes the takeover.
      */
-    record Settle(String clientId, long epoch) implements Command {
+    record CompleteTakeover(String clientId, long epoch) implements Command {
         @Override
         public CommandType type() {
             return CommandType.COMPLETE_TAKEOVER;
@@ -155,10 +155,10 @@ public sealed interface Command {
     }
 
     /** The extension point for {@link SharedCommand}, which is declared in its own file. */
-    non-sealed interface OfShared extends Command {}
+    non-sealed interface SharedBase extends Command {}
 
     /** The extension point for {@link MaintenanceCommand}, which is declared in its own file. */
-    non-sealed interface OfUpkeep extends Command {}
+    non-sealed interface MaintenanceBase extends Command {}
 
     /** Adds or replaces subscriptions of a persistent session, including Shared Subscriptions. */
     record Subscribe(String clientId, long epoch, List<Subscription> subscriptions) implements Command {
@@ -222,13 +222,13 @@ public sealed interface Command {
      * @param shared the matching Shared Subscriptions whose groups are in this bucket; one member of each gets the
      *     message [MQTT 5.0, 4.8.2]
      */
-    record Append(Message message, String publisher, @Nullable Origin origin, List<String> shared) implements Command {
+    record Append(Message message, String publisher, @Nullable DeduplicationId origin, List<String> shared) implements Command {
         public Append {
             check(message.qos() != QoS.AT_MOST_ONCE, "qos");
         }
 
         /** Creates a command for a message that matches no Shared Subscription. */
-        public Append(Message message, String publisher, @Nullable Origin origin) {
+        public Append(Message message, String publisher, @Nullable DeduplicationId origin) {
             this(message, publisher, origin, List.of());
         }
 
@@ -247,7 +247,7 @@ public sealed interface Command {
      * Queues the retained messages for a session's new subscription. Messages that exceed the queue or bucket limit are
      * dropped and counted.
      */
-    record Enqueue(String clientId, long epoch, List<Item> items) implements Command {
+    record EnqueueRetained(String clientId, long epoch, List<Item> items) implements Command {
         /**
          * A message with the delivery options for this session.
          *
@@ -309,8 +309,8 @@ public sealed interface Command {
      * Records the Packet Identifier of an incoming QoS 2 PUBLISH and assigns it a deduplication number. A resent
      * PUBLISH gets the same number.
      */
-    record Receive(String clientId, long epoch, int packetId) implements Command {
-        public Receive {
+    record ReceiveQos2(String clientId, long epoch, int packetId) implements Command {
+        public ReceiveQos2 {
             check(packetId >= 1 && packetId <= 65_535, "packetId");
         }
 
@@ -321,7 +321,7 @@ public sealed interface Command {
     }
 
     /** Releases the Packet Identifier of an incoming QoS 2 PUBLISH after its PUBREL. */
-    record Release(String clientId, long epoch, int packetId) implements Command {
+    record ReleaseQos2(String clientId, long epoch, int packetId) implements Command {
         @Override
         public CommandType type() {
             return CommandType.RELEASE_QOS2;
@@ -332,7 +332,7 @@ public sealed interface Command {
      * Advances a publisher's low watermark. All its publishes numbered below {@code floor} are complete, so the bucket
      * can discard their deduplication records.
      */
-    record RaiseFloor(String source, long incarnation, long floor) implements Command {
+    record AdvanceWatermark(String source, long incarnation, long floor) implements Command {
         @Override
         public CommandType type() {
             return CommandType.ADVANCE_WATERMARK;
@@ -340,7 +340,7 @@ public sealed interface Command {
     }
 
     /** Stores a retained message, or deletes it if the payload is empty [MQTT-3.3.1-6]. */
-    record Retain(Message message, @Nullable Origin origin) implements Command {
+    record StoreRetained(Message message, @Nullable DeduplicationId origin) implements Command {
         @Override
         public long sizeBytes() {
             return BYTES + message.sizeBytes();
@@ -376,9 +376,9 @@ public sealed interface Command {
     }
 
     /** Checks which of the sender's connections are missing messages that the bucket has dispatched to them. */
-    record Reconcile(List<Progress> sessions) implements Command {
+    record Reconcile(List<ConnectionProgress> sessions) implements Command {
         /** The next sequence that this connection expects. */
-        public record Progress(String clientId, long epoch, long nextSequence) {}
+        public record ConnectionProgress(String clientId, long epoch, long nextSequence) {}
 
         @Override
         public CommandType type() {
@@ -398,7 +398,7 @@ public sealed interface Command {
     }
 
     /** Reports that a node has left the cluster. The bucket treats its connections as closed without DISCONNECT. */
-    record NodeGone(long node) implements Command {
+    record NodeDeparted(long node) implements Command {
         @Override
         public CommandType type() {
             return CommandType.NODE_DEPARTED;
@@ -407,7 +407,7 @@ public sealed interface Command {
 
     /**
      * Lists the nodes that have connections or cached batch results in the bucket, so that the owner can send
-     * {@link NodeGone} for those that have left.
+     * {@link NodeDeparted} for those that have left.
      */
     record ReadNodes() implements Command {
         @Override
@@ -425,7 +425,7 @@ public sealed interface Command {
     }
 
     /** Reads the details of one session for the management API. */
-    record Describe(String clientId) implements Command {
+    record DescribeSession(String clientId) implements Command {
         @Override
         public CommandType type() {
             return CommandType.DESCRIBE_SESSION;

@@ -2,7 +2,7 @@ package io.covey.bucket;
 
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
-import io.covey.protocol.Lists;
+import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.routing.ShardAddress;
@@ -30,45 +30,45 @@ final class CommandCodec {
             case CLOSE_SESSION -> writeCloseSession(out, (Command.CloseSession) command);
             case SUBSCRIBE -> writeSubscribe(out, (Command.Subscribe) command);
             case UNSUBSCRIBE -> writeUnsubscribe(out, (Command.Unsubscribe) command);
-            case ENQUEUE_RETAINED -> writeEnqueueRetained(out, (Command.Enqueue) command);
+            case ENQUEUE_RETAINED -> writeEnqueueRetained(out, (Command.EnqueueRetained) command);
             case FETCH -> writeFetch(out, (Command.Fetch) command);
-            case RECEIVE_QOS2 -> writeReceiveQos2(out, (Command.Receive) command);
-            case RELEASE_QOS2 -> writeReleaseQos2(out, (Command.Release) command);
-            case ADVANCE_WATERMARK -> writeAdvanceWatermark(out, (Command.RaiseFloor) command);
-            case STORE_RETAINED -> writeStoreRetained(out, (Command.Retain) command);
+            case RECEIVE_QOS2 -> writeReceiveQos2(out, (Command.ReceiveQos2) command);
+            case RELEASE_QOS2 -> writeReleaseQos2(out, (Command.ReleaseQos2) command);
+            case ADVANCE_WATERMARK -> writeAdvanceWatermark(out, (Command.AdvanceWatermark) command);
+            case STORE_RETAINED -> writeStoreRetained(out, (Command.StoreRetained) command);
             case READ_RETAINED -> writeReadRetained(out, (Command.ReadRetained) command);
             case READ_ROUTES -> out;
             case RECONCILE -> writeReconcile(out, (Command.Reconcile) command);
             case TICK -> out;
-            case NODE_DEPARTED -> writeNodeDeparted(out, (Command.NodeGone) command);
+            case NODE_DEPARTED -> writeNodeDeparted(out, (Command.NodeDeparted) command);
             case FINISH_OUTBOX -> writeFinishOutbox(out, (Command.FinishOutbox) command);
-            case DESCRIBE_SESSION -> writeDescribeSession(out, (Command.Describe) command);
-            case COMPLETE_TAKEOVER -> writeCompleteTakeover(out, (Command.Settle) command);
+            case DESCRIBE_SESSION -> writeDescribeSession(out, (Command.DescribeSession) command);
+            case COMPLETE_TAKEOVER -> writeCompleteTakeover(out, (Command.CompleteTakeover) command);
             case READ_NODES -> out;
             case JOIN -> SharedCommandCodec.writeJoin(out, (SharedCommand.Join) command);
             case LEAVE -> SharedCommandCodec.writeLeave(out, (SharedCommand.Leave) command);
-            case MEMBER_OFFLINE -> SharedCommandCodec.writeMemberOffline(out, (SharedCommand.Away) command);
-            case REPORT_PROGRESS -> SharedCommandCodec.writeReportProgress(out, (SharedCommand.Progress) command);
-            case SETTLE_OFFERS -> SharedCommandCodec.writeSettleOffers(out, (SharedCommand.Settle) command);
+            case MEMBER_OFFLINE -> SharedCommandCodec.writeMemberOffline(out, (SharedCommand.MemberOffline) command);
+            case REPORT_PROGRESS -> SharedCommandCodec.writeReportProgress(out, (SharedCommand.ReportProgress) command);
+            case SETTLE_OFFERS -> SharedCommandCodec.writeSettleOffers(out, (SharedCommand.SettleOffers) command);
             case TRANSFER_TO_SESSION ->
-                SharedCommandCodec.writeTransferToSession(out, (SharedCommand.HandOver) command);
-            case DECLINE_TRANSFER -> SharedCommandCodec.writeDeclineTransfer(out, (SharedCommand.Decline) command);
-            case RETURN_TO_GROUP -> SharedCommandCodec.writeReturnToGroup(out, (SharedCommand.GiveBack) command);
+                SharedCommandCodec.writeTransferToSession(out, (SharedCommand.TransferToSession) command);
+            case DECLINE_TRANSFER -> SharedCommandCodec.writeDeclineTransfer(out, (SharedCommand.DeclineTransfer) command);
+            case RETURN_TO_GROUP -> SharedCommandCodec.writeReturnToGroup(out, (SharedCommand.ReturnToGroup) command);
             case EVICT_MESSAGES ->
-                MaintenanceCommandCodec.writeEvictMessages(out, (MaintenanceCommand.MakeRoom) command);
+                MaintenanceCommandCodec.writeEvictMessages(out, (MaintenanceCommand.EvictMessages) command);
             case ENFORCE_LIMITS ->
-                MaintenanceCommandCodec.writeEnforceLimits(out, (MaintenanceCommand.KeepToLimits) command);
+                MaintenanceCommandCodec.writeEnforceLimits(out, (MaintenanceCommand.EnforceLimits) command);
             case LIST_SESSIONS ->
                 MaintenanceCommandCodec.writeListSessions(out, (MaintenanceCommand.ListSessions) command);
             case DELETE_SESSIONS ->
-                MaintenanceCommandCodec.writeDeleteSessions(out, (MaintenanceCommand.EndSessions) command);
+                MaintenanceCommandCodec.writeDeleteSessions(out, (MaintenanceCommand.DeleteSessions) command);
             case FIND_SUBSCRIPTIONS ->
-                MaintenanceCommandCodec.writeFindSubscriptions(out, (MaintenanceCommand.FindReceivers) command);
+                MaintenanceCommandCodec.writeFindSubscriptions(out, (MaintenanceCommand.FindSubscriptions) command);
             case FIND_SESSIONS ->
                 MaintenanceCommandCodec.writeFindSessions(out, (MaintenanceCommand.FindSessions) command);
             case READ_QUEUE -> MaintenanceCommandCodec.writeReadQueue(out, (MaintenanceCommand.ReadQueue) command);
             case PURGE_QUEUE ->
-                MaintenanceCommandCodec.writePurgeQueue(out, (MaintenanceCommand.RemoveWaiting) command);
+                MaintenanceCommandCodec.writePurgeQueue(out, (MaintenanceCommand.PurgeQueue) command);
             case FIND_RETAINED ->
                 MaintenanceCommandCodec.writeFindRetained(out, (MaintenanceCommand.FindRetained) command);
         };
@@ -86,22 +86,22 @@ final class CommandCodec {
             case ACKNOWLEDGE -> readAcknowledge(in);
             case OPEN_SESSION -> readOpenSession(in, tag, format);
             case CLOSE_SESSION -> new Command.CloseSession(in.string(), in.varLong(), in.i64(), in.bool(), in.i64());
-            case SUBSCRIBE -> new Command.Subscribe(in.string(), in.varLong(), Lists.read(in, Subscription::read));
-            case UNSUBSCRIBE -> new Command.Unsubscribe(in.string(), in.varLong(), Lists.read(in, ByteReader::string));
+            case SUBSCRIBE -> new Command.Subscribe(in.string(), in.varLong(), ListCodec.read(in, Subscription::read));
+            case UNSUBSCRIBE -> new Command.Unsubscribe(in.string(), in.varLong(), ListCodec.read(in, ByteReader::string));
             case ENQUEUE_RETAINED -> readEnqueueRetained(in);
             case FETCH -> new Command.Fetch(in.string(), in.varLong(), in.varLong());
-            case RECEIVE_QOS2 -> new Command.Receive(in.string(), in.varLong(), in.varInt());
-            case RELEASE_QOS2 -> new Command.Release(in.string(), in.varLong(), in.varInt());
-            case ADVANCE_WATERMARK -> new Command.RaiseFloor(in.string(), in.varLong(), in.varLong());
-            case STORE_RETAINED -> new Command.Retain(Message.read(in), Origin.read(in));
+            case RECEIVE_QOS2 -> new Command.ReceiveQos2(in.string(), in.varLong(), in.varInt());
+            case RELEASE_QOS2 -> new Command.ReleaseQos2(in.string(), in.varLong(), in.varInt());
+            case ADVANCE_WATERMARK -> new Command.AdvanceWatermark(in.string(), in.varLong(), in.varLong());
+            case STORE_RETAINED -> new Command.StoreRetained(Message.read(in), DeduplicationId.read(in));
             case READ_RETAINED -> new Command.ReadRetained(in.string(), in.string());
             case READ_ROUTES -> new Command.ReadRoutes();
-            case RECONCILE -> new Command.Reconcile(Lists.read(in, CommandCodec::readProgress));
+            case RECONCILE -> new Command.Reconcile(ListCodec.read(in, CommandCodec::readProgress));
             case TICK -> new Command.Tick();
-            case NODE_DEPARTED -> new Command.NodeGone(in.i64());
-            case FINISH_OUTBOX -> new Command.FinishOutbox(Lists.readLongs(in));
-            case DESCRIBE_SESSION -> new Command.Describe(in.string());
-            case COMPLETE_TAKEOVER -> new Command.Settle(in.string(), in.varLong());
+            case NODE_DEPARTED -> new Command.NodeDeparted(in.i64());
+            case FINISH_OUTBOX -> new Command.FinishOutbox(ListCodec.readLongs(in));
+            case DESCRIBE_SESSION -> new Command.DescribeSession(in.string());
+            case COMPLETE_TAKEOVER -> new Command.CompleteTakeover(in.string(), in.varLong());
             case READ_NODES -> new Command.ReadNodes();
             case JOIN -> SharedCommandCodec.readJoin(in);
             case LEAVE -> SharedCommandCodec.readLeave(in);
@@ -126,24 +126,24 @@ final class CommandCodec {
     private static ByteWriter writeAppend(ByteWriter out, Command.Append append) {
         append.message().write(out);
         out.string(append.publisher());
-        Origin.write(append.origin(), out);
-        Lists.write(append.shared(), ByteWriter::string, out);
+        DeduplicationId.write(append.origin(), out);
+        ListCodec.write(append.shared(), ByteWriter::string, out);
         return out;
     }
 
     private static Command readAppend(ByteReader in) {
-        return new Command.Append(Message.read(in), in.string(), Origin.read(in), Lists.read(in, ByteReader::string));
+        return new Command.Append(Message.read(in), in.string(), DeduplicationId.read(in), ListCodec.read(in, ByteReader::string));
     }
 
     private static ByteWriter writeAcknowledge(ByteWriter out, Command.Acknowledge acknowledge) {
         writeHead(acknowledge.clientId(), acknowledge.epoch(), out);
-        Lists.writeLongs(acknowledge.released(), out);
-        Lists.writeLongs(acknowledge.received(), out);
+        ListCodec.writeLongs(acknowledge.released(), out);
+        ListCodec.writeLongs(acknowledge.received(), out);
         return out;
     }
 
     private static Command readAcknowledge(ByteReader in) {
-        return new Command.Acknowledge(in.string(), in.varLong(), Lists.readLongs(in), Lists.readLongs(in));
+        return new Command.Acknowledge(in.string(), in.varLong(), ListCodec.readLongs(in), ListCodec.readLongs(in));
     }
 
     private static Command readOpenSession(ByteReader in, int tag, int format) {
@@ -154,8 +154,8 @@ final class CommandCodec {
                 in.varLong(),
                 in.varInt(),
                 in.bool() ? Will.read(in) : null,
-                format < 3 ? Command.OpenSession.AT_ONCE : in.i64(),
-                tag == CommandType.OPEN_SESSION.tag() ? QueueLimits.OF_BUCKET : QueueLimits.read(in),
+                format < 3 ? Command.OpenSession.IMMEDIATE : in.i64(),
+                tag == CommandType.OPEN_SESSION.tag() ? QueueLimits.BUCKET_DEFAULTS : QueueLimits.read(in),
                 tag == CommandType.OPEN_WITH_USER_TAG ? in.string() : null);
     }
 
@@ -168,45 +168,45 @@ final class CommandCodec {
 
     private static ByteWriter writeSubscribe(ByteWriter out, Command.Subscribe subscribe) {
         writeHead(subscribe.clientId(), subscribe.epoch(), out);
-        Lists.write(subscribe.subscriptions(), (writer, subscription) -> subscription.write(writer), out);
+        ListCodec.write(subscribe.subscriptions(), (writer, subscription) -> subscription.write(writer), out);
         return out;
     }
 
     private static ByteWriter writeUnsubscribe(ByteWriter out, Command.Unsubscribe unsubscribe) {
         writeHead(unsubscribe.clientId(), unsubscribe.epoch(), out);
-        Lists.write(unsubscribe.filters(), ByteWriter::string, out);
+        ListCodec.write(unsubscribe.filters(), ByteWriter::string, out);
         return out;
     }
 
-    private static ByteWriter writeEnqueueRetained(ByteWriter out, Command.Enqueue enqueue) {
+    private static ByteWriter writeEnqueueRetained(ByteWriter out, Command.EnqueueRetained enqueue) {
         writeHead(enqueue.clientId(), enqueue.epoch(), out);
-        Lists.write(enqueue.items(), CommandCodec::writeItem, out);
+        ListCodec.write(enqueue.items(), CommandCodec::writeItem, out);
         return out;
     }
 
     private static Command readEnqueueRetained(ByteReader in) {
-        return new Command.Enqueue(in.string(), in.varLong(), Lists.read(in, CommandCodec::readItem));
+        return new Command.EnqueueRetained(in.string(), in.varLong(), ListCodec.read(in, CommandCodec::readItem));
     }
 
     private static ByteWriter writeFetch(ByteWriter out, Command.Fetch fetch) {
         return writeHead(fetch.clientId(), fetch.epoch(), out).varLong(fetch.fromSequence());
     }
 
-    private static ByteWriter writeReceiveQos2(ByteWriter out, Command.Receive receive) {
+    private static ByteWriter writeReceiveQos2(ByteWriter out, Command.ReceiveQos2 receive) {
         return writeHead(receive.clientId(), receive.epoch(), out).varInt(receive.packetId());
     }
 
-    private static ByteWriter writeReleaseQos2(ByteWriter out, Command.Release release) {
+    private static ByteWriter writeReleaseQos2(ByteWriter out, Command.ReleaseQos2 release) {
         return writeHead(release.clientId(), release.epoch(), out).varInt(release.packetId());
     }
 
-    private static ByteWriter writeAdvanceWatermark(ByteWriter out, Command.RaiseFloor raise) {
+    private static ByteWriter writeAdvanceWatermark(ByteWriter out, Command.AdvanceWatermark raise) {
         return writeHead(raise.source(), raise.incarnation(), out).varLong(raise.floor());
     }
 
-    private static ByteWriter writeStoreRetained(ByteWriter out, Command.Retain retain) {
+    private static ByteWriter writeStoreRetained(ByteWriter out, Command.StoreRetained retain) {
         retain.message().write(out);
-        Origin.write(retain.origin(), out);
+        DeduplicationId.write(retain.origin(), out);
         return out;
     }
 
@@ -215,24 +215,24 @@ final class CommandCodec {
     }
 
     private static ByteWriter writeReconcile(ByteWriter out, Command.Reconcile reconcile) {
-        Lists.write(reconcile.sessions(), CommandCodec::writeProgress, out);
+        ListCodec.write(reconcile.sessions(), CommandCodec::writeProgress, out);
         return out;
     }
 
-    private static ByteWriter writeNodeDeparted(ByteWriter out, Command.NodeGone gone) {
+    private static ByteWriter writeNodeDeparted(ByteWriter out, Command.NodeDeparted gone) {
         return out.i64(gone.node());
     }
 
     private static ByteWriter writeFinishOutbox(ByteWriter out, Command.FinishOutbox finish) {
-        Lists.writeLongs(finish.numbers(), out);
+        ListCodec.writeLongs(finish.numbers(), out);
         return out;
     }
 
-    private static ByteWriter writeDescribeSession(ByteWriter out, Command.Describe describe) {
+    private static ByteWriter writeDescribeSession(ByteWriter out, Command.DescribeSession describe) {
         return out.string(describe.clientId());
     }
 
-    private static ByteWriter writeCompleteTakeover(ByteWriter out, Command.Settle settle) {
+    private static ByteWriter writeCompleteTakeover(ByteWriter out, Command.CompleteTakeover settle) {
         return writeHead(settle.clientId(), settle.epoch(), out);
     }
 
@@ -241,7 +241,7 @@ final class CommandCodec {
         if (open.user() != null) {
             return CommandType.OPEN_WITH_USER_TAG;
         }
-        return open.queue().equals(QueueLimits.OF_BUCKET)
+        return open.queue().equals(QueueLimits.BUCKET_DEFAULTS)
                 ? CommandType.OPEN_SESSION.tag()
                 : CommandType.OPEN_WITH_QUEUE_LIMITS_TAG;
     }
@@ -270,24 +270,24 @@ final class CommandCodec {
         return out.string(clientId).varLong(epoch);
     }
 
-    private static void writeItem(ByteWriter out, Command.Enqueue.Item item) {
+    private static void writeItem(ByteWriter out, Command.EnqueueRetained.Item item) {
         item.message().write(out);
         out.u8(item.qos().value() | (item.retain() ? 4 : 0) | (item.unlessOutdated() ? 8 : 0));
-        Lists.writeInts(item.subscriptionIds(), out);
+        ListCodec.writeInts(item.subscriptionIds(), out);
     }
 
-    private static Command.Enqueue.Item readItem(ByteReader in) {
+    private static Command.EnqueueRetained.Item readItem(ByteReader in) {
         Message message = Message.read(in);
         int flags = in.u8();
-        return new Command.Enqueue.Item(
-                message, QoS.of(flags & 3), (flags & 4) != 0, Lists.readInts(in), (flags & 8) != 0);
+        return new Command.EnqueueRetained.Item(
+                message, QoS.of(flags & 3), (flags & 4) != 0, ListCodec.readInts(in), (flags & 8) != 0);
     }
 
-    private static void writeProgress(ByteWriter out, Command.Reconcile.Progress progress) {
+    private static void writeProgress(ByteWriter out, Command.Reconcile.ConnectionProgress progress) {
         out.string(progress.clientId()).varLong(progress.epoch()).varLong(progress.nextSequence());
     }
 
-    private static Command.Reconcile.Progress readProgress(ByteReader in) {
-        return new Command.Reconcile.Progress(in.string(), in.varLong(), in.varLong());
+    private static Command.Reconcile.ConnectionProgress readProgress(ByteReader in) {
+        return new Command.Reconcile.ConnectionProgress(in.string(), in.varLong(), in.varLong());
     }
 }

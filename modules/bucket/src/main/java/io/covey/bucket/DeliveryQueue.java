@@ -1,6 +1,6 @@
 package io.covey.bucket;
 
-import io.covey.protocol.Lists;
+import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import java.util.List;
@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Both parts together are bounded by {@link BucketLimits#queueMessagesMax} and {@link BucketLimits#queueBytesMax},
  * or by the session's own {@link QueueLimits}. Dispatched entries are also bounded by the session's window,
- * {@link #HANDED_BYTES_MAX} and the number of Packet Identifiers.
+ * {@link #DISPATCHED_BYTES_MAX} and the number of Packet Identifiers.
  */
 final class DeliveryQueue {
     /** The maximum total size of dispatched entries. A larger message is dispatched only when no other is in flight. */
-    static final long HANDED_BYTES_MAX = 4L << 20;
+    static final long DISPATCHED_BYTES_MAX = 4L << 20;
 
     /** The number of Packet Identifiers: this many consecutive sequences map to distinct identifiers. */
     static final int PACKET_IDS = 65_535;
@@ -34,12 +34,12 @@ final class DeliveryQueue {
      * Dispatched entries, indexed by sequence from {@link #lowestSequence}. A slot is null if its entry was released
      * out of order.
      */
-    private final EntryRing handed = new EntryRing();
+    private final EntryRing dispatched = new EntryRing();
 
     private final EntryRing waiting = new EntryRing();
 
     /** Per-session overrides of the bucket's queue limits. */
-    private QueueLimits own = QueueLimits.OF_BUCKET;
+    private QueueLimits sessionLimits = QueueLimits.BUCKET_DEFAULTS;
 
     private long lowestSequence = 1;
     private int inFlight;
@@ -64,24 +64,24 @@ final class DeliveryQueue {
         this.clientId = clientId;
     }
 
-    QueueLimits own() {
-        return own;
+    QueueLimits sessionLimits() {
+        return sessionLimits;
     }
 
     /**
      * Sets the session's own limits. Waiting entries that exceed them are dropped by the next {@link #expire} or
-     * {@link #keepTo}.
+     * {@link #trimTo}.
      */
     void limitTo(QueueLimits limits) {
-        if (!own.equals(limits)) {
-            own = limits;
+        if (!sessionLimits.equals(limits)) {
+            sessionLimits = limits;
             earliestExpiryMillis = waiting.isEmpty() ? Message.NEVER : 0;
         }
     }
 
     /** Returns the sequence that the next dispatched entry will get. */
     long nextSequence() {
-        return lowestSequence + handed.size();
+        return lowestSequence + dispatched.size();
     }
 
     /** Returns the number of entries that are dispatched but not yet released. */
@@ -115,47 +115,47 @@ final class DeliveryQueue {
 
     /** Counts and reports a message that is dropped because the queue is full. */
     void reportFull(Message message, BucketLimits limits) {
-        report(overflow(message, messages() >= own.messagesMax(limits), limits), message);
+        report(overflow(message, messages() >= sessionLimits.messagesMax(limits), limits), message);
     }
 
     /** Counts and reports a message that is dropped because the bucket or the node is full. */
-    void reportShortage(Message message, QuotaReason shortage) {
+    void reportQuotaExceeded(Message message, QuotaReason quotaReason) {
         report(
-                shortage == QuotaReason.BUCKET
-                        ? Drop.of(
+                quotaReason == QuotaReason.BUCKET
+                        ? DropReport.of(
                                 clientId,
-                                Drop.Cause.BUCKET_FULL,
+                                DropReport.Cause.BUCKET_FULL,
                                 memoryAccount.limits().bucketBytesMax(),
                                 message)
-                        : Drop.of(clientId, Drop.Cause.NODE_FULL, 0, message),
+                        : DropReport.of(clientId, DropReport.Cause.NODE_FULL, 0, message),
                 message);
     }
 
-    private void report(Drop overflow, Message message) {
+    private void report(DropReport overflow, Message message) {
         droppedByLimit++;
         memoryAccount.countDroppedByQueueLimit();
-        report(overflow, message, QueueObserver.Loss.QUEUE_FULL);
+        report(overflow, message, QueueObserver.DropKind.QUEUE_FULL);
     }
 
     /** Counts and reports a message that is dropped because it has expired. */
     void reportExpired(Message message) {
         droppedByExpiry++;
         memoryAccount.countDroppedByExpiry();
-        Drop drop = own.expiresAtMillis(message) < message.expiresAtMillis()
-                ? Drop.of(clientId, Drop.Cause.QUEUE_EXPIRED, own.secondsMax(), message)
-                : Drop.expired(clientId, message);
-        report(drop, message, QueueObserver.Loss.EXPIRED);
+        DropReport drop = sessionLimits.expiresAtMillis(message) < message.expiresAtMillis()
+                ? DropReport.of(clientId, DropReport.Cause.QUEUE_EXPIRED, sessionLimits.secondsMax(), message)
+                : DropReport.expired(clientId, message);
+        report(drop, message, QueueObserver.DropKind.EXPIRED);
     }
 
-    private Drop overflow(Message message, boolean byCount, BucketLimits limits) {
+    private DropReport overflow(Message message, boolean byCount, BucketLimits limits) {
         return byCount
-                ? Drop.of(clientId, Drop.Cause.QUEUE_MESSAGES, own.messagesMax(limits), message)
-                : Drop.of(clientId, Drop.Cause.QUEUE_BYTES, own.bytesMax(limits), message);
+                ? DropReport.of(clientId, DropReport.Cause.QUEUE_MESSAGES, sessionLimits.messagesMax(limits), message)
+                : DropReport.of(clientId, DropReport.Cause.QUEUE_BYTES, sessionLimits.bytesMax(limits), message);
     }
 
     /** Returns the publish time of the oldest message, or -1 if the queue is empty. */
     long oldestPublishedAtMillis() {
-        QueuedMessage oldest = !handed.isEmpty() ? handed.at(0) : !waiting.isEmpty() ? waiting.at(0) : null;
+        QueuedMessage oldest = !dispatched.isEmpty() ? dispatched.at(0) : !waiting.isEmpty() ? waiting.at(0) : null;
         return oldest == null ? -1 : oldest.held().message().publishedAtMillis();
     }
 
@@ -165,7 +165,7 @@ final class DeliveryQueue {
     }
 
     private boolean admits(int messages, long present, long entryBytes, BucketLimits limits) {
-        return messages < own.messagesMax(limits) && present + entryBytes <= own.bytesMax(limits);
+        return messages < sessionLimits.messagesMax(limits) && present + entryBytes <= sessionLimits.bytesMax(limits);
     }
 
     /**
@@ -174,7 +174,7 @@ final class DeliveryQueue {
      *
      * @return whether the entry now fits
      */
-    boolean makeRoom(long entryBytes, BucketLimits limits) {
+    boolean dropOldestToFit(long entryBytes, BucketLimits limits) {
         if (admits(entryBytes, limits)) {
             return true;
         }
@@ -198,22 +198,22 @@ final class DeliveryQueue {
      *
      * @return whether an entry was dropped
      */
-    boolean dropOldestWaiting(Drop.Cause cause, long limit) {
+    boolean dropOldestWaiting(DropReport.Cause cause, long limit) {
         if (waiting.isEmpty() || Objects.requireNonNull(waiting.at(0)).share() != null) {
             return false;
         }
         QueuedMessage oldest = Objects.requireNonNull(waiting.removeFirst());
         Message message = oldest.held().message();
-        report(Drop.of(clientId, cause, limit, message), message, QueueObserver.Loss.ROOM_NEEDED);
+        report(DropReport.of(clientId, cause, limit, message), message, QueueObserver.DropKind.ROOM_NEEDED);
         drop(oldest);
         droppedByLimit++;
         return true;
     }
 
     /** Returns whether the queue exceeds the limits and has a waiting entry that can be dropped. */
-    boolean isBeyond(BucketLimits limits) {
+    boolean exceedsLimits(BucketLimits limits) {
         return !waiting.isEmpty()
-                && (messages() > own.messagesMax(limits) || bytes > own.bytesMax(limits))
+                && (messages() > sessionLimits.messagesMax(limits) || bytes > sessionLimits.bytesMax(limits))
                 && Objects.requireNonNull(endToDropFrom(limits)).share() == null;
     }
 
@@ -228,14 +228,14 @@ final class DeliveryQueue {
      * @param max the maximum number of entries to drop
      * @return the number of entries dropped
      */
-    int keepTo(BucketLimits limits, int max) {
+    int trimTo(BucketLimits limits, int max) {
         int dropped = 0;
-        while (dropped < max && isBeyond(limits)) {
+        while (dropped < max && exceedsLimits(limits)) {
             boolean oldest = limits.queueOverflow() == QueueOverflow.DROP_OLDEST;
-            boolean byCount = messages() > own.messagesMax(limits);
+            boolean byCount = messages() > sessionLimits.messagesMax(limits);
             QueuedMessage gone = Objects.requireNonNull(oldest ? waiting.removeFirst() : waiting.removeLast());
             Message message = gone.held().message();
-            report(overflow(message, byCount, limits), message, QueueObserver.Loss.ROOM_NEEDED);
+            report(overflow(message, byCount, limits), message, QueueObserver.DropKind.ROOM_NEEDED);
             drop(gone);
             droppedByLimit++;
             dropped++;
@@ -252,20 +252,20 @@ final class DeliveryQueue {
     long add(QueuedMessage entry, int window) {
         charge(entry);
         if (waiting.isEmpty() && windowAdmits(entry, window)) {
-            return hand(entry);
+            return dispatch(entry);
         }
         waiting.addLast(entry);
-        noteExpiry(entry);
+        trackExpiry(entry);
         return 0;
     }
 
     /** Returns whether a waiting entry could be dispatched now. */
-    boolean canHandOut(int window) {
+    boolean canDispatch(int window) {
         return !waiting.isEmpty() && windowAdmits(Objects.requireNonNull(waiting.at(0)), window);
     }
 
     /** Dispatches waiting entries until the window is full, dropping expired ones. */
-    void handOut(int window, long nowMillis, List<QueueEntry> out) {
+    void dispatchWaiting(int window, long nowMillis, List<QueueEntry> out) {
         while (window > 0 && !waiting.isEmpty()) {
             QueuedMessage next = Objects.requireNonNull(waiting.at(0));
             if (isExpired(next, nowMillis)) { // [MQTT-3.3.2-5]
@@ -274,7 +274,7 @@ final class DeliveryQueue {
                 drop(next);
             } else if (windowAdmits(next, window)) {
                 waiting.removeFirst();
-                out.add(next.entry(hand(next), false));
+                out.add(next.entry(dispatch(next), false));
             } else {
                 return;
             }
@@ -282,10 +282,10 @@ final class DeliveryQueue {
     }
 
     /** Appends the dispatched entries from the given sequence onward to {@code out}. */
-    void listHanded(long fromSequence, List<QueueEntry> out) {
+    void listDispatched(long fromSequence, List<QueueEntry> out) {
         long from = Math.max(fromSequence, lowestSequence);
         for (long sequence = from; sequence < nextSequence(); sequence++) {
-            QueuedMessage entry = handed.at((int) (sequence - lowestSequence));
+            QueuedMessage entry = dispatched.at((int) (sequence - lowestSequence));
             if (entry != null) {
                 out.add(entry.entry(sequence, sequence < dupBelow));
             }
@@ -302,7 +302,7 @@ final class DeliveryQueue {
         long end = nextSequence() + waiting.size();
         for (; sequence < end && out.size() < max && bytesLeft > 0; sequence++) {
             QueuedMessage entry = sequence < nextSequence()
-                    ? handed.at((int) (sequence - lowestSequence))
+                    ? dispatched.at((int) (sequence - lowestSequence))
                     : waiting.at((int) (sequence - nextSequence()));
             if (entry != null && !(onlyWaiting && entry.share() != null)) {
                 out.add(entry.entry(sequence, false));
@@ -335,23 +335,23 @@ final class DeliveryQueue {
      * Removes a dispatched entry that the client has fully acknowledged. Unknown and duplicate sequences are ignored.
      */
     void release(long sequence) {
-        QueuedMessage entry = handedAt(sequence);
+        QueuedMessage entry = dispatchedAt(sequence);
         if (entry == null) {
             return;
         }
-        handed.replace((int) (sequence - lowestSequence), null);
+        dispatched.replace((int) (sequence - lowestSequence), null);
         inFlight--;
         inFlightBytes -= entry.queueBytes();
         drop(entry);
-        while (!handed.isEmpty() && handed.at(0) == null) {
-            handed.removeFirst();
+        while (!dispatched.isEmpty() && dispatched.at(0) == null) {
+            dispatched.removeFirst();
             lowestSequence++;
         }
     }
 
     /** Records the PUBREC for a dispatched entry. Unknown sequences, duplicates and QoS 1 entries are ignored. */
     void markReceived(long sequence) {
-        QueuedMessage entry = handedAt(sequence);
+        QueuedMessage entry = dispatchedAt(sequence);
         if (entry != null) {
             entry.markReceived();
         }
@@ -368,18 +368,18 @@ final class DeliveryQueue {
      *
      * @param lastSentSequence the last sequence that the current connection has sent
      */
-    void takeBack(long lastSentSequence) {
+    void requeueUnsent(long lastSentSequence) {
         long keepBelow = Math.max(lastSentSequence + 1, dupBelow);
-        while (!handed.isEmpty() && nextSequence() > keepBelow) {
-            QueuedMessage last = handed.at(handed.size() - 1);
+        while (!dispatched.isEmpty() && nextSequence() > keepBelow) {
+            QueuedMessage last = dispatched.at(dispatched.size() - 1);
             if (last == null || last.received()) {
                 return; // the client has acknowledged the entry, so it was sent
             }
-            handed.removeLast();
+            dispatched.removeLast();
             inFlight--;
             inFlightBytes -= last.queueBytes();
             waiting.addFirst(last);
-            noteExpiry(last);
+            trackExpiry(last);
         }
     }
 
@@ -401,7 +401,7 @@ final class DeliveryQueue {
                 drop(entry);
                 dropped = true;
             } else {
-                noteExpiry(entry);
+                trackExpiry(entry);
             }
         }
         if (dropped) {
@@ -415,10 +415,10 @@ final class DeliveryQueue {
      * messages have been returned to their groups. Skips entries confirmed by PUBREC and dispatched entries that return
      * to their group.
      */
-    void reportEnd(Drop.Cause cause, long limit) {
+    void reportEnd(DropReport.Cause cause, long limit) {
         long count = 0;
         String topic = "";
-        for (EntryRing ring : List.of(handed, waiting)) {
+        for (EntryRing ring : List.of(dispatched, waiting)) {
             for (int i = 0; i < ring.size(); i++) {
                 QueuedMessage entry = ring.at(i);
                 if (entry != null && !entry.received() && (entry.share() == null || entry.qos() == QoS.EXACTLY_ONCE)) {
@@ -427,18 +427,18 @@ final class DeliveryQueue {
                 }
             }
         }
-        memoryAccount.drops().record(new Drop(clientId, cause, limit, topic, count));
+        memoryAccount.drops().record(new DropReport(clientId, cause, limit, topic, count));
     }
 
     /** Reports that an operator has purged this many messages. */
     void reportPurged(int count) {
-        memoryAccount.drops().record(new Drop(clientId, Drop.Cause.DELETED, 0, "", count));
+        memoryAccount.drops().record(new DropReport(clientId, DropReport.Cause.DELETED, 0, "", count));
     }
 
     /** Removes all entries when the session is deleted. */
     void clear() {
-        while (!handed.isEmpty()) {
-            QueuedMessage entry = handed.removeLast();
+        while (!dispatched.isEmpty()) {
+            QueuedMessage entry = dispatched.removeLast();
             if (entry != null) {
                 drop(entry);
             }
@@ -455,9 +455,9 @@ final class DeliveryQueue {
                 .i64(earliestExpiryMillis)
                 .varLong(droppedByLimit)
                 .varLong(droppedByExpiry)
-                .varInt(handed.size());
-        for (int i = 0; i < handed.size(); i++) {
-            snapshot.entry(handed.at(i));
+                .varInt(dispatched.size());
+        for (int i = 0; i < dispatched.size(); i++) {
+            snapshot.entry(dispatched.at(i));
         }
         snapshot.out().varInt(waiting.size());
         for (int i = 0; i < waiting.size(); i++) {
@@ -472,16 +472,16 @@ final class DeliveryQueue {
         earliestExpiryMillis = snapshot.in().i64();
         droppedByLimit = snapshot.in().varLong();
         droppedByExpiry = snapshot.in().varLong();
-        for (int i = Lists.count(snapshot.in()); i > 0; i--) {
+        for (int i = ListCodec.count(snapshot.in()); i > 0; i--) {
             QueuedMessage entry = snapshot.entry();
-            handed.addLast(entry);
+            dispatched.addLast(entry);
             if (entry != null) {
                 charge(entry);
                 inFlight++;
                 inFlightBytes += entry.queueBytes();
             }
         }
-        for (int i = Lists.count(snapshot.in()); i > 0; i--) {
+        for (int i = ListCodec.count(snapshot.in()); i > 0; i--) {
             QueuedMessage entry = Objects.requireNonNull(snapshot.entry());
             charge(entry);
             waiting.addLast(entry);
@@ -493,7 +493,7 @@ final class DeliveryQueue {
      * this queue.
      */
     void raiseToNewestRetained(Map<String, Long> publishedAtMillis) {
-        for (EntryRing ring : List.of(handed, waiting)) {
+        for (EntryRing ring : List.of(dispatched, waiting)) {
             for (int i = 0; i < ring.size(); i++) {
                 QueuedMessage entry = ring.at(i);
                 Message message = entry == null ? null : entry.held().message();
@@ -506,7 +506,7 @@ final class DeliveryQueue {
     }
 
     /** Removes the waiting entries of a Shared Subscription, and adds their messages to {@code out}, oldest first. */
-    void takeWaiting(Share share, List<Message> out) {
+    void takeWaiting(SharedSubscriptionState share, List<Message> out) {
         int before = out.size();
         for (int i = 0; i < waiting.size(); i++) {
             QueuedMessage entry = Objects.requireNonNull(waiting.at(i));
@@ -522,9 +522,9 @@ final class DeliveryQueue {
     }
 
     /** Appends the dispatched QoS 1 messages of a Shared Subscription to {@code out}, oldest first. */
-    void listHandedAtLeastOnce(Share share, List<Message> out) {
-        for (int i = 0; i < handed.size(); i++) {
-            QueuedMessage entry = handed.at(i);
+    void listDispatchedQos1(SharedSubscriptionState share, List<Message> out) {
+        for (int i = 0; i < dispatched.size(); i++) {
+            QueuedMessage entry = dispatched.at(i);
             if (entry != null && entry.share() == share && entry.qos() == QoS.AT_LEAST_ONCE) {
                 out.add(entry.held().message());
             }
@@ -532,69 +532,69 @@ final class DeliveryQueue {
     }
 
     private void charge(QueuedMessage entry) {
-        Share share = entry.share();
+        SharedSubscriptionState share = entry.share();
         if (share != null) {
             share.countEntryAdded();
         }
-        entry.held().hold(memoryAccount);
+        entry.held().retain(memoryAccount);
         memoryAccount.add(entry.ownBytes());
         memoryAccount.countQueued(entry.queueBytes());
         bytes += entry.queueBytes();
     }
 
-    private @Nullable QueuedMessage handedAt(long sequence) {
+    private @Nullable QueuedMessage dispatchedAt(long sequence) {
         return sequence < lowestSequence || sequence >= nextSequence()
                 ? null
-                : handed.at((int) (sequence - lowestSequence));
+                : dispatched.at((int) (sequence - lowestSequence));
     }
 
     private boolean windowAdmits(QueuedMessage entry, int window) {
         return inFlight < window
-                && handed.size() < PACKET_IDS
-                && (inFlight == 0 || inFlightBytes + entry.queueBytes() <= HANDED_BYTES_MAX);
+                && dispatched.size() < PACKET_IDS
+                && (inFlight == 0 || inFlightBytes + entry.queueBytes() <= DISPATCHED_BYTES_MAX);
     }
 
-    private long hand(QueuedMessage entry) {
+    private long dispatch(QueuedMessage entry) {
         long sequence = nextSequence();
-        handed.addLast(entry);
+        dispatched.addLast(entry);
         inFlight++;
         inFlightBytes += entry.queueBytes();
         return sequence;
     }
 
-    private void report(Drop drop, Message message, QueueObserver.Loss loss) {
+    private void report(DropReport drop, Message message, QueueObserver.DropKind loss) {
         memoryAccount.drops().record(drop);
-        QueueObserver watch = memoryAccount.watch();
-        if (watch != null) {
-            watch.dropped(clientId, message, loss);
+        QueueObserver observer = memoryAccount.observer();
+        if (observer != null) {
+            observer.dropped(clientId, message, loss);
         }
     }
 
     /** Notifies the message trace, if one is active, that a message was queued. */
-    void tellQueued(Message message, boolean handed) {
-        QueueObserver watch = memoryAccount.watch();
-        if (watch != null) {
-            watch.queued(clientId, message, handed);
+    void traceQueued(Message message, boolean dispatched) {
+        QueueObserver observer = memoryAccount.observer();
+        if (observer != null) {
+            observer.queued(clientId, message, dispatched);
         }
     }
 
     private void drop(QueuedMessage entry) {
-        Share share = entry.share();
+        SharedSubscriptionState share = entry.share();
         if (share != null) {
             share.countEntryRemoved();
         }
         bytes -= entry.queueBytes();
         memoryAccount.add(-entry.ownBytes());
         memoryAccount.countUnqueued(entry.queueBytes());
-        entry.held().letGo(memoryAccount);
+        entry.held().release(memoryAccount);
     }
 
     private boolean isExpired(QueuedMessage entry, long nowMillis) {
-        return nowMillis >= own.expiresAtMillis(entry.held().message());
+        return nowMillis >= sessionLimits.expiresAtMillis(entry.held().message());
     }
 
-    private void noteExpiry(QueuedMessage entry) {
+    private void trackExpiry(QueuedMessage entry) {
         earliestExpiryMillis =
-                Math.min(earliestExpiryMillis, own.expiresAtMillis(entry.held().message()));
+                Math.min(earliestExpiryMillis, sessionLimits.expiresAtMillis(entry.held().message()));
     }
 }

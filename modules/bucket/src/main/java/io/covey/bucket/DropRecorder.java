@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
  * nothing, so that a cluster reports each drop once. Allocates nothing for a batch without drops.
  */
 final class DropRecorder {
-    private record Key(String receiver, Drop.Cause cause, long limit) {}
+    private record Key(String receiver, DropReport.Cause cause, long limit) {}
 
     private boolean recording;
-    private @Nullable Map<Key, Drop> drops;
+    private @Nullable Map<Key, DropReport> drops;
 
     /**
      * Starts recording a batch. Discards the drops of earlier batches, which bounds memory if they are never collected.
@@ -27,7 +27,7 @@ final class DropRecorder {
         recording = false;
     }
 
-    void record(Drop drop) {
+    void record(DropReport drop) {
         if (!recording || drop.count() == 0 || SelfTestClient.matches(drop.receiver())) {
             return;
         }
@@ -37,13 +37,13 @@ final class DropRecorder {
         drops.merge(new Key(drop.receiver(), drop.cause(), drop.limit()), drop, DropRecorder::sum);
     }
 
-    private static Drop sum(Drop first, Drop next) {
-        return new Drop(first.receiver(), first.cause(), first.limit(), first.topic(), first.count() + next.count());
+    private static DropReport sum(DropReport first, DropReport next) {
+        return new DropReport(first.receiver(), first.cause(), first.limit(), first.topic(), first.count() + next.count());
     }
 
     /** Returns and clears the recorded drops. */
-    List<Drop> take() {
-        List<Drop> taken = drops == null ? List.of() : List.copyOf(drops.values());
+    List<DropReport> take() {
+        List<DropReport> taken = drops == null ? List.of() : List.copyOf(drops.values());
         drops = null;
         return taken;
     }

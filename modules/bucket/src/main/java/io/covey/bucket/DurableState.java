@@ -19,11 +19,11 @@ final class DurableState {
     private FilterList<Subscriber> subscribers = new FilterList<>();
     private final SubscriptionMatch match = new SubscriptionMatch();
     private final DeliveryQueue queue;
-    private Receipts receipts = new Receipts();
-    private List<Share> shares = List.of();
+    private InboundQos2State receipts = new InboundQos2State();
+    private List<SharedSubscriptionState> shares = List.of();
 
     /** Unsubscribed Shared Subscriptions that still have messages in the queue. */
-    private List<Share> givenUp = List.of();
+    private List<SharedSubscriptionState> unsubscribed = List.of();
 
     private long subscriptionBytes;
 
@@ -48,12 +48,12 @@ final class DurableState {
         return queue;
     }
 
-    Receipts receipts() {
+    InboundQos2State receipts() {
         return receipts;
     }
 
     /** Restores the incoming QoS 2 state from a snapshot. */
-    void restore(Receipts restored) {
+    void restore(InboundQos2State restored) {
         receipts = restored;
     }
 
@@ -81,7 +81,7 @@ final class DurableState {
         subscribers.add(subscriber);
         subscriptionBytes += Subscriber.bytesOf(subscription.filter());
         if (isShared(subscription.filter())) {
-            shares = with(shares, new Share(subscription.filter()));
+            shares = with(shares, new SharedSubscriptionState(subscription.filter()));
             index.countShared(1);
         } else {
             index.add(subscriber);
@@ -93,8 +93,8 @@ final class DurableState {
         return TopicFilters.isShared(filter);
     }
 
-    private static List<Share> with(List<Share> some, Share one) {
-        List<Share> more = new ArrayList<>(some.size() + 1);
+    private static List<SharedSubscriptionState> with(List<SharedSubscriptionState> some, SharedSubscriptionState one) {
+        List<SharedSubscriptionState> more = new ArrayList<>(some.size() + 1);
         more.addAll(some);
         more.add(one);
         return more;
@@ -111,7 +111,7 @@ final class DurableState {
             return false;
         }
         subscriptionBytes -= Subscriber.bytesOf(filter);
-        Share share = share(filter);
+        SharedSubscriptionState share = share(filter);
         if (share == null) {
             index.remove(present);
             return true;
@@ -120,13 +120,13 @@ final class DurableState {
         shares = new ArrayList<>(shares);
         shares.remove(share);
         if (share.hasEntries()) {
-            givenUp = with(withEntries(givenUp), share); // the client still gets the messages that are in the queue
+            unsubscribed = with(withEntries(unsubscribed), share); // the client still gets the messages that are in the queue
         }
         return true;
     }
 
-    private static List<Share> withEntries(List<Share> some) {
-        return some.isEmpty() ? some : some.stream().filter(Share::hasEntries).toList();
+    private static List<SharedSubscriptionState> withEntries(List<SharedSubscriptionState> some) {
+        return some.isEmpty() ? some : some.stream().filter(SharedSubscriptionState::hasEntries).toList();
     }
 
     @Nullable
@@ -136,7 +136,7 @@ final class DurableState {
 
     /** Returns this session's state for the given Shared Subscription, or null. */
     @Nullable
-    Share share(String filter) {
+    SharedSubscriptionState share(String filter) {
         for (int i = 0; i < shares.size(); i++) {
             if (shares.get(i).filter().equals(filter)) {
                 return shares.get(i);
@@ -147,16 +147,16 @@ final class DurableState {
 
     /** Returns whether the session has, or had, Shared Subscriptions. */
     boolean hasShares() {
-        return !shares.isEmpty() || !givenUp.isEmpty();
+        return !shares.isEmpty() || !unsubscribed.isEmpty();
     }
 
     /**
      * Returns the state of each current Shared Subscription, oldest first, followed by unsubscribed ones that still
      * have queued messages.
      */
-    List<Share> shares() {
-        List<Share> all = new ArrayList<>(shares);
-        all.addAll(withEntries(givenUp));
+    List<SharedSubscriptionState> shares() {
+        List<SharedSubscriptionState> all = new ArrayList<>(shares);
+        all.addAll(withEntries(unsubscribed));
         return all;
     }
 
@@ -166,8 +166,8 @@ final class DurableState {
     }
 
     /** Restores an unsubscribed Shared Subscription from a snapshot. */
-    void restoreGivenUp(Share share) {
-        givenUp = with(givenUp, share);
+    void restoreUnsubscribed(SharedSubscriptionState share) {
+        unsubscribed = with(unsubscribed, share);
     }
 
     /** Returns the progress reports that are due for Shared Subscription groups, and marks them as reported. */
@@ -177,7 +177,7 @@ final class DurableState {
         }
         List<Result.ShareProgress> due = List.of();
         for (int i = 0; i < shares.size(); i++) {
-            Share share = shares.get(i);
+            SharedSubscriptionState share = shares.get(i);
             if (share.markReportedIfDue()) {
                 due = due.isEmpty() ? new ArrayList<>(1) : due;
                 due.add(new Result.ShareProgress(share.filter(), share.completed()));

@@ -34,13 +34,13 @@ final class EntryRing {
     }
 
     void addLast(@Nullable QueuedMessage entry) {
-        ensureRoom();
+        ensureCapacity();
         size++;
         slots[slot(size - 1)] = entry;
     }
 
     void addFirst(@Nullable QueuedMessage entry) {
-        ensureRoom();
+        ensureCapacity();
         head = head - 1 & slots.length - 1;
         size++;
         slots[head] = entry;
@@ -91,7 +91,7 @@ final class EntryRing {
         }
     }
 
-    private void ensureRoom() {
+    private void ensureCapacity() {
         if (size < slots.length) {
             return;
         }

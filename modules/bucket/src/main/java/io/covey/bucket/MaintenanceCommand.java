@@ -8,14 +8,14 @@ import java.util.List;
  * A command that reads or modifies sessions without involving their clients. Sent by the management API, or by a node
  * that enforces its limits.
  */
-public sealed interface MaintenanceCommand extends Command.OfUpkeep {
+public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
     /**
      * Evicts messages of offline sessions until the given number of bytes is freed or none are left
      * ({@link OfflineQueueEviction}). The work per command is bounded; the next one continues. Returns
-     * {@link Result.RoomMade}.
+     * {@link Result.MessagesDropped}.
      */
-    record MakeRoom(long bytes) implements MaintenanceCommand {
-        public MakeRoom {
+    record EvictMessages(long bytes) implements MaintenanceCommand {
+        public EvictMessages {
             if (bytes <= 0) {
                 throw new IllegalArgumentException("bytes must be positive");
             }
@@ -27,7 +27,7 @@ public sealed interface MaintenanceCommand extends Command.OfUpkeep {
         }
 
         @Override
-        public boolean isQuestion() {
+        public boolean isQuery() {
             return false;
         }
     }
@@ -35,22 +35,22 @@ public sealed interface MaintenanceCommand extends Command.OfUpkeep {
     /**
      * Applies lowered limits to existing sessions: trims queues that exceed the owner's limits, and caps the Session
      * Expiry Interval of offline sessions. The work per command is bounded; the next one continues. Returns
-     * {@link Result.RoomMade}.
+     * {@link Result.MessagesDropped}.
      */
-    record KeepToLimits(long expirySecondsMax) implements MaintenanceCommand {
+    record EnforceLimits(long expirySecondsMax) implements MaintenanceCommand {
         @Override
         public CommandType type() {
             return CommandType.ENFORCE_LIMITS;
         }
 
         @Override
-        public boolean isQuestion() {
+        public boolean isQuery() {
             return false;
         }
     }
 
-    /** Lists the first {@code max} selected sessions in the given order. Returns {@link Result.Sessions}. */
-    record ListSessions(SessionSelection selection, Order order, int max) implements MaintenanceCommand {
+    /** Lists the first {@code max} selected sessions in the given order. Returns {@link Result.SessionList}. */
+    record ListSessions(SessionSelection selection, SortOrder order, int max) implements MaintenanceCommand {
         /** The maximum number of sessions that one bucket lists. */
         public static final int MAX = 1_000;
 
@@ -61,7 +61,7 @@ public sealed interface MaintenanceCommand extends Command.OfUpkeep {
         }
 
         @Override
-        public boolean isQuestion() {
+        public boolean isQuery() {
             return true;
         }
 
@@ -72,26 +72,26 @@ public sealed interface MaintenanceCommand extends Command.OfUpkeep {
     }
 
     /**
-     * Deletes up to 1,000 offline sessions with their subscriptions and queues. Returns {@link Result.SessionsEnded}.
+     * Deletes up to 1,000 offline sessions with their subscriptions and queues. Returns {@link Result.SessionsDeleted}.
      */
-    record EndSessions(SessionSelection selection) implements MaintenanceCommand {
+    record DeleteSessions(SessionSelection selection) implements MaintenanceCommand {
         @Override
         public CommandType type() {
             return CommandType.DELETE_SESSIONS;
         }
 
         @Override
-        public boolean isQuestion() {
+        public boolean isQuery() {
             return false;
         }
     }
 
     /**
-     * Lists up to {@code max} subscriptions that match a topic, with their sessions. Returns {@link Result.Receivers}.
+     * Lists up to {@code max} subscriptions that match a topic, with their sessions. Returns {@link Result.SubscriptionList}.
      */
-    record FindReceivers(String topic, int max) implements MaintenanceCommand {
+    record FindSubscriptions(String topic, int max) implements MaintenanceCommand {
         @Override
-        public boolean isQuestion() {
+        public boolean isQuery() {
             return true;
         }
 
@@ -103,7 +103,7 @@ public sealed interface MaintenanceCommand extends Command.OfUpkeep {
 
     /**
      * Lists one page of up to {@code max} sessions, sorted by client id and starting after {@code after}. Returns
-     * {@link Result.Sessions}, whose count exceeds its list size if more pages follow.
+     * {@link Result.SessionList}, whose count exceeds its list size if more pages follow.
      */
     record FindSessions(SessionFilter filter, String after, int max) implements MaintenanceCommand {
         public FindSessions {
@@ -113,7 +113,7 @@ public sealed interface MaintenanceCommand extends Command.OfUpkeep {
         }
 
         @Override
-        public boolean isQuestion() {
+        public boolean isQuery() {
             return true;
         }
 
@@ -141,7 +141,7 @@ public sealed interface MaintenanceCommand extends Command.OfUpkeep {
         }
 
         @Override
-        public boolean isQuestion() {
+        public boolean isQuery() {
             return true;
         }
 
@@ -151,13 +151,13 @@ public sealed interface MaintenanceCommand extends Command.OfUpkeep {
         }
     }
 
-    /** Reads the first messages of a session's queue. Returns {@link Result.Queue}. */
+    /** Reads the first messages of a session's queue. Returns {@link Result.QueueContents}. */
     record ReadQueue(String clientId, boolean onlyWaiting, int max) implements MaintenanceCommand {
         /** The listing stops once it reaches this many bytes. */
         public static final int BYTES_MAX = 1 << 20;
 
         @Override
-        public boolean isQuestion() {
+        public boolean isQuery() {
             return true;
         }
 
@@ -169,13 +169,13 @@ public sealed interface MaintenanceCommand extends Command.OfUpkeep {
 
     /**
      * Removes unsent messages from a session's queue. Shared Subscription messages stay, since another member could
-     * receive them. Returns {@link Result.RoomMade}.
+     * receive them. Returns {@link Result.MessagesDropped}.
      *
      * @param fingerprints one {@link #fingerprint} per message to remove, or an empty list to remove all waiting
      *     messages
      */
-    record RemoveWaiting(String clientId, List<Long> fingerprints) implements MaintenanceCommand {
-        public RemoveWaiting {
+    record PurgeQueue(String clientId, List<Long> fingerprints) implements MaintenanceCommand {
+        public PurgeQueue {
             fingerprints = List.copyOf(fingerprints);
         }
 
@@ -190,35 +190,35 @@ public sealed interface MaintenanceCommand extends Command.OfUpkeep {
         }
 
         @Override
-        public boolean isQuestion() {
+        public boolean isQuery() {
             return false;
         }
     }
 
     /** Returns whether the command is a read-only query. Queries are not written to the write-ahead log. */
-    boolean isQuestion();
+    boolean isQuery();
 
     /** The sort order of a session list. The ordinals are serialized, so do not reorder the constants. */
-    enum Order {
+    enum SortOrder {
         /** Offline sessions first, starting with the one offline longest, then connected sessions. */
         ABSENT,
         /** The sessions with the most bytes in their queues first. */
         QUEUE;
 
-        private static final Order[] ALL = values();
+        private static final SortOrder[] ALL = values();
 
-        static Order of(int ordinal) {
+        static SortOrder of(int ordinal) {
             return ALL[ordinal];
         }
 
         /** Returns the first {@code max} of these sessions in this order. */
-        public List<Result.SessionLine> first(int max, List<Result.SessionLine> sessions) {
-            Comparator<Result.SessionLine> longestAbsent = Comparator.comparing(Result.SessionLine::connected)
-                    .thenComparingLong(Result.SessionLine::disconnectedAtMillis)
-                    .thenComparing(Result.SessionLine::clientId);
-            Comparator<Result.SessionLine> order = this == ABSENT
+        public List<Result.SessionSummary> first(int max, List<Result.SessionSummary> sessions) {
+            Comparator<Result.SessionSummary> longestAbsent = Comparator.comparing(Result.SessionSummary::connected)
+                    .thenComparingLong(Result.SessionSummary::disconnectedAtMillis)
+                    .thenComparing(Result.SessionSummary::clientId);
+            Comparator<Result.SessionSummary> order = this == ABSENT
                     ? longestAbsent
-                    : Comparator.comparingLong(Result.SessionLine::queueBytes)
+                    : Comparator.comparingLong(Result.SessionSummary::queueBytes)
                             .reversed()
                             .thenComparing(longestAbsent);
             return sessions.stream().sorted(order).limit(max).toList();

@@ -2,26 +2,26 @@ package io.covey.bucket;
 
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
-import io.covey.protocol.Lists;
+import io.covey.protocol.ListCodec;
 
 /** Serializes the fields of {@link MaintenanceCommand}s for {@link CommandCodec}, which handles the tags. */
 final class MaintenanceCommandCodec {
     private MaintenanceCommandCodec() {}
 
-    static ByteWriter writeEvictMessages(ByteWriter out, MaintenanceCommand.MakeRoom make) {
+    static ByteWriter writeEvictMessages(ByteWriter out, MaintenanceCommand.EvictMessages make) {
         return out.varLong(make.bytes());
     }
 
     static Command readEvictMessages(ByteReader in) {
-        return new MaintenanceCommand.MakeRoom(in.varLong());
+        return new MaintenanceCommand.EvictMessages(in.varLong());
     }
 
-    static ByteWriter writeEnforceLimits(ByteWriter out, MaintenanceCommand.KeepToLimits keep) {
+    static ByteWriter writeEnforceLimits(ByteWriter out, MaintenanceCommand.EnforceLimits keep) {
         return out.varLong(keep.expirySecondsMax());
     }
 
     static Command readEnforceLimits(ByteReader in) {
-        return new MaintenanceCommand.KeepToLimits(in.varLong());
+        return new MaintenanceCommand.EnforceLimits(in.varLong());
     }
 
     static ByteWriter writeListSessions(ByteWriter out, MaintenanceCommand.ListSessions list) {
@@ -32,24 +32,24 @@ final class MaintenanceCommandCodec {
 
     static Command readListSessions(ByteReader in) {
         return new MaintenanceCommand.ListSessions(
-                SessionSelection.read(in), MaintenanceCommand.Order.of(in.u8()), in.varInt());
+                SessionSelection.read(in), MaintenanceCommand.SortOrder.of(in.u8()), in.varInt());
     }
 
-    static ByteWriter writeDeleteSessions(ByteWriter out, MaintenanceCommand.EndSessions delete) {
+    static ByteWriter writeDeleteSessions(ByteWriter out, MaintenanceCommand.DeleteSessions delete) {
         delete.selection().write(out);
         return out;
     }
 
     static Command readDeleteSessions(ByteReader in) {
-        return new MaintenanceCommand.EndSessions(SessionSelection.read(in));
+        return new MaintenanceCommand.DeleteSessions(SessionSelection.read(in));
     }
 
-    static ByteWriter writeFindSubscriptions(ByteWriter out, MaintenanceCommand.FindReceivers find) {
+    static ByteWriter writeFindSubscriptions(ByteWriter out, MaintenanceCommand.FindSubscriptions find) {
         return out.string(find.topic()).varInt(find.max());
     }
 
     static Command readFindSubscriptions(ByteReader in) {
-        return new MaintenanceCommand.FindReceivers(in.string(), in.varInt());
+        return new MaintenanceCommand.FindSubscriptions(in.string(), in.varInt());
     }
 
     static ByteWriter writeFindSessions(ByteWriter out, MaintenanceCommand.FindSessions find) {
@@ -70,22 +70,22 @@ final class MaintenanceCommandCodec {
         return new MaintenanceCommand.ReadQueue(in.string(), in.bool(), in.varInt());
     }
 
-    static ByteWriter writePurgeQueue(ByteWriter out, MaintenanceCommand.RemoveWaiting remove) {
-        Lists.write(remove.fingerprints(), ByteWriter::i64, out.string(remove.clientId()));
+    static ByteWriter writePurgeQueue(ByteWriter out, MaintenanceCommand.PurgeQueue remove) {
+        ListCodec.write(remove.fingerprints(), ByteWriter::i64, out.string(remove.clientId()));
         return out;
     }
 
     static Command readPurgeQueue(ByteReader in) {
-        return new MaintenanceCommand.RemoveWaiting(in.string(), Lists.read(in, ByteReader::i64));
+        return new MaintenanceCommand.PurgeQueue(in.string(), ListCodec.read(in, ByteReader::i64));
     }
 
     static ByteWriter writeFindRetained(ByteWriter out, MaintenanceCommand.FindRetained find) {
-        Lists.write(find.reads(), (to, read) -> to.string(read.filter()).string(read.after()), out);
+        ListCodec.write(find.reads(), (to, read) -> to.string(read.filter()).string(read.after()), out);
         return out;
     }
 
     static Command readFindRetained(ByteReader in) {
         return new MaintenanceCommand.FindRetained(
-                Lists.read(in, from -> new Command.ReadRetained(from.string(), from.string())));
+                ListCodec.read(in, from -> new Command.ReadRetained(from.string(), from.string())));
     }
 }

@@ -16,12 +16,12 @@ final class MemoryAccount {
     private static final int FREED_PIECES = 32;
 
     private final DropRecorder drops = new DropRecorder();
-    private @Nullable OfflineQueueEviction absent;
-    private @Nullable QueueObserver watch;
+    private @Nullable OfflineQueueEviction eviction;
+    private @Nullable QueueObserver observer;
     private final PayloadCounts payloads = new PayloadCounts();
     private @Nullable PayloadAccount account;
     private BucketLimits limits;
-    private NodeCapacity room = NodeCapacity.ALL;
+    private MemoryPressure pressure = MemoryPressure.ALL;
     private long bytes;
     private long queuedMessages;
     private long queuedBytes;
@@ -37,25 +37,25 @@ final class MemoryAccount {
     }
 
     /** Sets the component that evicts messages under memory pressure. */
-    void makeRoomFrom(OfflineQueueEviction queues) {
-        absent = queues;
+    void setEviction(OfflineQueueEviction queues) {
+        eviction = queues;
     }
 
     /** Sets the owner's limits and memory pressure level for the next batch. */
-    void boundBy(BucketLimits newLimits, NodeCapacity newRoom) {
+    void setLimits(BucketLimits newLimits, MemoryPressure newPressure) {
         limits = newLimits;
-        room = newRoom;
+        pressure = newPressure;
     }
 
     /** Sets the observer for message tracing, or null for none. */
-    void watchBy(@Nullable QueueObserver now) {
-        watch = now;
+    void setObserver(@Nullable QueueObserver now) {
+        observer = now;
     }
 
     /** Returns the observer for message tracing, or null. */
     @Nullable
-    QueueObserver watch() {
-        return watch;
+    QueueObserver observer() {
+        return observer;
     }
 
     DropRecorder drops() {
@@ -71,14 +71,14 @@ final class MemoryAccount {
      * pressure, first evicts messages of offline sessions.
      */
     @Nullable
-    QuotaReason shortageForMessages(long added) {
-        if (room.isExchanged()) {
+    QuotaReason checkMessageQuota(long added) {
+        if (pressure.evicts()) {
             long before = bytes;
-            Objects.requireNonNull(absent, "eviction is not initialized").free(Math.max(added, bytes / FREED_PIECES));
-            if (room == NodeCapacity.EXCHANGE && before - bytes < added) {
+            Objects.requireNonNull(eviction, "eviction is not initialized").free(Math.max(added, bytes / FREED_PIECES));
+            if (pressure == MemoryPressure.EXCHANGE && before - bytes < added) {
                 return QuotaReason.NODE;
             }
-        } else if (room != NodeCapacity.ALL) {
+        } else if (pressure != MemoryPressure.ALL) {
             return QuotaReason.NODE;
         }
         return bytes + added <= limits.bucketBytesMax() ? null : QuotaReason.BUCKET;
@@ -89,8 +89,8 @@ final class MemoryAccount {
      * fit.
      */
     @Nullable
-    QuotaReason shortageForSessions(long added) {
-        if (room == NodeCapacity.NOTHING) {
+    QuotaReason checkSessionQuota(long added) {
+        if (pressure == MemoryPressure.NOTHING) {
             return QuotaReason.NODE;
         }
         long max = limits.bucketBytesMax() + limits.bucketBytesMax() / 4;
@@ -180,7 +180,7 @@ final class MemoryAccount {
     }
 
     /** Counts a rejected publish, retained message, session or subscription. */
-    void countRefused() {
+    void countRejected() {
         refused++;
     }
 

@@ -19,14 +19,14 @@ final class MessageQueues {
     private final MemoryAccount memoryAccount;
     private final SubscriptionIndex index;
     private final SessionTable sessions;
-    private final OriginTable origins;
+    private final DeduplicationTable origins;
     private final SharedGroups groups;
 
     MessageQueues(
             MemoryAccount memoryAccount,
             SubscriptionIndex index,
             SessionTable sessions,
-            OriginTable origins,
+            DeduplicationTable origins,
             SharedGroups groups) {
         this.groups = groups;
         this.memoryAccount = memoryAccount;
@@ -36,8 +36,8 @@ final class MessageQueues {
     }
 
     Result append(Command.Append append, long nowMillis) {
-        Origin origin = append.origin();
-        if (origin != null && origins.isRepeat(origin)) { // [MQTT-4.3.3-10]
+        DeduplicationId origin = append.origin();
+        if (origin != null && origins.isDuplicate(origin)) { // [MQTT-4.3.3-10]
             return NOT_MATCHED;
         }
         Message message = append.message();
@@ -48,10 +48,10 @@ final class MessageQueues {
         if (count == 0) {
             return NOT_MATCHED;
         }
-        QuotaReason shortage = shortage(message, matched, shared, nowMillis);
-        if (shortage != null) {
-            memoryAccount.countRefused();
-            return new Result.Appended(List.of(), count, 0, shortage);
+        QuotaReason quotaReason = quotaReason(message, matched, shared, nowMillis);
+        if (quotaReason != null) {
+            memoryAccount.countRejected();
+            return new Result.Appended(List.of(), count, 0, quotaReason);
         }
         if (origin != null) {
             origins.record(origin, nowMillis);
@@ -63,12 +63,12 @@ final class MessageQueues {
      * Returns the quota that rejects the message, or null. Either all matching sessions and groups of the bucket get
      * the message, or none do.
      */
-    private @Nullable QuotaReason shortage(
+    private @Nullable QuotaReason quotaReason(
             Message message, List<DurableState> matched, List<SharedGroup> shared, long nowMillis) {
-        QuotaReason shortage = memoryAccount.shortageForMessages(bytesFor(message, matched, shared.size()));
+        QuotaReason quotaReason = memoryAccount.checkMessageQuota(bytesFor(message, matched, shared.size()));
         BucketLimits limits = memoryAccount.limits();
-        if (shortage != null || limits.queueOverflow() != QueueOverflow.REFUSE || message.isExpired(nowMillis)) {
-            return shortage;
+        if (quotaReason != null || limits.queueOverflow() != QueueOverflow.REFUSE || message.isExpired(nowMillis)) {
+            return quotaReason;
         }
         for (int i = 0; i < matched.size(); i++) {
             DurableState durable = matched.get(i);
@@ -86,7 +86,7 @@ final class MessageQueues {
     }
 
     private Result queue(Message message, List<DurableState> matched, List<SharedGroup> shared, long nowMillis) {
-        HeldMessage held = new HeldMessage(message);
+        RefCountedMessage held = new RefCountedMessage(message);
         boolean expired = message.isExpired(nowMillis);
         List<Result.Recipient> deliveries = List.of();
         int dropped = shared.isEmpty() ? 0 : groups.append(shared, held, nowMillis);
@@ -101,12 +101,12 @@ final class MessageQueues {
             long droppedBefore = queue.droppedByLimit();
             if (expired) { // [MQTT-3.3.2-5]
                 queue.reportExpired(message);
-            } else if (!queue.makeRoom(entry.queueBytes(), memoryAccount.limits())) {
+            } else if (!queue.dropOldestToFit(entry.queueBytes(), memoryAccount.limits())) {
                 queue.reportFull(message, memoryAccount.limits());
             } else {
                 SessionState session = durable.session();
                 long sequence = queue.add(entry, session.window());
-                queue.tellQueued(message, sequence != 0);
+                queue.traceQueued(message, sequence != 0);
                 ShardAddress owner = session.owner();
                 if (sequence == 0) {
                     sessions.reschedule(session);
@@ -127,45 +127,45 @@ final class MessageQueues {
         return new Result.Appended(deliveries, count + shared.size(), dropped, null);
     }
 
-    Result enqueue(Command.Enqueue enqueue, long nowMillis) {
+    Result enqueue(Command.EnqueueRetained enqueue, long nowMillis) {
         DurableState durable = sessions.findDurable(enqueue.clientId(), enqueue.epoch());
         if (durable == null) {
             return EmptyResults.FENCED;
         }
         DeliveryQueue queue = durable.queue();
         Map<String, Long> newest = newestQueued(enqueue.items(), queue);
-        for (Command.Enqueue.Item item : enqueue.items()) {
+        for (Command.EnqueueRetained.Item item : enqueue.items()) {
             Message message = item.message();
             if (item.unlessOutdated() && newest.getOrDefault(message.topic(), 0L) > message.publishedAtMillis()) {
                 continue; // the client would mistake this older message for the current value
             }
             QueuedMessage entry = new QueuedMessage(
-                    new HeldMessage(item.message()), item.qos(), item.retain(), item.subscriptionIds());
+                    new RefCountedMessage(item.message()), item.qos(), item.retain(), item.subscriptionIds());
             if (entry.isExpired(nowMillis)) { // [MQTT-3.3.2-5]
                 queue.reportExpired(message);
                 continue;
             }
-            QuotaReason shortage = memoryAccount.shortageForMessages(entry.queueBytes());
-            if (shortage != null) {
-                queue.reportShortage(message, shortage);
-            } else if (!queue.makeRoom(entry.queueBytes(), memoryAccount.limits())) {
+            QuotaReason quotaReason = memoryAccount.checkMessageQuota(entry.queueBytes());
+            if (quotaReason != null) {
+                queue.reportQuotaExceeded(message, quotaReason);
+            } else if (!queue.dropOldestToFit(entry.queueBytes(), memoryAccount.limits())) {
                 queue.reportFull(message, memoryAccount.limits());
             } else {
-                queue.tellQueued(message, false);
+                queue.traceQueued(message, false);
                 // A window of 0 makes the entry wait, so that it is dispatched below in order with the others.
                 queue.add(entry, 0);
             }
         }
-        return handOut(durable, new ArrayList<>(), nowMillis);
+        return dispatchWaiting(durable, new ArrayList<>(), nowMillis);
     }
 
     /**
      * Returns the publish time of the newest queued retained message, or 0, for the topic of each item that is skipped
      * when outdated.
      */
-    private static Map<String, Long> newestQueued(List<Command.Enqueue.Item> items, DeliveryQueue queue) {
+    private static Map<String, Long> newestQueued(List<Command.EnqueueRetained.Item> items, DeliveryQueue queue) {
         Map<String, Long> newest = new HashMap<>();
-        for (Command.Enqueue.Item item : items) {
+        for (Command.EnqueueRetained.Item item : items) {
             if (item.unlessOutdated()) {
                 newest.put(item.message().topic(), 0L);
             }
@@ -189,9 +189,9 @@ final class MessageQueues {
             queue.release(sequence);
         }
         if (queue.waiting() == 0) {
-            return new Result.Handed(List.of(), queue.nextSequence(), 0, durable.takeProgress());
+            return new Result.Dispatched(List.of(), queue.nextSequence(), 0, durable.takeProgress());
         }
-        return handOut(durable, new ArrayList<>(), nowMillis);
+        return dispatchWaiting(durable, new ArrayList<>(), nowMillis);
     }
 
     Result fetch(Command.Fetch fetch, long nowMillis) {
@@ -200,15 +200,15 @@ final class MessageQueues {
             return EmptyResults.FENCED;
         }
         List<QueueEntry> entries = new ArrayList<>();
-        durable.queue().listHanded(fetch.fromSequence(), entries);
-        return handOut(durable, entries, nowMillis);
+        durable.queue().listDispatched(fetch.fromSequence(), entries);
+        return dispatchWaiting(durable, entries, nowMillis);
     }
 
-    private Result handOut(DurableState durable, List<QueueEntry> entries, long nowMillis) {
+    private Result dispatchWaiting(DurableState durable, List<QueueEntry> entries, long nowMillis) {
         DeliveryQueue queue = durable.queue();
-        queue.handOut(durable.session().window(), nowMillis, entries);
+        queue.dispatchWaiting(durable.session().window(), nowMillis, entries);
         sessions.reschedule(durable.session());
-        return new Result.Handed(entries, queue.nextSequence(), queue.waiting(), durable.takeProgress());
+        return new Result.Dispatched(entries, queue.nextSequence(), queue.waiting(), durable.takeProgress());
     }
 
     /**

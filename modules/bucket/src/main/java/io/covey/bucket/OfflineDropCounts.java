@@ -42,7 +42,7 @@ public final class OfflineDropCounts {
     }
 
     /** Returns the filters with the most evicted messages, and their counts. */
-    public List<Map.Entry<String, Long>> most(int max) {
+    public List<Map.Entry<String, Long>> topFilters(int max) {
         return byFilter.entrySet().stream()
                 .sorted(Map.Entry.<String, Long>comparingByValue(Comparator.reverseOrder())
                         .thenComparing(Map.Entry.comparingByKey()))

@@ -12,7 +12,7 @@ final class OfflineQueueEviction {
     /** The maximum number of entries evicted per call, which keeps a call to a few milliseconds. */
     private static final int ENTRIES_MAX = 100_000;
 
-    private static final Comparator<SessionState> LONGEST_ABSENT =
+    private static final Comparator<SessionState> LONGEST_OFFLINE =
             Comparator.comparingLong(SessionState::disconnectedAtMillis).thenComparingLong(SessionState::incarnation);
 
     private final MemoryAccount memoryAccount;
@@ -27,7 +27,7 @@ final class OfflineQueueEviction {
     }
 
     /** Returns and resets the counts of evicted messages. */
-    OfflineDropCounts takeLosses() {
+    OfflineDropCounts takeEvictionCounts() {
         OfflineDropCounts taken = losses;
         if (taken.messages() > 0) {
             losses = new OfflineDropCounts();
@@ -36,7 +36,7 @@ final class OfflineQueueEviction {
     }
 
     /** Counts messages that were dropped from this session's queue. */
-    void countLost(DurableState durable, int messages) {
+    void countEvicted(DurableState durable, int messages) {
         losses.count(
                 durable.subscriptions().stream()
                         .map(subscription -> subscription.filter())
@@ -54,10 +54,10 @@ final class OfflineQueueEviction {
         long bucketMax = memoryAccount.limits().bucketBytesMax();
         // Eviction frees a full bucket down to 80 % of its limit. Below that mark, the node's memory is the cause.
         boolean forBucket = memoryAccount.bytes() > bucketMax / 100 * 80;
-        Drop.Cause cause = forBucket ? Drop.Cause.EVICTED_FOR_BUCKET : Drop.Cause.EVICTED_FOR_NODE;
+        DropReport.Cause cause = forBucket ? DropReport.Cause.EVICTED_FOR_BUCKET : DropReport.Cause.EVICTED_FOR_NODE;
         long limit = forBucket ? bucketMax : 0;
         int all = 0;
-        for (SessionState session : absent()) {
+        for (SessionState session : offlineSessions()) {
             DurableState durable = session.durable();
             int dropped = 0;
             while (durable != null
@@ -66,13 +66,13 @@ final class OfflineQueueEviction {
                 dropped++;
             }
             if (durable != null && dropped > 0) {
-                countLost(durable, dropped);
+                countEvicted(durable, dropped);
                 all += dropped;
             }
         }
         for (SharedGroup group : groups.groups()) {
             int dropped = 0;
-            while (mayDrop(until, all + dropped) && group.isAbsent() && group.dropOldest(cause, limit)) {
+            while (mayDrop(until, all + dropped) && group.isOffline() && group.dropOldest(cause, limit)) {
                 dropped++;
             }
             if (dropped > 0) {
@@ -87,15 +87,15 @@ final class OfflineQueueEviction {
         return memoryAccount.bytes() > until && dropped < ENTRIES_MAX;
     }
 
-    private List<SessionState> absent() {
-        List<SessionState> absent = new ArrayList<>();
+    private List<SessionState> offlineSessions() {
+        List<SessionState> offlineSessions = new ArrayList<>();
         for (SessionState session : sessions.sessions()) {
             DurableState durable = session.durable();
             if (session.owner() == null && durable != null && durable.queue().waiting() > 0) {
-                absent.add(session);
+                offlineSessions.add(session);
             }
         }
-        absent.sort(LONGEST_ABSENT);
-        return absent;
+        offlineSessions.sort(LONGEST_OFFLINE);
+        return offlineSessions;
     }
 }

@@ -47,7 +47,7 @@ final class OperatorQueries {
                 last = first.size() < find.max() ? null : first.element().clientId();
             }
         }
-        return new Result.Sessions(
+        return new Result.SessionList(
                 first.size() + (more ? 1 : 0),
                 first.stream().sorted(order).map(SessionMaintenance::describe).toList());
     }
@@ -70,19 +70,19 @@ final class OperatorQueries {
         SessionState session = sessions.find(read.clientId());
         DurableState durable = session == null ? null : session.durable();
         if (durable == null) {
-            return new Result.Queue(session != null, 0, 1, List.of());
+            return new Result.QueueContents(session != null, 0, 1, List.of());
         }
         DeliveryQueue queue = durable.queue();
         List<QueueEntry> entries = new ArrayList<>();
         queue.list(read.onlyWaiting(), read.max(), MaintenanceCommand.ReadQueue.BYTES_MAX, entries);
-        return new Result.Queue(true, queue.messages(), queue.nextSequence(), entries);
+        return new Result.QueueContents(true, queue.messages(), queue.nextSequence(), entries);
     }
 
-    Result remove(MaintenanceCommand.RemoveWaiting remove) {
+    Result remove(MaintenanceCommand.PurgeQueue remove) {
         SessionState session = sessions.find(remove.clientId());
         DurableState durable = session == null ? null : session.durable();
         if (session == null || durable == null) {
-            return new Result.RoomMade(0);
+            return new Result.MessagesDropped(0);
         }
         Map<Long, Integer> wanted = new HashMap<>();
         remove.fingerprints().forEach(each -> wanted.merge(each, 1, Integer::sum));
@@ -92,7 +92,7 @@ final class OperatorQueries {
             durable.queue().reportPurged(removed);
         }
         sessions.reschedule(session);
-        return new Result.RoomMade(removed);
+        return new Result.MessagesDropped(removed);
     }
 
     private static boolean take(Map<Long, Integer> wanted, long fingerprint) {

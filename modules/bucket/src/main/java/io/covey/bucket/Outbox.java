@@ -64,8 +64,8 @@ final class Outbox {
                 template.properties(),
                 nowMillis,
                 expiresAt);
-        remind(clientId); // the node that publishes this will must publish the client's earlier wills first
-        add(new OutboxEffect.Publish(clientId, message));
+        relistWills(clientId); // the node that publishes this will must publish the client's earlier wills first
+        add(new OutboxEffect.PublishWill(clientId, message));
     }
 
     /** Returns whether groups of Shared Subscriptions may add an entry. */
@@ -77,9 +77,9 @@ final class Outbox {
     long add(OutboxEffect effect) {
         if (entries.size() >= ENTRIES_MAX) {
             dropped++;
-            if (effect instanceof OutboxEffect.GiveBack back) {
+            if (effect instanceof OutboxEffect.ReturnToGroup back) {
                 int count = back.messages().size();
-                memoryAccount.drops().record(new Drop(back.filter(), Drop.Cause.OUTBOX_FULL, ENTRIES_MAX, "", count));
+                memoryAccount.drops().record(new DropReport(back.filter(), DropReport.Cause.OUTBOX_FULL, ENTRIES_MAX, "", count));
             }
             return 0;
         }
@@ -96,7 +96,7 @@ final class Outbox {
      * Adds the client's unpublished wills to the current batch's result when the client reconnects. The node that
      * serves the client must publish them before the client's next messages [per-client ordering].
      */
-    void remind(String clientId) {
+    void relistWills(String clientId) {
         for (long number : wills.getOrDefault(clientId, NO_WILLS)) {
             OutboxEffect will = Objects.requireNonNull(entries.get(number), "pending will is missing from the outbox");
             if (created.stream().noneMatch(entry -> entry.number() == number)) {
@@ -139,13 +139,13 @@ final class Outbox {
             if (effect != null) {
                 memoryAccount.add(-bytes(effect));
                 effect.messages().forEach(memoryAccount::releasePayload);
-                forgetWill(number, effect);
+                removeWill(number, effect);
             }
         }
     }
 
-    private void forgetWill(long number, OutboxEffect effect) {
-        if (effect instanceof OutboxEffect.Publish will) {
+    private void removeWill(long number, OutboxEffect effect) {
+        if (effect instanceof OutboxEffect.PublishWill will) {
             TreeSet<Long> ofClient = wills.get(will.clientId());
             if (ofClient != null && ofClient.remove(number) && ofClient.isEmpty()) {
                 wills.remove(will.clientId());
@@ -189,7 +189,7 @@ final class Outbox {
         entries.put(number, effect);
         memoryAccount.add(bytes(effect));
         effect.messages().forEach(memoryAccount::holdPayload);
-        if (effect instanceof OutboxEffect.Publish will) {
+        if (effect instanceof OutboxEffect.PublishWill will) {
             wills.computeIfAbsent(will.clientId(), id -> new TreeSet<>()).add(number);
         }
     }

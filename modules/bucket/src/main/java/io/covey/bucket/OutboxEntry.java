@@ -5,7 +5,7 @@ import io.covey.protocol.ByteWriter;
 
 /**
  * An effect that a node must apply exactly once to other buckets on behalf of this bucket. The node attaches
- * {@link Origin#ofOutbox}, which the target buckets use for deduplication.
+ * {@link DeduplicationId#ofOutbox}, which the target buckets use for deduplication.
  *
  * @param number the entry's sequence number within the bucket, from 1
  * @param lowest the lowest number in the outbox when this entry was listed

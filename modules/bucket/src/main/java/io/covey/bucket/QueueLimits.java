@@ -14,7 +14,7 @@ import io.covey.protocol.Message;
  */
 public record QueueLimits(int messagesMax, long bytesMax, long secondsMax) {
     /** No overrides: the bucket's limits apply. */
-    public static final QueueLimits OF_BUCKET = new QueueLimits(0, 0, 0);
+    public static final QueueLimits BUCKET_DEFAULTS = new QueueLimits(0, 0, 0);
 
     private static final long MILLIS_PER_SECOND = 1_000;
 

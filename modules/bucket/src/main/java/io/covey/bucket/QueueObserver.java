@@ -8,7 +8,7 @@ import io.covey.protocol.Message;
  */
 public interface QueueObserver {
     /** Why a queue has dropped a message. */
-    enum Loss {
+    enum DropKind {
         /** The queue was full, and dropped either the new message or an older one. */
         QUEUE_FULL,
         /** The message expired before it was dispatched. */
@@ -20,9 +20,9 @@ public interface QueueObserver {
     /**
      * Reports that a message was added to a session's queue.
      *
-     * @param handed true if it was dispatched to the connection immediately, false if it is waiting
+     * @param dispatched true if it was dispatched to the connection immediately, false if it is waiting
      */
-    void queued(String clientId, Message message, boolean handed);
+    void queued(String clientId, Message message, boolean dispatched);
 
     /** Reports that a message was added to the queue of a Shared Subscription group. */
     void shared(String filter, Message message);
@@ -32,5 +32,5 @@ public interface QueueObserver {
      *
      * @param receiver the client id of the session, or the filter of the Shared Subscription
      */
-    void dropped(String receiver, Message message, Loss loss);
+    void dropped(String receiver, Message message, DropKind loss);
 }

@@ -12,14 +12,14 @@ final class QueuedMessage {
 
     private static final int[] NO_IDS = {};
 
-    private final HeldMessage held;
+    private final RefCountedMessage held;
     private final QoS qos;
     private final boolean retain;
     private final int[] subscriptionIds;
-    private final @Nullable Share share;
+    private final @Nullable SharedSubscriptionState share;
     private boolean received;
 
-    QueuedMessage(HeldMessage held, QoS qos, boolean retain, int[] subscriptionIds) {
+    QueuedMessage(RefCountedMessage held, QoS qos, boolean retain, int[] subscriptionIds) {
         this(held, qos, retain, subscriptionIds, null);
     }
 
@@ -28,7 +28,7 @@ final class QueuedMessage {
      *
      * @param share the Shared Subscription that delivered the message, or null
      */
-    QueuedMessage(HeldMessage held, QoS qos, boolean retain, int[] subscriptionIds, @Nullable Share share) {
+    QueuedMessage(RefCountedMessage held, QoS qos, boolean retain, int[] subscriptionIds, @Nullable SharedSubscriptionState share) {
         this.share = share;
         this.held = held;
         this.qos = qos;
@@ -36,7 +36,7 @@ final class QueuedMessage {
         this.subscriptionIds = subscriptionIds.length == 0 ? NO_IDS : subscriptionIds;
     }
 
-    HeldMessage held() {
+    RefCountedMessage held() {
         return held;
     }
 
@@ -54,7 +54,7 @@ final class QueuedMessage {
 
     /** Returns the Shared Subscription that delivered the message, or null. */
     @Nullable
-    Share share() {
+    SharedSubscriptionState share() {
         return share;
     }
 

@@ -27,8 +27,8 @@ public enum QuotaReason {
     private static final QuotaReason[] ALL = values();
 
     /** Serializes a reason, which may be null. */
-    static void write(@Nullable QuotaReason shortage, ByteWriter out) {
-        out.u8(shortage == null ? 0 : 1 + shortage.ordinal());
+    static void write(@Nullable QuotaReason quotaReason, ByteWriter out) {
+        out.u8(quotaReason == null ? 0 : 1 + quotaReason.ordinal());
     }
 
     static @Nullable QuotaReason read(ByteReader in) {

@@ -14,7 +14,7 @@ import io.covey.protocol.ByteWriter;
  * @param after the bucket's version after the batch
  * @param limits the owner's limits
  * @param timeMillis the time at which the owner applied the batch, or {@link #TIME_OF_BATCH}
- * @param room the memory pressure level of the owner node
+ * @param pressure the memory pressure level of the owner node
  */
 public record ReplicationStep(
         long owner,
@@ -23,7 +23,7 @@ public record ReplicationStep(
         BucketVersion after,
         BucketLimits limits,
         long timeMillis,
-        NodeCapacity room) {
+        MemoryPressure pressure) {
     /**
      * Means that the owner applied the batch at {@link Batch#timeMillis}. The first release writes this constant
      * instead of a time, so {@link Bucket} applies no batch at exactly this time.
@@ -40,7 +40,7 @@ public record ReplicationStep(
         before.write(out);
         after.write(out);
         limits.write(out);
-        out.varLong(timeMillis).u8(room.ordinal());
+        out.varLong(timeMillis).u8(pressure.ordinal());
     }
 
     public static ReplicationStep read(ByteReader in) {
@@ -51,6 +51,6 @@ public record ReplicationStep(
                 BucketVersion.read(in),
                 BucketLimits.read(in),
                 in.varLong(),
-                NodeCapacity.of(in.u8()));
+                MemoryPressure.of(in.u8()));
     }
 }

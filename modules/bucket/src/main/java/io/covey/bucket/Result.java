@@ -50,7 +50,7 @@ public sealed interface Result {
      * A quota rejected a new session or subscription, and nothing changed. The client gets 0x97 (Quota exceeded) in
      * CONNACK or SUBACK.
      */
-    record Refused(QuotaReason shortage) implements Result {
+    record QuotaExceeded(QuotaReason quotaReason) implements Result {
         @Override
         public ResultType type() {
             return ResultType.QUOTA_EXCEEDED;
@@ -72,26 +72,26 @@ public sealed interface Result {
      * @param subscriptions the session's subscriptions
      * @param shares the number of messages that the session has completed, per Shared Subscription
      */
-    record Opened(
+    record SessionOpened(
             long epoch,
             long incarnation,
             boolean sessionPresent,
-            List<Predecessor> predecessors,
+            List<SupersededConnection> predecessors,
             List<QueueEntry> entries,
             long nextSequence,
-            List<Receipt> received,
+            List<PendingPubrel> received,
             List<Subscription> subscriptions,
             List<ShareProgress> shares)
             implements Result {
         /** Creates the result for a session without Shared Subscriptions. */
-        public Opened(
+        public SessionOpened(
                 long epoch,
                 long incarnation,
                 boolean sessionPresent,
-                List<Predecessor> predecessors,
+                List<SupersededConnection> predecessors,
                 List<QueueEntry> entries,
                 long nextSequence,
-                List<Receipt> received,
+                List<PendingPubrel> received,
                 List<Subscription> subscriptions) {
             this(
                     epoch,
@@ -119,7 +119,7 @@ public sealed interface Result {
      * @param epoch the connection's epoch
      * @param ticket the ticket for the retry, which increases with each CONNECT of the client id
      */
-    record Occupied(ShardAddress shard, long epoch, long ticket) implements Result {
+    record ConnectedElsewhere(ShardAddress shard, long epoch, long ticket) implements Result {
         @Override
         public ResultType type() {
             return ResultType.CONNECTED_ELSEWHERE;
@@ -128,19 +128,19 @@ public sealed interface Result {
 
     /**
      * The number of messages of a Shared Subscription that the session has completed. The sender forwards it to the
-     * group as {@link SharedCommand.Progress}.
+     * group as {@link SharedCommand.ReportProgress}.
      */
     record ShareProgress(String filter, long completed) {}
 
     /**
-     * The result of {@link SharedCommand.HandOver}.
+     * The result of {@link SharedCommand.TransferToSession}.
      *
      * @param taken whether the session accepted the message, now or on an earlier attempt
      * @param gone true if the session declined because it is no longer a member of the group
-     * @param awayEpoch the epoch of the session's last connection if it declined because it is offline, otherwise -1
+     * @param offlineEpoch the epoch of the session's last connection if it declined because it is offline, otherwise -1
      * @param recipients the session's connection, if the message fits into its window
      */
-    record HandedOver(boolean taken, boolean gone, long awayEpoch, List<Recipient> recipients) implements Result {
+    record TransferResult(boolean taken, boolean gone, long offlineEpoch, List<Recipient> recipients) implements Result {
         @Override
         public ResultType type() {
             return ResultType.TRANSFER_RESULT;
@@ -151,22 +151,22 @@ public sealed interface Result {
      * A connection whose session was taken over. It also represents any older connections of the client id on the same
      * shard.
      */
-    record Predecessor(ShardAddress shard, long epoch) {
+    record SupersededConnection(ShardAddress shard, long epoch) {
         public void write(ByteWriter out) {
             shard.write(out);
             out.varLong(epoch);
         }
 
-        public static Predecessor read(ByteReader in) {
-            return new Predecessor(ShardAddress.read(in), in.varLong());
+        public static SupersededConnection read(ByteReader in) {
+            return new SupersededConnection(ShardAddress.read(in), in.varLong());
         }
     }
 
     /** An incoming QoS 2 message between PUBREC and PUBREL. */
-    record Receipt(int packetId, long number) {}
+    record PendingPubrel(int packetId, long number) {}
 
     /** The result of {@link Command.CloseSession}: whether the session was deleted along with its connection. */
-    record Closed(boolean ended) implements Result {
+    record SessionClosed(boolean ended) implements Result {
         @Override
         public ResultType type() {
             return ResultType.SESSION_CLOSED;
@@ -219,7 +219,7 @@ public sealed interface Result {
     }
 
     /**
-     * The result of {@link Command.Acknowledge}, {@link Command.Fetch} and {@link Command.Enqueue}: the messages for
+     * The result of {@link Command.Acknowledge}, {@link Command.Fetch} and {@link Command.EnqueueRetained}: the messages for
      * the connection, in order.
      *
      * @param entries the newly dispatched messages; for {@link Command.Fetch} also those dispatched earlier, from the
@@ -228,10 +228,10 @@ public sealed interface Result {
      * @param waiting the number of messages still waiting for space in the window
      * @param shares the progress reports that are due for Shared Subscription groups
      */
-    record Handed(List<QueueEntry> entries, long nextSequence, int waiting, List<ShareProgress> shares)
+    record Dispatched(List<QueueEntry> entries, long nextSequence, int waiting, List<ShareProgress> shares)
             implements Result {
         /** Creates a result without progress reports for Shared Subscriptions. */
-        public Handed(List<QueueEntry> entries, long nextSequence, int waiting) {
+        public Dispatched(List<QueueEntry> entries, long nextSequence, int waiting) {
             this(entries, nextSequence, waiting, List.of());
         }
 
@@ -242,10 +242,10 @@ public sealed interface Result {
     }
 
     /**
-     * The result of {@link Command.Receive}: the publish's deduplication number, and the session's lowest number that
+     * The result of {@link Command.ReceiveQos2}: the publish's deduplication number, and the session's lowest number that
      * awaits PUBREL.
      */
-    record Numbered(long number, long floor, boolean repeated) implements Result {
+    record Qos2Received(long number, long floor, boolean repeated) implements Result {
         @Override
         public ResultType type() {
             return ResultType.QOS2_RECEIVED;
@@ -253,10 +253,10 @@ public sealed interface Result {
     }
 
     /**
-     * The result of {@link Command.Release}: whether the Packet Identifier was known, and the lowest number that still
+     * The result of {@link Command.ReleaseQos2}: whether the Packet Identifier was known, and the lowest number that still
      * awaits PUBREL.
      */
-    record Released(boolean found, long number, long floor) implements Result {
+    record Qos2Released(boolean found, long number, long floor) implements Result {
         @Override
         public ResultType type() {
             return ResultType.QOS2_RELEASED;
@@ -264,7 +264,7 @@ public sealed interface Result {
     }
 
     /**
-     * The result of {@link Command.Retain}: the version of the retained message, and the quota that rejected it, or
+     * The result of {@link Command.StoreRetained}: the version of the retained message, and the quota that rejected it, or
      * null.
      */
     record RetainedStored(long version, @Nullable QuotaReason refused) implements Result {
@@ -295,7 +295,7 @@ public sealed interface Result {
      * @param pages one page for each read that was served, in order, together about the size of one full page. The
      *     sender must resend the remaining reads
      */
-    record RetainedPages(List<RetainedPage> pages) implements OfUpkeep {
+    record RetainedPages(List<RetainedPage> pages) implements MaintenanceResult {
         @Override
         public ResultType type() {
             return ResultType.RETAINED_PAGES;
@@ -303,7 +303,7 @@ public sealed interface Result {
     }
 
     /** The result of {@link Command.ReadRoutes}: the bucket's Topic Filters and their version. */
-    record Routes(long version, List<String> filters) implements Result {
+    record RouteList(long version, List<String> filters) implements Result {
         @Override
         public ResultType type() {
             return ResultType.ROUTE_LIST;
@@ -322,7 +322,7 @@ public sealed interface Result {
     }
 
     /** The result of {@link Command.ReadNodes}: node incarnations in ascending order. */
-    record Nodes(List<Long> nodes) implements Result {
+    record NodeList(List<Long> nodes) implements Result {
         @Override
         public ResultType type() {
             return ResultType.NODE_LIST;
@@ -333,7 +333,7 @@ public sealed interface Result {
      * The result of {@link Command.Tick}: up to 256 of the oldest unfinished outbox entries. Some may already be in
      * progress on a node.
      */
-    record Ticked(List<OutboxEntry> outbox) implements Result {
+    record TickResult(List<OutboxEntry> outbox) implements Result {
         @Override
         public ResultType type() {
             return ResultType.TICK_RESULT;
@@ -342,15 +342,15 @@ public sealed interface Result {
 
     /**
      * The result of a {@link MaintenanceCommand}. It is not cached, so a retried mutation returns a placeholder
-     * ({@link BatchResult#remembered}), and the sender may issue the command again.
+     * ({@link BatchResult#forRetryCache}), and the sender may issue the command again.
      */
-    sealed interface OfUpkeep extends Result {}
+    sealed interface MaintenanceResult extends Result {}
 
     /**
-     * The result of {@link MaintenanceCommand.MakeRoom} and {@link MaintenanceCommand.KeepToLimits}: the number of
+     * The result of {@link MaintenanceCommand.EvictMessages} and {@link MaintenanceCommand.EnforceLimits}: the number of
      * messages dropped.
      */
-    record RoomMade(int messages) implements OfUpkeep {
+    record MessagesDropped(int messages) implements MaintenanceResult {
         @Override
         public ResultType type() {
             return ResultType.MESSAGES_DROPPED;
@@ -362,7 +362,7 @@ public sealed interface Result {
      *
      * @param selected the number of matching sessions, which can exceed the size of the list
      */
-    record Sessions(int selected, List<SessionLine> first) implements OfUpkeep {
+    record SessionList(int selected, List<SessionSummary> first) implements MaintenanceResult {
         @Override
         public ResultType type() {
             return ResultType.SESSION_LIST;
@@ -374,7 +374,7 @@ public sealed interface Result {
      *
      * @param disconnectedAtMillis the cluster time of the disconnect, or -1 if connected
      */
-    record SessionLine(
+    record SessionSummary(
             String clientId,
             boolean connected,
             long disconnectedAtMillis,
@@ -385,10 +385,10 @@ public sealed interface Result {
             long droppedByQueueLimit) {}
 
     /**
-     * The result of {@link MaintenanceCommand.EndSessions}: the number of sessions deleted, and whether more may
+     * The result of {@link MaintenanceCommand.DeleteSessions}: the number of sessions deleted, and whether more may
      * remain.
      */
-    record SessionsEnded(int sessions, boolean more) implements OfUpkeep {
+    record SessionsDeleted(int sessions, boolean more) implements MaintenanceResult {
         @Override
         public ResultType type() {
             return ResultType.SESSIONS_DELETED;
@@ -396,11 +396,11 @@ public sealed interface Result {
     }
 
     /**
-     * The result of {@link MaintenanceCommand.FindReceivers}.
+     * The result of {@link MaintenanceCommand.FindSubscriptions}.
      *
      * @param selected the number of matching subscriptions, which can exceed the size of the list
      */
-    record Receivers(int selected, List<Receiver> first) implements OfUpkeep {
+    record SubscriptionList(int selected, List<MatchingSubscription> first) implements MaintenanceResult {
         @Override
         public ResultType type() {
             return ResultType.SUBSCRIPTION_LIST;
@@ -408,7 +408,7 @@ public sealed interface Result {
     }
 
     /** A subscription that matches a topic, and whether its session has a connection. */
-    record Receiver(String clientId, boolean connected, String filter, int qos) {}
+    record MatchingSubscription(String clientId, boolean connected, String filter, int qos) {}
 
     /**
      * The result of {@link MaintenanceCommand.ReadQueue}.
@@ -417,15 +417,15 @@ public sealed interface Result {
      * @param messages the total number of messages in the queue
      * @param nextSequence the lowest sequence that has not been dispatched yet
      */
-    record Queue(boolean present, int messages, long nextSequence, List<QueueEntry> first) implements OfUpkeep {
+    record QueueContents(boolean present, int messages, long nextSequence, List<QueueEntry> first) implements MaintenanceResult {
         @Override
         public ResultType type() {
             return ResultType.QUEUE_CONTENTS;
         }
     }
 
-    /** The result of {@link Command.Describe}. The session is null if the client id has none. */
-    record Described(@Nullable SessionDescription session) implements Result {
+    /** The result of {@link Command.DescribeSession}. The session is null if the client id has none. */
+    record SessionDescribed(@Nullable SessionDescription session) implements Result {
         @Override
         public ResultType type() {
             return ResultType.SESSION_DESCRIBED;
@@ -445,7 +445,7 @@ public sealed interface Result {
             long expirySeconds,
             long disconnectedAtMillis,
             List<Subscription> subscriptions,
-            QueueFigures queue,
+            QueueStatistics queue,
             int receivedUnreleased) {}
 
     /**
@@ -454,7 +454,7 @@ public sealed interface Result {
      * @param inFlight the number of messages dispatched to the connection
      * @param droppedByLimit the number of messages dropped because the queue was full
      */
-    record QueueFigures(
+    record QueueStatistics(
             int messages,
             long bytes,
             long oldestPublishedAtMillis,
@@ -462,6 +462,6 @@ public sealed interface Result {
             long droppedByLimit,
             long droppedByExpiry) {
         /** The statistics of a transient session, which has no queue in the bucket. */
-        public static final QueueFigures NONE = new QueueFigures(0, 0, -1, 0, 0, 0);
+        public static final QueueStatistics NONE = new QueueStatistics(0, 0, -1, 0, 0, 0);
     }
 }

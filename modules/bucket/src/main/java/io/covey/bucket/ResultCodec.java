@@ -3,7 +3,7 @@ package io.covey.bucket;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Delivery;
-import io.covey.protocol.Lists;
+import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.routing.ShardAddress;
@@ -30,29 +30,29 @@ final class ResultCodec {
         return switch (type) {
             case DONE -> out;
             case FENCED -> out;
-            case QUOTA_EXCEEDED -> writeQuotaExceeded(out, (Result.Refused) result);
-            case SESSION_OPENED -> writeOpened(out, (Result.Opened) result);
-            case SESSION_CLOSED -> writeSessionClosed(out, (Result.Closed) result);
+            case QUOTA_EXCEEDED -> writeQuotaExceeded(out, (Result.QuotaExceeded) result);
+            case SESSION_OPENED -> writeOpened(out, (Result.SessionOpened) result);
+            case SESSION_CLOSED -> writeSessionClosed(out, (Result.SessionClosed) result);
             case SUBSCRIPTIONS_CHANGED -> writeSubscriptionsChanged(out, (Result.SubscriptionsChanged) result);
             case APPENDED -> writeAppended(out, (Result.Appended) result);
-            case DISPATCHED -> writeDispatched(out, (Result.Handed) result);
-            case QOS2_RECEIVED -> writeQos2Received(out, (Result.Numbered) result);
-            case QOS2_RELEASED -> writeQos2Released(out, (Result.Released) result);
+            case DISPATCHED -> writeDispatched(out, (Result.Dispatched) result);
+            case QOS2_RECEIVED -> writeQos2Received(out, (Result.Qos2Received) result);
+            case QOS2_RELEASED -> writeQos2Released(out, (Result.Qos2Released) result);
             case RETAINED_STORED -> writeRetainedStored(out, (Result.RetainedStored) result);
             case RETAINED_PAGE -> writePage(out, (Result.RetainedPage) result);
-            case ROUTE_LIST -> writeRouteList(out, (Result.Routes) result);
+            case ROUTE_LIST -> writeRouteList(out, (Result.RouteList) result);
             case RECONCILED -> writeReconciled(out, (Result.Reconciled) result);
-            case TICK_RESULT -> writeTickResult(out, (Result.Ticked) result);
-            case SESSION_DESCRIBED -> writeDescribed(out, (Result.Described) result);
-            case CONNECTED_ELSEWHERE -> writeConnectedElsewhere(out, (Result.Occupied) result);
-            case NODE_LIST -> writeNodeList(out, (Result.Nodes) result);
+            case TICK_RESULT -> writeTickResult(out, (Result.TickResult) result);
+            case SESSION_DESCRIBED -> writeDescribed(out, (Result.SessionDescribed) result);
+            case CONNECTED_ELSEWHERE -> writeConnectedElsewhere(out, (Result.ConnectedElsewhere) result);
+            case NODE_LIST -> writeNodeList(out, (Result.NodeList) result);
             case BOUND_TO_OTHER_USER -> out;
-            case TRANSFER_RESULT -> writeTransferResult(out, (Result.HandedOver) result);
-            case MESSAGES_DROPPED -> writeMessagesDropped(out, (Result.RoomMade) result);
-            case SESSION_LIST -> writeSessionList(out, (Result.Sessions) result);
-            case SESSIONS_DELETED -> writeSessionsDeleted(out, (Result.SessionsEnded) result);
-            case SUBSCRIPTION_LIST -> writeSubscriptionList(out, (Result.Receivers) result);
-            case QUEUE_CONTENTS -> writeQueueContents(out, (Result.Queue) result);
+            case TRANSFER_RESULT -> writeTransferResult(out, (Result.TransferResult) result);
+            case MESSAGES_DROPPED -> writeMessagesDropped(out, (Result.MessagesDropped) result);
+            case SESSION_LIST -> writeSessionList(out, (Result.SessionList) result);
+            case SESSIONS_DELETED -> writeSessionsDeleted(out, (Result.SessionsDeleted) result);
+            case SUBSCRIPTION_LIST -> writeSubscriptionList(out, (Result.SubscriptionList) result);
+            case QUEUE_CONTENTS -> writeQueueContents(out, (Result.QueueContents) result);
             case RETAINED_PAGES -> writeRetainedPages(out, (Result.RetainedPages) result);
         };
     }
@@ -66,49 +66,49 @@ final class ResultCodec {
         return switch (ResultType.ofTag(tag)) {
             case DONE -> EmptyResults.DONE;
             case FENCED -> EmptyResults.FENCED;
-            case QUOTA_EXCEEDED -> new Result.Refused(Objects.requireNonNull(QuotaReason.read(in)));
+            case QUOTA_EXCEEDED -> new Result.QuotaExceeded(Objects.requireNonNull(QuotaReason.read(in)));
             case SESSION_OPENED -> readOpened(in, format);
-            case SESSION_CLOSED -> new Result.Closed(in.bool());
-            case SUBSCRIPTIONS_CHANGED -> new Result.SubscriptionsChanged(Lists.read(in, ByteReader::bool));
+            case SESSION_CLOSED -> new Result.SessionClosed(in.bool());
+            case SUBSCRIPTIONS_CHANGED -> new Result.SubscriptionsChanged(ListCodec.read(in, ByteReader::bool));
             case APPENDED -> readAppended(in);
             case DISPATCHED -> readDispatched(in);
-            case QOS2_RECEIVED -> new Result.Numbered(in.varLong(), in.varLong(), in.bool());
-            case QOS2_RELEASED -> new Result.Released(in.bool(), in.varLong(), in.varLong());
+            case QOS2_RECEIVED -> new Result.Qos2Received(in.varLong(), in.varLong(), in.bool());
+            case QOS2_RELEASED -> new Result.Qos2Released(in.bool(), in.varLong(), in.varLong());
             case RETAINED_STORED -> new Result.RetainedStored(in.varLong(), QuotaReason.read(in));
             case RETAINED_PAGE -> readPage(in);
-            case ROUTE_LIST -> new Result.Routes(in.varLong(), Lists.read(in, ByteReader::string));
+            case ROUTE_LIST -> new Result.RouteList(in.varLong(), ListCodec.read(in, ByteReader::string));
             case RECONCILED -> readReconciled(in);
-            case TICK_RESULT -> new Result.Ticked(Lists.read(in, OutboxEntry::read));
+            case TICK_RESULT -> new Result.TickResult(ListCodec.read(in, OutboxEntry::read));
             case SESSION_DESCRIBED -> readDescribed(in);
-            case CONNECTED_ELSEWHERE -> new Result.Occupied(ShardAddress.read(in), in.varLong(), in.varLong());
-            case NODE_LIST -> new Result.Nodes(Lists.read(in, ByteReader::i64));
+            case CONNECTED_ELSEWHERE -> new Result.ConnectedElsewhere(ShardAddress.read(in), in.varLong(), in.varLong());
+            case NODE_LIST -> new Result.NodeList(ListCodec.read(in, ByteReader::i64));
             case BOUND_TO_OTHER_USER -> new Result.BoundToOtherUser();
             case TRANSFER_RESULT -> readTransferResult(in);
-            case MESSAGES_DROPPED -> new Result.RoomMade(in.varInt());
-            case SESSION_LIST -> new Result.Sessions(in.varInt(), Lists.read(in, ResultCodec::readLine));
-            case SESSIONS_DELETED -> new Result.SessionsEnded(in.varInt(), in.bool());
+            case MESSAGES_DROPPED -> new Result.MessagesDropped(in.varInt());
+            case SESSION_LIST -> new Result.SessionList(in.varInt(), ListCodec.read(in, ResultCodec::readLine));
+            case SESSIONS_DELETED -> new Result.SessionsDeleted(in.varInt(), in.bool());
             case SUBSCRIPTION_LIST -> readSubscriptionList(in);
             case QUEUE_CONTENTS -> readQueueContents(in);
-            case RETAINED_PAGES -> new Result.RetainedPages(Lists.read(in, ResultCodec::readPage));
+            case RETAINED_PAGES -> new Result.RetainedPages(ListCodec.read(in, ResultCodec::readPage));
         };
     }
 
-    private static ByteWriter writeQuotaExceeded(ByteWriter out, Result.Refused refused) {
-        QuotaReason.write(refused.shortage(), out);
+    private static ByteWriter writeQuotaExceeded(ByteWriter out, Result.QuotaExceeded refused) {
+        QuotaReason.write(refused.quotaReason(), out);
         return out;
     }
 
-    private static ByteWriter writeSessionClosed(ByteWriter out, Result.Closed closed) {
+    private static ByteWriter writeSessionClosed(ByteWriter out, Result.SessionClosed closed) {
         return out.bool(closed.ended());
     }
 
     private static ByteWriter writeSubscriptionsChanged(ByteWriter out, Result.SubscriptionsChanged changed) {
-        Lists.write(changed.existed(), ByteWriter::bool, out);
+        ListCodec.write(changed.existed(), ByteWriter::bool, out);
         return out;
     }
 
     private static ByteWriter writeAppended(ByteWriter out, Result.Appended appended) {
-        Lists.write(appended.recipients(), ResultCodec::writeRecipient, out);
+        ListCodec.write(appended.recipients(), ResultCodec::writeRecipient, out);
         out.varInt(appended.matched()).varInt(appended.dropped());
         QuotaReason.write(appended.refused(), out);
         return out;
@@ -116,29 +116,29 @@ final class ResultCodec {
 
     private static Result readAppended(ByteReader in) {
         return new Result.Appended(
-                Lists.read(in, ResultCodec::readRecipient), in.varInt(), in.varInt(), QuotaReason.read(in));
+                ListCodec.read(in, ResultCodec::readRecipient), in.varInt(), in.varInt(), QuotaReason.read(in));
     }
 
-    private static ByteWriter writeDispatched(ByteWriter out, Result.Handed handed) {
-        Lists.write(handed.entries(), ResultCodec::writeEntry, out);
+    private static ByteWriter writeDispatched(ByteWriter out, Result.Dispatched handed) {
+        ListCodec.write(handed.entries(), ResultCodec::writeEntry, out);
         out.varLong(handed.nextSequence()).varInt(handed.waiting());
-        Lists.write(handed.shares(), ResultCodec::writeProgress, out);
+        ListCodec.write(handed.shares(), ResultCodec::writeProgress, out);
         return out;
     }
 
     private static Result readDispatched(ByteReader in) {
-        return new Result.Handed(
-                Lists.read(in, ResultCodec::readEntry),
+        return new Result.Dispatched(
+                ListCodec.read(in, ResultCodec::readEntry),
                 in.varLong(),
                 in.varInt(),
-                Lists.read(in, ResultCodec::readProgress));
+                ListCodec.read(in, ResultCodec::readProgress));
     }
 
-    private static ByteWriter writeQos2Received(ByteWriter out, Result.Numbered numbered) {
+    private static ByteWriter writeQos2Received(ByteWriter out, Result.Qos2Received numbered) {
         return out.varLong(numbered.number()).varLong(numbered.floor()).bool(numbered.repeated());
     }
 
-    private static ByteWriter writeQos2Released(ByteWriter out, Result.Released released) {
+    private static ByteWriter writeQos2Released(ByteWriter out, Result.Qos2Released released) {
         return out.bool(released.found()).varLong(released.number()).varLong(released.floor());
     }
 
@@ -147,65 +147,65 @@ final class ResultCodec {
         return out;
     }
 
-    private static ByteWriter writeRouteList(ByteWriter out, Result.Routes routes) {
+    private static ByteWriter writeRouteList(ByteWriter out, Result.RouteList routes) {
         out.varLong(routes.version());
-        Lists.write(routes.filters(), ByteWriter::string, out);
+        ListCodec.write(routes.filters(), ByteWriter::string, out);
         return out;
     }
 
     private static ByteWriter writeReconciled(ByteWriter out, Result.Reconciled reconciled) {
-        Lists.write(reconciled.behind(), ByteWriter::string, out);
-        Lists.write(reconciled.fenced(), ByteWriter::string, out);
+        ListCodec.write(reconciled.behind(), ByteWriter::string, out);
+        ListCodec.write(reconciled.fenced(), ByteWriter::string, out);
         return out;
     }
 
     private static Result readReconciled(ByteReader in) {
-        return new Result.Reconciled(Lists.read(in, ByteReader::string), Lists.read(in, ByteReader::string));
+        return new Result.Reconciled(ListCodec.read(in, ByteReader::string), ListCodec.read(in, ByteReader::string));
     }
 
-    private static ByteWriter writeTickResult(ByteWriter out, Result.Ticked ticked) {
-        Lists.write(ticked.outbox(), (writer, entry) -> entry.write(writer), out);
+    private static ByteWriter writeTickResult(ByteWriter out, Result.TickResult ticked) {
+        ListCodec.write(ticked.outbox(), (writer, entry) -> entry.write(writer), out);
         return out;
     }
 
-    private static ByteWriter writeConnectedElsewhere(ByteWriter out, Result.Occupied occupied) {
+    private static ByteWriter writeConnectedElsewhere(ByteWriter out, Result.ConnectedElsewhere occupied) {
         occupied.shard().write(out);
         out.varLong(occupied.epoch()).varLong(occupied.ticket());
         return out;
     }
 
-    private static ByteWriter writeNodeList(ByteWriter out, Result.Nodes known) {
-        Lists.write(known.nodes(), ByteWriter::i64, out);
+    private static ByteWriter writeNodeList(ByteWriter out, Result.NodeList known) {
+        ListCodec.write(known.nodes(), ByteWriter::i64, out);
         return out;
     }
 
-    private static ByteWriter writeTransferResult(ByteWriter out, Result.HandedOver over) {
-        out.bool(over.taken()).bool(over.gone()).i64(over.awayEpoch());
-        Lists.write(over.recipients(), ResultCodec::writeRecipient, out);
+    private static ByteWriter writeTransferResult(ByteWriter out, Result.TransferResult over) {
+        out.bool(over.taken()).bool(over.gone()).i64(over.offlineEpoch());
+        ListCodec.write(over.recipients(), ResultCodec::writeRecipient, out);
         return out;
     }
 
     private static Result readTransferResult(ByteReader in) {
-        return new Result.HandedOver(in.bool(), in.bool(), in.i64(), Lists.read(in, ResultCodec::readRecipient));
+        return new Result.TransferResult(in.bool(), in.bool(), in.i64(), ListCodec.read(in, ResultCodec::readRecipient));
     }
 
-    private static ByteWriter writeMessagesDropped(ByteWriter out, Result.RoomMade made) {
+    private static ByteWriter writeMessagesDropped(ByteWriter out, Result.MessagesDropped made) {
         return out.varInt(made.messages());
     }
 
-    private static ByteWriter writeSessionList(ByteWriter out, Result.Sessions sessions) {
+    private static ByteWriter writeSessionList(ByteWriter out, Result.SessionList sessions) {
         out.varInt(sessions.selected());
-        Lists.write(sessions.first(), ResultCodec::writeLine, out);
+        ListCodec.write(sessions.first(), ResultCodec::writeLine, out);
         return out;
     }
 
-    private static ByteWriter writeSessionsDeleted(ByteWriter out, Result.SessionsEnded ended) {
+    private static ByteWriter writeSessionsDeleted(ByteWriter out, Result.SessionsDeleted ended) {
         return out.varInt(ended.sessions()).bool(ended.more());
     }
 
-    private static ByteWriter writeSubscriptionList(ByteWriter out, Result.Receivers receivers) {
+    private static ByteWriter writeSubscriptionList(ByteWriter out, Result.SubscriptionList receivers) {
         out.varInt(receivers.selected());
-        Lists.write(
+        ListCodec.write(
                 receivers.first(),
                 (to, each) -> to.string(each.clientId())
                         .bool(each.connected())
@@ -216,37 +216,37 @@ final class ResultCodec {
     }
 
     private static Result readSubscriptionList(ByteReader in) {
-        return new Result.Receivers(
+        return new Result.SubscriptionList(
                 in.varInt(),
-                Lists.read(in, from -> new Result.Receiver(from.string(), from.bool(), from.string(), from.u8())));
+                ListCodec.read(in, from -> new Result.MatchingSubscription(from.string(), from.bool(), from.string(), from.u8())));
     }
 
-    private static ByteWriter writeQueueContents(ByteWriter out, Result.Queue queue) {
+    private static ByteWriter writeQueueContents(ByteWriter out, Result.QueueContents queue) {
         out.bool(queue.present()).varInt(queue.messages()).varLong(queue.nextSequence());
-        Lists.write(queue.first(), ResultCodec::writeEntry, out);
+        ListCodec.write(queue.first(), ResultCodec::writeEntry, out);
         return out;
     }
 
     private static Result readQueueContents(ByteReader in) {
-        return new Result.Queue(in.bool(), in.varInt(), in.varLong(), Lists.read(in, ResultCodec::readEntry));
+        return new Result.QueueContents(in.bool(), in.varInt(), in.varLong(), ListCodec.read(in, ResultCodec::readEntry));
     }
 
     private static ByteWriter writeRetainedPages(ByteWriter out, Result.RetainedPages found) {
-        Lists.write(found.pages(), ResultCodec::writePage, out);
+        ListCodec.write(found.pages(), ResultCodec::writePage, out);
         return out;
     }
 
     private static ByteWriter writePage(ByteWriter out, Result.RetainedPage page) {
-        Lists.write(page.messages(), (writer, message) -> message.write(writer), out);
+        ListCodec.write(page.messages(), (writer, message) -> message.write(writer), out);
         out.bool(page.more()).string(page.after());
         return out;
     }
 
     private static Result.RetainedPage readPage(ByteReader in) {
-        return new Result.RetainedPage(Lists.read(in, Message::read), in.bool(), in.string());
+        return new Result.RetainedPage(ListCodec.read(in, Message::read), in.bool(), in.string());
     }
 
-    private static void writeLine(ByteWriter out, Result.SessionLine line) {
+    private static void writeLine(ByteWriter out, Result.SessionSummary line) {
         out.string(line.clientId())
                 .bool(line.connected())
                 .i64(line.disconnectedAtMillis())
@@ -257,43 +257,43 @@ final class ResultCodec {
                 .varLong(line.droppedByQueueLimit());
     }
 
-    private static Result.SessionLine readLine(ByteReader in) {
-        return new Result.SessionLine(
+    private static Result.SessionSummary readLine(ByteReader in) {
+        return new Result.SessionSummary(
                 in.string(), in.bool(), in.i64(), in.varLong(), in.varInt(), in.varInt(), in.varLong(), in.varLong());
     }
 
-    private static ByteWriter writeOpened(ByteWriter out, Result.Opened opened) {
+    private static ByteWriter writeOpened(ByteWriter out, Result.SessionOpened opened) {
         out.varLong(opened.epoch()).varLong(opened.incarnation()).bool(opened.sessionPresent());
-        Lists.write(opened.predecessors(), (writer, predecessor) -> predecessor.write(writer), out);
-        Lists.write(opened.entries(), ResultCodec::writeEntry, out);
+        ListCodec.write(opened.predecessors(), (writer, predecessor) -> predecessor.write(writer), out);
+        ListCodec.write(opened.entries(), ResultCodec::writeEntry, out);
         out.varLong(opened.nextSequence());
-        Lists.write(opened.received(), ResultCodec::writeReceipt, out);
-        Lists.write(opened.subscriptions(), (writer, subscription) -> subscription.write(writer), out);
-        Lists.write(opened.shares(), ResultCodec::writeProgress, out);
+        ListCodec.write(opened.received(), ResultCodec::writeReceipt, out);
+        ListCodec.write(opened.subscriptions(), (writer, subscription) -> subscription.write(writer), out);
+        ListCodec.write(opened.shares(), ResultCodec::writeProgress, out);
         return out;
     }
 
     private static Result readOpened(ByteReader in, int format) {
-        return new Result.Opened(
+        return new Result.SessionOpened(
                 in.varLong(),
                 in.varLong(),
                 in.bool(),
-                format == 1 ? readPrevious(in) : Lists.read(in, Result.Predecessor::read),
-                Lists.read(in, ResultCodec::readEntry),
+                format == 1 ? readPrevious(in) : ListCodec.read(in, Result.SupersededConnection::read),
+                ListCodec.read(in, ResultCodec::readEntry),
                 in.varLong(),
-                Lists.read(in, ResultCodec::readReceipt),
-                Lists.read(in, Subscription::read),
-                Lists.read(in, ResultCodec::readProgress));
+                ListCodec.read(in, ResultCodec::readReceipt),
+                ListCodec.read(in, Subscription::read),
+                ListCodec.read(in, ResultCodec::readProgress));
     }
 
     private static void writeProgress(ByteWriter out, Result.ShareProgress progress) {
         out.string(progress.filter()).varLong(progress.completed());
     }
 
-    private static List<Result.Predecessor> readPrevious(ByteReader in) {
+    private static List<Result.SupersededConnection> readPrevious(ByteReader in) {
         ShardAddress shard = readShard(in);
         long epoch = in.varLong();
-        return shard == null ? List.of() : List.of(new Result.Predecessor(shard, epoch));
+        return shard == null ? List.of() : List.of(new Result.SupersededConnection(shard, epoch));
     }
 
     private static Result.ShareProgress readProgress(ByteReader in) {
@@ -305,7 +305,7 @@ final class ResultCodec {
         entry.message().write(out);
         boolean received = entry.state() == QueueEntry.State.RECEIVED;
         out.u8(entry.qos().value() | (entry.delivery().retain() ? 4 : 0) | (received ? 8 : 0) | (entry.dup() ? 16 : 0));
-        Lists.writeInts(entry.delivery().subscriptionIds(), out);
+        ListCodec.writeInts(entry.delivery().subscriptionIds(), out);
     }
 
     private static QueueEntry readEntry(ByteReader in) {
@@ -314,7 +314,7 @@ final class ResultCodec {
         int flags = in.u8();
         return new QueueEntry(
                 sequence,
-                new Delivery(message, QoS.of(flags & 3), (flags & 4) != 0, Lists.readInts(in)),
+                new Delivery(message, QoS.of(flags & 3), (flags & 4) != 0, ListCodec.readInts(in)),
                 (flags & 8) != 0 ? QueueEntry.State.RECEIVED : QueueEntry.State.HANDED,
                 (flags & 16) != 0);
     }
@@ -323,7 +323,7 @@ final class ResultCodec {
         delivery.shard().write(out);
         out.string(delivery.clientId()).varLong(delivery.epoch()).varLong(delivery.sequence());
         out.u8(delivery.qos().value() | (delivery.retain() ? 4 : 0));
-        Lists.writeInts(delivery.subscriptionIds(), out);
+        ListCodec.writeInts(delivery.subscriptionIds(), out);
     }
 
     private static Result.Recipient readRecipient(ByteReader in) {
@@ -333,15 +333,15 @@ final class ResultCodec {
         long sequence = in.varLong();
         int flags = in.u8();
         return new Result.Recipient(
-                shard, clientId, epoch, sequence, QoS.of(flags & 3), (flags & 4) != 0, Lists.readInts(in));
+                shard, clientId, epoch, sequence, QoS.of(flags & 3), (flags & 4) != 0, ListCodec.readInts(in));
     }
 
-    static void writeReceipt(ByteWriter out, Result.Receipt receipt) {
+    static void writeReceipt(ByteWriter out, Result.PendingPubrel receipt) {
         out.varInt(receipt.packetId()).varLong(receipt.number());
     }
 
-    static Result.Receipt readReceipt(ByteReader in) {
-        return new Result.Receipt(in.varInt(), in.varLong());
+    static Result.PendingPubrel readReceipt(ByteReader in) {
+        return new Result.PendingPubrel(in.varInt(), in.varLong());
     }
 
     private static void writeShard(ByteWriter out, @Nullable ShardAddress shard) {
@@ -355,7 +355,7 @@ final class ResultCodec {
         return in.bool() ? ShardAddress.read(in) : null;
     }
 
-    private static ByteWriter writeDescribed(ByteWriter out, Result.Described described) {
+    private static ByteWriter writeDescribed(ByteWriter out, Result.SessionDescribed described) {
         Result.SessionDescription session = described.session();
         out.bool(session != null);
         if (session == null) {
@@ -364,8 +364,8 @@ final class ResultCodec {
         out.string(session.clientId()).varLong(session.epoch());
         writeShard(out, session.owner());
         out.varLong(session.expirySeconds()).i64(session.disconnectedAtMillis());
-        Lists.write(session.subscriptions(), (writer, subscription) -> subscription.write(writer), out);
-        Result.QueueFigures queue = session.queue();
+        ListCodec.write(session.subscriptions(), (writer, subscription) -> subscription.write(writer), out);
+        Result.QueueStatistics queue = session.queue();
         out.varInt(queue.messages())
                 .varLong(queue.bytes())
                 .i64(queue.oldestPublishedAtMillis())
@@ -378,16 +378,16 @@ final class ResultCodec {
 
     private static Result readDescribed(ByteReader in) {
         if (!in.bool()) {
-            return new Result.Described(null);
+            return new Result.SessionDescribed(null);
         }
-        return new Result.Described(new Result.SessionDescription(
+        return new Result.SessionDescribed(new Result.SessionDescription(
                 in.string(),
                 in.varLong(),
                 readShard(in),
                 in.varLong(),
                 in.i64(),
-                Lists.read(in, Subscription::read),
-                new Result.QueueFigures(in.varInt(), in.varLong(), in.i64(), in.varInt(), in.varLong(), in.varLong()),
+                ListCodec.read(in, Subscription::read),
+                new Result.QueueStatistics(in.varInt(), in.varLong(), in.i64(), in.varInt(), in.varLong(), in.varLong()),
                 in.varInt()));
     }
 }

@@ -59,12 +59,12 @@ final class RetainedIndex {
      * The state of a binary search for a topic. Every topic between the two bounds shares the prefix that both bounds
      * have in common with the target, so comparisons skip that prefix.
      */
-    private static final class Search {
+    private static final class BinarySearch {
         private final String topic;
         private int sharedWithLower;
         private int sharedWithUpper;
 
-        Search(String topic) {
+        BinarySearch(String topic) {
             this.topic = topic;
         }
 
@@ -72,7 +72,7 @@ final class RetainedIndex {
          * Returns whether the value's topic sorts after the target, and makes it the new upper or lower bound
          * accordingly.
          */
-        boolean isBehind(RetainedValue value) {
+        boolean isAfter(RetainedValue value) {
             String other = value.topic();
             int shared = TopicOrder.mismatch(other, topic, Math.min(sharedWithLower, sharedWithUpper));
             boolean behind = TopicOrder.compareFrom(other, topic, shared) > 0;
@@ -91,28 +91,28 @@ final class RetainedIndex {
         private int index;
 
         /** Moves to the first value after the given topic. */
-        void seekBehind(String topic) {
-            Search search = new Search(topic);
+        void seekAfter(String topic) {
+            BinarySearch search = new BinarySearch(topic);
             int low = 0;
             int high = blocks.size();
             while (low < high) {
                 int middle = (low + high) >>> 1;
-                if (search.isBehind(blocks.get(middle).get(0))) {
+                if (search.isAfter(blocks.get(middle).get(0))) {
                     high = middle;
                 } else {
                     low = middle + 1;
                 }
             }
             block = Math.max(0, low - 1);
-            index = low == 0 ? 0 : indexBehind(blocks.get(block), search);
+            index = low == 0 ? 0 : indexAfter(blocks.get(block), search);
         }
 
-        private static int indexBehind(Block within, Search search) {
+        private static int indexAfter(Block within, BinarySearch search) {
             int low = 1;
             int high = within.size;
             while (low < high) {
                 int middle = (low + high) >>> 1;
-                if (search.isBehind(within.get(middle))) {
+                if (search.isAfter(within.get(middle))) {
                     high = middle;
                 } else {
                     low = middle + 1;
@@ -123,7 +123,7 @@ final class RetainedIndex {
 
         /** Moves to the first value at or after the given topic. */
         void seek(String topic) {
-            seekBehind(topic);
+            seekAfter(topic);
             if (index > 0 && blocks.get(block).get(index - 1).topic().equals(topic)) {
                 index--;
             }
@@ -151,7 +151,7 @@ final class RetainedIndex {
             return;
         }
         Cursor place = new Cursor();
-        place.seekBehind(value.topic());
+        place.seekAfter(value.topic());
         Block block = blocks.get(place.block);
         if (block.size < BLOCK_VALUES_MAX) {
             block.insert(place.index, value);
@@ -174,7 +174,7 @@ final class RetainedIndex {
     /** Removes a value, which must be in the index. */
     void remove(RetainedValue value) {
         Cursor place = new Cursor();
-        place.seekBehind(value.topic());
+        place.seekAfter(value.topic());
         Block block = blocks.get(place.block);
         block.remove(place.index - 1);
         if (block.size == 0) {

@@ -14,14 +14,14 @@ final class RetainedScan {
     private static final char BELOW_ALL = '\u0000';
 
     /** Sorts after all topics that begin with {@code $}. */
-    private static final String BEHIND_DOLLAR = "%";
+    private static final String AFTER_DOLLAR = "%";
 
     /** The value of {@link #next} when no later topic can match. */
-    private static final String NOWHERE = "";
+    private static final String END = "";
 
     private final String[] levels;
     private final boolean endsWithHash;
-    private @Nullable String next = NOWHERE;
+    private @Nullable String next = END;
 
     RetainedScan(String filter) {
         levels = filter.split("/", -1);
@@ -40,14 +40,14 @@ final class RetainedScan {
     }
 
     /** Returns whether the scan is finished because no later topic can match. */
-    boolean isOver() {
+    boolean isFinished() {
         return next != null && next.isEmpty();
     }
 
     /** Returns whether this topic matches. Also sets {@link #next}. */
     boolean matches(String topic) {
         if (isWildcard(levels[0]) && topic.startsWith("$")) { // [MQTT-4.7.2-1]
-            next = BEHIND_DOLLAR;
+            next = AFTER_DOLLAR;
             return false;
         }
         int literals = endsWithHash ? levels.length - 1 : levels.length;
@@ -68,7 +68,7 @@ final class RetainedScan {
             } else {
                 int order = compareLevel(topic, start, end, wanted);
                 if (order != 0) {
-                    next = order < 0 ? topic.substring(0, start) + wanted : behind(topic, plusEnd);
+                    next = order < 0 ? topic.substring(0, start) + wanted : keyAfter(topic, plusEnd);
                     return false;
                 }
             }
@@ -78,7 +78,7 @@ final class RetainedScan {
             next = null;
             return true;
         }
-        next = behind(topic, plusEnd);
+        next = keyAfter(topic, plusEnd);
         return start > topic.length();
     }
 
@@ -86,8 +86,8 @@ final class RetainedScan {
      * Returns a key that sorts after all topics with the same levels up to {@code plusEnd}, or the end of the scan if
      * no {@code +} has matched.
      */
-    private static String behind(String topic, int plusEnd) {
-        return plusEnd < 0 ? NOWHERE : topic.substring(0, plusEnd) + BELOW_ALL;
+    private static String keyAfter(String topic, int plusEnd) {
+        return plusEnd < 0 ? END : topic.substring(0, plusEnd) + BELOW_ALL;
     }
 
     private static int compareLevel(String topic, int start, int end, String wanted) {

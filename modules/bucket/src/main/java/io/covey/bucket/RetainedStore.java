@@ -28,10 +28,10 @@ final class RetainedStore {
      */
     static final int PAGE_STEPS_MAX = 10_000;
 
-    private static final Result.RetainedPage NOTHING = new Result.RetainedPage(List.of(), false, "");
+    private static final Result.RetainedPage EMPTY_PAGE = new Result.RetainedPage(List.of(), false, "");
 
     private final MemoryAccount memoryAccount;
-    private final OriginTable origins;
+    private final DeduplicationTable origins;
     private final Map<String, RetainedValue> values = new HashMap<>();
     private final RetainedIndex index = new RetainedIndex();
 
@@ -43,24 +43,24 @@ final class RetainedStore {
     private long version;
     private long bytes;
 
-    RetainedStore(MemoryAccount memoryAccount, OriginTable origins) {
+    RetainedStore(MemoryAccount memoryAccount, DeduplicationTable origins) {
         this.memoryAccount = memoryAccount;
         this.origins = origins;
     }
 
-    Result retain(Command.Retain retain, long nowMillis) {
+    Result retain(Command.StoreRetained retain, long nowMillis) {
         Message message = retain.message();
         RetainedValue present = values.get(message.topic());
-        Origin origin = retain.origin();
-        if (origin != null && origins.isRepeat(origin)) { // [MQTT-4.3.3-10]
+        DeduplicationId origin = retain.origin();
+        if (origin != null && origins.isDuplicate(origin)) { // [MQTT-4.3.3-10]
             return new Result.RetainedStored(present == null ? version : present.version(), null);
         }
         boolean stores = message.payload().length > 0;
         long added = stores ? RetainedValue.bytesOf(message) - (present == null ? 0 : present.bytes()) : 0;
-        QuotaReason shortage = added > 0 ? shortage(present == null, added) : null;
-        if (shortage != null) {
-            memoryAccount.countRefused();
-            return new Result.RetainedStored(version, shortage);
+        QuotaReason quotaReason = added > 0 ? quotaReason(present == null, added) : null;
+        if (quotaReason != null) {
+            memoryAccount.countRejected();
+            return new Result.RetainedStored(version, quotaReason);
         }
         if (origin != null) {
             origins.record(origin, nowMillis);
@@ -81,47 +81,47 @@ final class RetainedStore {
     }
 
     /** Returns the quota that {@code added} more bytes of retained messages would exceed, or null if they fit. */
-    private @Nullable QuotaReason shortage(boolean newTopic, long added) {
+    private @Nullable QuotaReason quotaReason(boolean newTopic, long added) {
         BucketLimits limits = memoryAccount.limits();
         if (newTopic && values.size() >= limits.retainedMessagesMax()) {
             return QuotaReason.RETAINED_MESSAGES;
         }
         return bytes + added > limits.retainedBytesMax()
                 ? QuotaReason.RETAINED_BYTES
-                : memoryAccount.shortageForMessages(added);
+                : memoryAccount.checkMessageQuota(added);
     }
 
     Result read(Command.ReadRetained read, long nowMillis) {
-        return page(read, nowMillis, new Effort());
+        return page(read, nowMillis, new PageBudget());
     }
 
     /** Serves as many of the reads as fit into the budget of one page. */
     Result read(MaintenanceCommand.FindRetained find, long nowMillis) {
         List<Result.RetainedPage> pages = new ArrayList<>(find.reads().size());
-        Effort effort = new Effort();
+        PageBudget budget = new PageBudget();
         for (Command.ReadRetained read : find.reads()) {
-            if (effort.isEnough()) {
+            if (budget.isExhausted()) {
                 break;
             }
-            pages.add(page(read, nowMillis, effort));
+            pages.add(page(read, nowMillis, budget));
         }
         return new Result.RetainedPages(pages);
     }
 
     /** The part of the page budget that one command has used so far. */
-    private static final class Effort {
+    private static final class PageBudget {
         private int steps;
         private int messages;
         private long bytes;
 
-        private boolean isEnough() {
+        private boolean isExhausted() {
             return steps >= PAGE_STEPS_MAX || messages >= PAGE_MESSAGES_MAX || bytes >= PAGE_BYTES_MAX;
         }
     }
 
-    private Result.RetainedPage page(Command.ReadRetained read, long nowMillis, Effort effort) {
+    private Result.RetainedPage page(Command.ReadRetained read, long nowMillis, PageBudget budget) {
         if (values.isEmpty()) {
-            return NOTHING;
+            return EMPTY_PAGE;
         }
         RetainedScan scan = new RetainedScan(read.filter());
         List<Message> page = new ArrayList<>();
@@ -130,7 +130,7 @@ final class RetainedStore {
         String first = scan.first();
         RetainedIndex.Cursor cursor = index.new Cursor();
         if (!last.isEmpty() && TopicOrder.LEVEL_BY_LEVEL.compare(last, first) >= 0) {
-            cursor.seekBehind(last);
+            cursor.seekAfter(last);
         } else {
             cursor.seek(first);
         }
@@ -142,24 +142,24 @@ final class RetainedStore {
             if (steps == PAGE_STEPS_MAX
                     || page.size() == PAGE_MESSAGES_MAX
                     || taken && pageBytes > PAGE_BYTES_MAX && !page.isEmpty()) {
-                effort.messages += page.size();
-                effort.bytes += pageBytes;
+                budget.messages += page.size();
+                budget.bytes += pageBytes;
                 return new Result.RetainedPage(page, true, last);
             }
             if (taken) {
                 page.add(message);
             }
             last = value.topic();
-            effort.steps++;
+            budget.steps++;
             value = following(cursor, scan);
         }
-        effort.messages += page.size();
-        effort.bytes += pageBytes;
+        budget.messages += page.size();
+        budget.bytes += pageBytes;
         return new Result.RetainedPage(page, false, last);
     }
 
     private static @Nullable RetainedValue following(RetainedIndex.Cursor cursor, RetainedScan scan) {
-        if (scan.isOver()) {
+        if (scan.isFinished()) {
             return null;
         }
         String target = scan.next();

@@ -25,10 +25,10 @@ final class SessionCommands {
         if (durable == null) {
             return EmptyResults.FENCED;
         }
-        QuotaReason shortage = memoryAccount.shortageForSessions(bytesAdded(durable, subscribe.subscriptions()));
-        if (shortage != null) {
-            memoryAccount.countRefused();
-            return new Result.Refused(shortage);
+        QuotaReason quotaReason = memoryAccount.checkSessionQuota(bytesAdded(durable, subscribe.subscriptions()));
+        if (quotaReason != null) {
+            memoryAccount.countRejected();
+            return new Result.QuotaExceeded(quotaReason);
         }
         List<Boolean> existed = new ArrayList<>(subscribe.subscriptions().size());
         for (Subscription subscription : subscribe.subscriptions()) {
@@ -63,41 +63,41 @@ final class SessionCommands {
         return new Result.SubscriptionsChanged(existed);
     }
 
-    Result receive(Command.Receive receive) {
+    Result receive(Command.ReceiveQos2 receive) {
         DurableState durable = sessions.findDurable(receive.clientId(), receive.epoch());
         if (durable == null) {
             return EmptyResults.FENCED;
         }
-        Receipts receipts = durable.receipts();
+        InboundQos2State receipts = durable.receipts();
         long known = receipts.numberOf(receive.packetId());
         if (known != 0) { // [MQTT-4.3.3-10]
-            return new Result.Numbered(known, receipts.floor(), true);
+            return new Result.Qos2Received(known, receipts.floor(), true);
         }
         long number = receipts.add(receive.packetId());
         sessions.update(durable.session());
-        return new Result.Numbered(number, receipts.floor(), false);
+        return new Result.Qos2Received(number, receipts.floor(), false);
     }
 
-    Result release(Command.Release release) {
+    Result release(Command.ReleaseQos2 release) {
         DurableState durable = sessions.findDurable(release.clientId(), release.epoch());
         if (durable == null) {
             return EmptyResults.FENCED;
         }
-        Receipts receipts = durable.receipts();
+        InboundQos2State receipts = durable.receipts();
         long number = receipts.numberOf(release.packetId());
         if (number == 0) {
-            return new Result.Released(false, 0, receipts.floor());
+            return new Result.Qos2Released(false, 0, receipts.floor());
         }
         receipts.remove(release.packetId()); // [MQTT-4.3.3-12]
         sessions.update(durable.session());
-        return new Result.Released(true, number, receipts.floor());
+        return new Result.Qos2Released(true, number, receipts.floor());
     }
 
     /** Finds connections that have missed a message, or that have window space while messages are still waiting. */
     Result reconcile(Command.Reconcile reconcile) {
         List<String> behind = new ArrayList<>();
         List<String> fenced = new ArrayList<>();
-        for (Command.Reconcile.Progress progress : reconcile.sessions()) {
+        for (Command.Reconcile.ConnectionProgress progress : reconcile.sessions()) {
             SessionState session = sessions.find(progress.clientId(), progress.epoch());
             if (session == null || session.owner() == null) {
                 fenced.add(progress.clientId());
@@ -106,39 +106,39 @@ final class SessionCommands {
             DurableState durable = session.durable();
             if (durable != null
                     && (durable.queue().nextSequence() > progress.nextSequence()
-                            || durable.queue().canHandOut(session.window()))) {
+                            || durable.queue().canDispatch(session.window()))) {
                 behind.add(progress.clientId());
             }
         }
         return new Result.Reconciled(behind, fenced);
     }
 
-    Result describe(Command.Describe describe) {
+    Result describe(Command.DescribeSession describe) {
         SessionState session = sessions.find(describe.clientId());
         if (session == null) {
-            return new Result.Described(null);
+            return new Result.SessionDescribed(null);
         }
         DurableState durable = session.durable();
         if (durable == null) {
-            return new Result.Described(new Result.SessionDescription(
+            return new Result.SessionDescribed(new Result.SessionDescription(
                     session.clientId(),
                     session.epoch(),
                     session.owner(),
                     session.expirySeconds(),
                     session.disconnectedAtMillis(),
                     List.of(),
-                    Result.QueueFigures.NONE,
+                    Result.QueueStatistics.NONE,
                     0));
         }
         DeliveryQueue queue = durable.queue();
-        return new Result.Described(new Result.SessionDescription(
+        return new Result.SessionDescribed(new Result.SessionDescription(
                 session.clientId(),
                 session.epoch(),
                 session.owner(),
                 session.expirySeconds(),
                 session.disconnectedAtMillis(),
                 durable.subscriptions(),
-                new Result.QueueFigures(
+                new Result.QueueStatistics(
                         queue.messages(),
                         queue.bytes(),
                         queue.oldestPublishedAtMillis(),

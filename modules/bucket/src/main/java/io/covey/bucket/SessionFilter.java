@@ -2,7 +2,7 @@ package io.covey.bucket;
 
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
-import io.covey.protocol.Lists;
+import io.covey.protocol.ListCodec;
 import java.util.List;
 import java.util.Locale;
 
@@ -13,17 +13,17 @@ import java.util.Locale;
  * @param only the client ids to restrict the search to, or empty for all
  * @param queued whether the session must have waiting messages
  * @param dropped whether the queue must have dropped messages because of a limit
- * @param absentMillisMin the minimum offline time, used with {@link Presence#AWAY}
+ * @param offlineMillisMin the minimum offline time, used with {@link ConnectionState#AWAY}
  */
 public record SessionFilter(
-        String clientIds, List<String> only, Presence presence, boolean queued, boolean dropped, long absentMillisMin) {
+        String clientIds, List<String> only, ConnectionState presence, boolean queued, boolean dropped, long offlineMillisMin) {
     /** Selects sessions by connection state. The ordinals are serialized, so do not reorder the constants. */
-    public enum Presence {
+    public enum ConnectionState {
         ANY,
         CONNECTED,
         AWAY;
 
-        private static final Presence[] ALL = values();
+        private static final ConnectionState[] ALL = values();
 
         /** Returns the constant's name in lower case. */
         public String word() {
@@ -36,8 +36,8 @@ public record SessionFilter(
     }
 
     /** Returns a copy of this filter that is restricted to the given client ids. */
-    public SessionFilter among(List<String> ids) {
-        return new SessionFilter(clientIds, ids, presence, queued, dropped, absentMillisMin);
+    public SessionFilter restrictedTo(List<String> ids) {
+        return new SessionFilter(clientIds, ids, presence, queued, dropped, offlineMillisMin);
     }
 
     boolean includes(SessionState session, long nowMillis) {
@@ -46,24 +46,24 @@ public record SessionFilter(
         return switch (presence) {
                     case ANY -> true;
                     case CONNECTED -> connected;
-                    case AWAY -> !connected && nowMillis - session.disconnectedAtMillis() >= absentMillisMin;
+                    case AWAY -> !connected && nowMillis - session.disconnectedAtMillis() >= offlineMillisMin;
                 }
                 && (!queued || durable != null && durable.queue().waiting() > 0)
                 && (!dropped || durable != null && durable.queue().droppedByLimit() > 0)
-                && new SessionSelection(clientIds, true, 0).names(session.clientId());
+                && new SessionSelection(clientIds, true, 0).matchesClientId(session.clientId());
     }
 
     void write(ByteWriter out) {
         out.string(clientIds);
-        Lists.write(only, ByteWriter::string, out);
-        out.u8(presence.ordinal()).bool(queued).bool(dropped).varLong(absentMillisMin);
+        ListCodec.write(only, ByteWriter::string, out);
+        out.u8(presence.ordinal()).bool(queued).bool(dropped).varLong(offlineMillisMin);
     }
 
     static SessionFilter read(ByteReader in) {
         return new SessionFilter(
                 in.string(),
-                Lists.read(in, ByteReader::string),
-                Presence.ALL[in.u8()],
+                ListCodec.read(in, ByteReader::string),
+                ConnectionState.ALL[in.u8()],
                 in.bool(),
                 in.bool(),
                 in.varLong());

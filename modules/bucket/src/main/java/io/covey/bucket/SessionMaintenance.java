@@ -12,20 +12,20 @@ final class SessionMaintenance {
     static final int ENTRIES_MAX = 100_000;
 
     /** The maximum number of sessions deleted per command. */
-    static final int ENDS_MAX = 1_000;
+    static final int DELETIONS_MAX = 1_000;
 
     private final MemoryAccount memoryAccount;
     private final SessionTable sessions;
-    private final OfflineQueueEviction absent;
+    private final OfflineQueueEviction eviction;
 
-    SessionMaintenance(MemoryAccount memoryAccount, SessionTable sessions, OfflineQueueEviction absent) {
+    SessionMaintenance(MemoryAccount memoryAccount, SessionTable sessions, OfflineQueueEviction eviction) {
         this.memoryAccount = memoryAccount;
         this.sessions = sessions;
-        this.absent = absent;
+        this.eviction = eviction;
     }
 
-    Result evict(MaintenanceCommand.MakeRoom evict) {
-        return new Result.RoomMade(absent.free(evict.bytes()));
+    Result evict(MaintenanceCommand.EvictMessages evict) {
+        return new Result.MessagesDropped(eviction.free(evict.bytes()));
     }
 
     private List<SessionState> selected(SessionSelection selection, long nowMillis) {
@@ -38,7 +38,7 @@ final class SessionMaintenance {
         return selected;
     }
 
-    Result keepToLimits(MaintenanceCommand.KeepToLimits enforce) {
+    Result enforceLimits(MaintenanceCommand.EnforceLimits enforce) {
         long expirySecondsMax = enforce.expirySecondsMax();
         int all = 0;
         for (SessionState session : List.copyOf(sessions.sessions())) {
@@ -48,22 +48,22 @@ final class SessionMaintenance {
                 sessions.update(session);
             }
             if (durable != null && all < ENTRIES_MAX) {
-                int dropped = durable.queue().keepTo(memoryAccount.limits(), ENTRIES_MAX - all);
+                int dropped = durable.queue().trimTo(memoryAccount.limits(), ENTRIES_MAX - all);
                 if (dropped > 0) {
-                    absent.countLost(durable, dropped);
+                    eviction.countEvicted(durable, dropped);
                     all += dropped;
                 }
             }
         }
-        return new Result.RoomMade(all);
+        return new Result.MessagesDropped(all);
     }
 
-    /** Returns whether {@link MaintenanceCommand.KeepToLimits} would change anything. */
-    boolean isBeyond(BucketLimits limits, long expirySecondsMax) {
+    /** Returns whether {@link MaintenanceCommand.EnforceLimits} would change anything. */
+    boolean exceedsLimits(BucketLimits limits, long expirySecondsMax) {
         for (SessionState session : sessions.sessions()) {
             DurableState durable = session.durable();
             if (session.owner() == null && session.expirySeconds() > expirySecondsMax
-                    || durable != null && durable.queue().isBeyond(limits)) {
+                    || durable != null && durable.queue().exceedsLimits(limits)) {
                 return true;
             }
         }
@@ -71,15 +71,15 @@ final class SessionMaintenance {
     }
 
     Result list(MaintenanceCommand.ListSessions list, long nowMillis) {
-        List<Result.SessionLine> selected = selected(list.selection(), nowMillis).stream()
+        List<Result.SessionSummary> selected = selected(list.selection(), nowMillis).stream()
                 .map(SessionMaintenance::describe)
                 .toList();
-        return new Result.Sessions(selected.size(), list.order().first(list.max(), selected));
+        return new Result.SessionList(selected.size(), list.order().first(list.max(), selected));
     }
 
-    static Result.SessionLine describe(SessionState session) {
+    static Result.SessionSummary describe(SessionState session) {
         DurableState durable = session.durable();
-        return new Result.SessionLine(
+        return new Result.SessionSummary(
                 session.clientId(),
                 session.owner() != null,
                 session.disconnectedAtMillis(),
@@ -90,14 +90,14 @@ final class SessionMaintenance {
                 durable == null ? 0 : durable.queue().droppedByLimit());
     }
 
-    Result delete(MaintenanceCommand.EndSessions delete, long nowMillis) {
+    Result delete(MaintenanceCommand.DeleteSessions delete, long nowMillis) {
         int ended = 0;
         for (SessionState session : selected(delete.selection(), nowMillis)) {
-            if (session.owner() == null && ended < ENDS_MAX) {
-                sessions.endAbsent(session, nowMillis);
+            if (session.owner() == null && ended < DELETIONS_MAX) {
+                sessions.deleteOffline(session, nowMillis);
                 ended++;
             }
         }
-        return new Result.SessionsEnded(ended, ended == ENDS_MAX);
+        return new Result.SessionsDeleted(ended, ended == DELETIONS_MAX);
     }
 }

@@ -8,9 +8,9 @@ import io.covey.protocol.ByteWriter;
  *
  * @param clientIds a client id or a client id pattern
  * @param pattern whether {@code *} in {@code clientIds} matches any characters
- * @param absentMillisMin the minimum offline time, or {@link #ALSO_CONNECTED} to include connected sessions
+ * @param offlineMillisMin the minimum offline time, or {@link #ALSO_CONNECTED} to include connected sessions
  */
-public record SessionSelection(String clientIds, boolean pattern, long absentMillisMin) {
+public record SessionSelection(String clientIds, boolean pattern, long offlineMillisMin) {
     /** Selects both connected and offline sessions. */
     public static final long ALSO_CONNECTED = -1;
 
@@ -20,15 +20,15 @@ public record SessionSelection(String clientIds, boolean pattern, long absentMil
     public static final SessionSelection ALL = new SessionSelection("*", true, ALSO_CONNECTED);
 
     /** Selects all offline sessions. */
-    public static final SessionSelection ABSENT = new SessionSelection("*", true, 0);
+    public static final SessionSelection OFFLINE = new SessionSelection("*", true, 0);
 
     boolean includes(SessionState session, long nowMillis) {
-        boolean absent = session.owner() == null && nowMillis - session.disconnectedAtMillis() >= absentMillisMin;
-        return (absent || absentMillisMin == ALSO_CONNECTED) && names(session.clientId());
+        boolean offline = session.owner() == null && nowMillis - session.disconnectedAtMillis() >= offlineMillisMin;
+        return (offline || offlineMillisMin == ALSO_CONNECTED) && matchesClientId(session.clientId());
     }
 
     /** Returns whether the given string matches the client id or pattern. */
-    public boolean names(String clientId) {
+    public boolean matchesClientId(String clientId) {
         return pattern ? clientIds.equals(ANY) || matches(clientId) : clientIds.equals(clientId);
     }
 
@@ -62,7 +62,7 @@ public record SessionSelection(String clientIds, boolean pattern, long absentMil
     }
 
     void write(ByteWriter out) {
-        out.string(clientIds).bool(pattern).i64(absentMillisMin);
+        out.string(clientIds).bool(pattern).i64(offlineMillisMin);
     }
 
     static SessionSelection read(ByteReader in) {

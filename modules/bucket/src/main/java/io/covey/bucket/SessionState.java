@@ -89,7 +89,7 @@ final class SessionState {
      * nobody.
      */
     boolean denies(@Nullable String connecting, long nowMillis) {
-        return user != null && connecting != null && !user.equals(connecting) && nowMillis < endsAtMillis();
+        return user != null && connecting != null && !user.equals(connecting) && nowMillis < expiresAtMillis();
     }
 
     /**
@@ -150,7 +150,7 @@ final class SessionState {
         expirySeconds = seconds;
     }
 
-    void forgetWill() {
+    void discardWill() {
         will = null;
         willDueAtMillis = Message.NEVER;
     }
@@ -182,7 +182,7 @@ final class SessionState {
     }
 
     /** Returns the expiry time of an offline session, or {@link Message#NEVER}. */
-    long endsAtMillis() {
+    long expiresAtMillis() {
         return owner != null || expirySeconds == EXPIRY_NEVER_SECONDS // [MQTT-4.1.0-1]
                 ? Message.NEVER
                 : disconnectedAtMillis + 1000 * expirySeconds;
@@ -190,7 +190,7 @@ final class SessionState {
 
     /** Returns the session's next deadline: the earliest of session expiry, will publication and message expiry. */
     long dueAtMillis() {
-        long due = Math.min(endsAtMillis(), willDueAtMillis);
+        long due = Math.min(expiresAtMillis(), willDueAtMillis);
         return durable == null ? due : Math.min(due, durable.queue().earliestExpiryMillis());
     }
 

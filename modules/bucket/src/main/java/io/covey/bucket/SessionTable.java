@@ -21,7 +21,7 @@ final class SessionTable {
     private final MemoryAccount memoryAccount;
     private final SubscriptionIndex index;
     private final Outbox outbox;
-    private final Predecessors predecessors;
+    private final SupersededConnections predecessors;
     private final Map<String, SessionState> sessions = new LinkedHashMap<>();
 
     /**
@@ -40,7 +40,7 @@ final class SessionTable {
         this.memoryAccount = memoryAccount;
         this.index = index;
         this.outbox = outbox;
-        this.predecessors = new Predecessors(memoryAccount);
+        this.predecessors = new SupersededConnections(memoryAccount);
     }
 
     /** Returns the session of this client id, or null. */
@@ -83,11 +83,11 @@ final class SessionTable {
         if (present != null && present.denies(open.user(), nowMillis)) {
             return new Result.BoundToOtherUser(); // before the takeover, which would disconnect the rightful user
         }
-        Result no = present == null ? refuse(open) : postpone(present, open);
+        Result no = present == null ? checkQuota(open) : arbitrateTakeover(present, open);
         if (no != null) {
             return no;
         }
-        outbox.remind(open.clientId());
+        outbox.relistWills(open.clientId());
         ShardAddress previous = present == null ? null : present.owner();
         if (present != null && previous != null) {
             predecessors.add(open.clientId(), previous, present.epoch());
@@ -107,11 +107,11 @@ final class SessionTable {
         if (durable != null) {
             DeliveryQueue queue = durable.queue();
             queue.reopen();
-            queue.listHanded(0, entries); // [MQTT-4.4.0-1]
-            queue.handOut(session.window(), nowMillis, entries);
+            queue.listDispatched(0, entries); // [MQTT-4.4.0-1]
+            queue.dispatchWaiting(session.window(), nowMillis, entries);
         }
         update(session);
-        return new Result.Opened(
+        return new Result.SessionOpened(
                 epoch,
                 session.incarnation(),
                 continued != null, // [MQTT-3.2.2-2] [MQTT-3.2.2-3]
@@ -124,25 +124,25 @@ final class SessionTable {
     }
 
     /** Returns a rejection if a new session would exceed a quota, otherwise null. */
-    private @Nullable Result refuse(Command.OpenSession open) {
-        QuotaReason shortage = sessions.size() >= memoryAccount.limits().sessionsMax()
+    private @Nullable Result checkQuota(Command.OpenSession open) {
+        QuotaReason quotaReason = sessions.size() >= memoryAccount.limits().sessionsMax()
                 ? QuotaReason.SESSIONS
-                : memoryAccount.shortageForSessions(SessionState.baseBytes(open.clientId(), open.will(), open.user()));
-        if (shortage == null) {
+                : memoryAccount.checkSessionQuota(SessionState.baseBytes(open.clientId(), open.will(), open.user()));
+        if (quotaReason == null) {
             return null;
         }
-        memoryAccount.countRefused();
-        return new Result.Refused(shortage);
+        memoryAccount.countRejected();
+        return new Result.QuotaExceeded(quotaReason);
     }
 
     /**
-     * Arbitrates a takeover. Returns {@link Result.Occupied} if another shard must close its connection first,
+     * Arbitrates a takeover. Returns {@link Result.ConnectedElsewhere} if another shard must close its connection first,
      * {@link Result.Fenced} if a later CONNECT has won the session, or null if the CONNECT may proceed.
      */
-    private @Nullable Result postpone(SessionState present, Command.OpenSession open) {
+    private @Nullable Result arbitrateTakeover(SessionState present, Command.OpenSession open) {
         ShardAddress owner = present.owner();
         if (open.ticket() == Command.OpenSession.NO_TICKET && owner != null && !owner.equals(open.owner())) {
-            return new Result.Occupied(owner, present.epoch(), ++lastEpoch);
+            return new Result.ConnectedElsewhere(owner, present.epoch(), ++lastEpoch);
         }
         return open.ticket() > Command.OpenSession.NO_TICKET && open.ticket() < present.ticket()
                 ? EmptyResults.FENCED
@@ -165,7 +165,7 @@ final class SessionTable {
             return null;
         }
         if (cleanStart) { // [MQTT-3.1.2-4]
-            end(session, Drop.Cause.CLEAN_START, nowMillis);
+            end(session, DropReport.Cause.CLEAN_START, nowMillis);
             return null;
         }
         // Reconnecting within the Will Delay Interval cancels the will [MQTT-3.1.3-9].
@@ -179,20 +179,20 @@ final class SessionTable {
             return EmptyResults.FENCED;
         }
         if (session.owner() == null) {
-            return new Result.Closed(false);
+            return new Result.SessionClosed(false);
         }
         predecessors.forget(
                 close.clientId()); // a connection reports its disconnect only after all older ones are closed
         DurableState durable = session.durable();
         if (durable != null && close.lastSentSequence() >= 0) {
-            durable.queue().takeBack(close.lastSentSequence());
+            durable.queue().requeueUnsent(close.lastSentSequence());
         }
         if (close.expirySeconds() >= 0) {
             session.expireAfter(close.expirySeconds());
         }
         endConnection(session, close.publishWill(), nowMillis);
-        giveBackUnsent(session);
-        return new Result.Closed(!sessions.containsKey(close.clientId()));
+        returnUnsent(session);
+        return new Result.SessionClosed(!sessions.containsKey(close.clientId()));
     }
 
     /** Disconnects all sessions of a departed node. Every message dispatched to them counts as possibly sent. */
@@ -206,20 +206,20 @@ final class SessionTable {
         }
         for (SessionState session : orphans) {
             endConnection(session, true, nowMillis);
-            giveBackUnsent(session);
+            returnUnsent(session);
         }
-        predecessors.forgetNode(node);
+        predecessors.removeNode(node);
     }
 
-    private void giveBackUnsent(SessionState session) {
+    private void returnUnsent(SessionState session) {
         DurableState durable = session.durable();
         if (durable != null && sessions.get(session.clientId()) == session) {
-            SharedHandOvers.giveBackUnsent(durable, outbox);
+            SharedMessageTransfer.returnUnsent(durable, outbox);
         }
     }
 
     /** Completes a takeover by removing the older connections, which are now closed. */
-    Result settle(Command.Settle settle) {
+    Result settle(Command.CompleteTakeover settle) {
         if (find(settle.clientId(), settle.epoch()) == null) {
             return EmptyResults.FENCED;
         }
@@ -227,7 +227,7 @@ final class SessionTable {
         return EmptyResults.DONE;
     }
 
-    Predecessors predecessors() {
+    SupersededConnections predecessors() {
         return predecessors;
     }
 
@@ -328,11 +328,11 @@ final class SessionTable {
         session.disconnect(nowMillis);
         connected--;
         if (!publishWill) { // [MQTT-3.1.2-10]
-            session.forgetWill();
+            session.discardWill();
         }
         // [MQTT-4.1.0-2] [MQTT311-4.1.0-1]
         if (session.durable() == null || session.expirySeconds() == 0) { // [MQTT-3.1.2-23]
-            end(session, Drop.Cause.SESSION_CLOSED, nowMillis);
+            end(session, DropReport.Cause.SESSION_CLOSED, nowMillis);
             return;
         }
         Will will = session.will();
@@ -350,9 +350,9 @@ final class SessionTable {
      * @return whether the session still exists
      */
     private boolean finishIfDue(SessionState session, long nowMillis) {
-        if (session.endsAtMillis() <= nowMillis) {
+        if (session.expiresAtMillis() <= nowMillis) {
             memoryAccount.countExpiredSession();
-            end(session, Drop.Cause.SESSION_EXPIRED, nowMillis);
+            end(session, DropReport.Cause.SESSION_EXPIRED, nowMillis);
             return false;
         }
         if (session.willDueAtMillis() <= nowMillis) {
@@ -363,20 +363,20 @@ final class SessionTable {
     }
 
     /** Deletes an offline session at an operator's request. */
-    void endAbsent(SessionState session, long nowMillis) {
-        end(session, Drop.Cause.DELETED, nowMillis);
+    void deleteOffline(SessionState session, long nowMillis) {
+        end(session, DropReport.Cause.DELETED, nowMillis);
     }
 
     /** Deletes a session, and publishes its will even if the delay has not passed [MQTT-3.1.2-8]. */
-    private void end(SessionState session, Drop.Cause cause, long nowMillis) {
+    private void end(SessionState session, DropReport.Cause cause, long nowMillis) {
         publishWill(session, nowMillis);
         sessions.remove(session.clientId());
         selfTests -= SelfTestClient.matches(session.clientId()) ? 1 : 0;
         unschedule(session);
         DurableState durable = session.durable();
         if (durable != null) {
-            SharedHandOvers.giveBackAll(durable, outbox);
-            durable.queue().reportEnd(cause, cause == Drop.Cause.SESSION_EXPIRED ? session.expirySeconds() : 0);
+            SharedMessageTransfer.returnAll(durable, outbox);
+            durable.queue().reportEnd(cause, cause == DropReport.Cause.SESSION_EXPIRED ? session.expirySeconds() : 0);
             durable.clear(index);
         }
         session.unaccount(memoryAccount);
@@ -386,7 +386,7 @@ final class SessionTable {
         Will will = session.will();
         if (will != null) {
             outbox.publish(session.clientId(), will, nowMillis);
-            session.forgetWill();
+            session.discardWill();
         }
     }
 

@@ -12,17 +12,17 @@ import org.jspecify.annotations.Nullable;
  * full filter, including {@code $share/name/}, which also determines its partition ({@link Partitions#ofShared}). The
  * members' sessions may be in other buckets.
  */
-public sealed interface SharedCommand extends Command.OfShared {
+public sealed interface SharedCommand extends Command.SharedBase {
 
     /**
      * Adds a connected client to the group after it subscribes or resumes its session. Returns {@link Result.Done}, or
-     * {@link Result.Refused} if a new member would exceed a quota.
+     * {@link Result.QuotaExceeded} if a new member would exceed a quota.
      *
      * @param incarnation the id of the client's session
      * @param epoch the epoch of the client's connection; the command is ignored after a join with a higher epoch
      * @param durable whether the session outlives the connection
      * @param qos the granted QoS of the subscription
-     * @param room the member's window: the maximum number of unacknowledged messages assigned to it
+     * @param window the member's window: the maximum number of unacknowledged messages assigned to it
      * @param completed how many of the group's messages the session has completed ({@link Result.ShareProgress}), or -1
      *     if unknown
      */
@@ -34,14 +34,14 @@ public sealed interface SharedCommand extends Command.OfShared {
             ShardAddress shard,
             boolean durable,
             QoS qos,
-            int room,
+            int window,
             long completed)
             implements SharedCommand {
         /** Validates the filter up front, because a bucket must not throw in the middle of a batch. */
         public Join {
             check(TopicFilters.isValidShared(filter), "filter");
             check(TopicFilters.levels(filter) <= Command.Subscribe.LEVELS_MAX, "levels");
-            check(room >= 1, "room");
+            check(window >= 1, "room");
         }
 
         /** Returns whether the member gets QoS 1 and 2 messages through its session's queue. */
@@ -67,7 +67,7 @@ public sealed interface SharedCommand extends Command.OfShared {
     }
 
     /** Reports that a member has disconnected while its session remains. */
-    record Away(String filter, String clientId, long epoch) implements SharedCommand {
+    record MemberOffline(String filter, String clientId, long epoch) implements SharedCommand {
         @Override
         public CommandType type() {
             return CommandType.MEMBER_OFFLINE;
@@ -75,7 +75,7 @@ public sealed interface SharedCommand extends Command.OfShared {
     }
 
     /** Reports how many of the group's messages a member's session has completed since it subscribed. */
-    record Progress(String filter, String clientId, long incarnation, long completed) implements SharedCommand {
+    record ReportProgress(String filter, String clientId, long incarnation, long completed) implements SharedCommand {
         @Override
         public CommandType type() {
             return CommandType.REPORT_PROGRESS;
@@ -83,13 +83,13 @@ public sealed interface SharedCommand extends Command.OfShared {
     }
 
     /**
-     * Reports the outcome of messages offered directly to a connection ({@link OutboxEffect.Offer}), identified by
+     * Reports the outcome of messages offered directly to a connection ({@link OutboxEffect.OfferToConnection}), identified by
      * their outbox entry numbers.
      *
      * @param completed messages that the client has acknowledged, or that must not go to another member
      * @param returned messages to redeliver to another member
      */
-    record Settle(String filter, String clientId, long epoch, long[] completed, long[] returned)
+    record SettleOffers(String filter, String clientId, long epoch, long[] completed, long[] returned)
             implements SharedCommand {
         @Override
         public CommandType type() {
@@ -99,11 +99,11 @@ public sealed interface SharedCommand extends Command.OfShared {
 
     /**
      * Queues a group's message in one member's session. Sent to the bucket of that session, which returns
-     * {@link Result.HandedOver}. A retry gets the same result.
+     * {@link Result.TransferResult}. A retry gets the same result.
      */
-    record HandOver(String filter, String clientId, long incarnation, Message message, Origin origin)
+    record TransferToSession(String filter, String clientId, long incarnation, Message message, DeduplicationId origin)
             implements SharedCommand {
-        public HandOver {
+        public TransferToSession {
             check(message.qos() != QoS.AT_MOST_ONCE, "qos");
         }
 
@@ -123,9 +123,9 @@ public sealed interface SharedCommand extends Command.OfShared {
      * member.
      *
      * @param gone whether the session declined because it is no longer a member
-     * @param awayEpoch the epoch of the session's last connection if it declined because it is offline, otherwise -1
+     * @param offlineEpoch the epoch of the session's last connection if it declined because it is offline, otherwise -1
      */
-    record Decline(long number, boolean gone, long awayEpoch) implements SharedCommand {
+    record DeclineTransfer(long number, boolean gone, long offlineEpoch) implements SharedCommand {
         @Override
         public CommandType type() {
             return CommandType.DECLINE_TRANSFER;
@@ -139,13 +139,13 @@ public sealed interface SharedCommand extends Command.OfShared {
      * @param left whether the member's session was deleted
      * @param origin the id that deduplicates this command across batches, or null
      */
-    record GiveBack(
+    record ReturnToGroup(
             String filter,
             String clientId,
             long incarnation,
             List<Message> messages,
             boolean left,
-            @Nullable Origin origin)
+            @Nullable DeduplicationId origin)
             implements SharedCommand {
         @Override
         public long sizeBytes() {

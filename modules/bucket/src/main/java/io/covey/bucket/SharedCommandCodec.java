@@ -2,7 +2,7 @@ package io.covey.bucket;
 
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
-import io.covey.protocol.Lists;
+import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.routing.ShardAddress;
@@ -22,7 +22,7 @@ final class SharedCommandCodec {
                 .varLong(join.epoch());
         join.shard().write(out);
         out.u8(join.qos().value() | (join.durable() ? 4 : 0))
-                .varInt(join.room())
+                .varInt(join.window())
                 .i64(join.completed());
         return out;
     }
@@ -37,66 +37,66 @@ final class SharedCommandCodec {
         return new SharedCommand.Leave(in.string(), in.string(), in.varLong(), in.varLong());
     }
 
-    static ByteWriter writeMemberOffline(ByteWriter out, SharedCommand.Away away) {
+    static ByteWriter writeMemberOffline(ByteWriter out, SharedCommand.MemberOffline away) {
         return writeHead(away.filter(), away.clientId(), out).varLong(away.epoch());
     }
 
     static Command readMemberOffline(ByteReader in) {
-        return new SharedCommand.Away(in.string(), in.string(), in.varLong());
+        return new SharedCommand.MemberOffline(in.string(), in.string(), in.varLong());
     }
 
-    static ByteWriter writeReportProgress(ByteWriter out, SharedCommand.Progress progress) {
+    static ByteWriter writeReportProgress(ByteWriter out, SharedCommand.ReportProgress progress) {
         return writeHead(progress.filter(), progress.clientId(), out)
                 .varLong(progress.incarnation())
                 .varLong(progress.completed());
     }
 
     static Command readReportProgress(ByteReader in) {
-        return new SharedCommand.Progress(in.string(), in.string(), in.varLong(), in.varLong());
+        return new SharedCommand.ReportProgress(in.string(), in.string(), in.varLong(), in.varLong());
     }
 
-    static ByteWriter writeSettleOffers(ByteWriter out, SharedCommand.Settle settle) {
+    static ByteWriter writeSettleOffers(ByteWriter out, SharedCommand.SettleOffers settle) {
         writeHead(settle.filter(), settle.clientId(), out).varLong(settle.epoch());
-        Lists.writeLongs(settle.completed(), out);
-        Lists.writeLongs(settle.returned(), out);
+        ListCodec.writeLongs(settle.completed(), out);
+        ListCodec.writeLongs(settle.returned(), out);
         return out;
     }
 
     static Command readSettleOffers(ByteReader in) {
-        return new SharedCommand.Settle(
-                in.string(), in.string(), in.varLong(), Lists.readLongs(in), Lists.readLongs(in));
+        return new SharedCommand.SettleOffers(
+                in.string(), in.string(), in.varLong(), ListCodec.readLongs(in), ListCodec.readLongs(in));
     }
 
-    static ByteWriter writeTransferToSession(ByteWriter out, SharedCommand.HandOver over) {
+    static ByteWriter writeTransferToSession(ByteWriter out, SharedCommand.TransferToSession over) {
         writeHead(over.filter(), over.clientId(), out).varLong(over.incarnation());
         over.message().write(out);
-        Origin.write(over.origin(), out);
+        DeduplicationId.write(over.origin(), out);
         return out;
     }
 
     static Command readTransferToSession(ByteReader in) {
-        return new SharedCommand.HandOver(in.string(), in.string(), in.varLong(), Message.read(in), requiredOrigin(in));
+        return new SharedCommand.TransferToSession(in.string(), in.string(), in.varLong(), Message.read(in), requiredOrigin(in));
     }
 
-    static ByteWriter writeDeclineTransfer(ByteWriter out, SharedCommand.Decline decline) {
-        return out.varLong(decline.number()).bool(decline.gone()).i64(decline.awayEpoch());
+    static ByteWriter writeDeclineTransfer(ByteWriter out, SharedCommand.DeclineTransfer decline) {
+        return out.varLong(decline.number()).bool(decline.gone()).i64(decline.offlineEpoch());
     }
 
     static Command readDeclineTransfer(ByteReader in) {
-        return new SharedCommand.Decline(in.varLong(), in.bool(), in.i64());
+        return new SharedCommand.DeclineTransfer(in.varLong(), in.bool(), in.i64());
     }
 
-    static ByteWriter writeReturnToGroup(ByteWriter out, SharedCommand.GiveBack back) {
+    static ByteWriter writeReturnToGroup(ByteWriter out, SharedCommand.ReturnToGroup back) {
         writeHead(back.filter(), back.clientId(), out).varLong(back.incarnation());
-        Lists.write(back.messages(), (writer, message) -> message.write(writer), out);
+        ListCodec.write(back.messages(), (writer, message) -> message.write(writer), out);
         out.bool(back.left());
-        Origin.write(back.origin(), out);
+        DeduplicationId.write(back.origin(), out);
         return out;
     }
 
     static Command readReturnToGroup(ByteReader in) {
-        return new SharedCommand.GiveBack(
-                in.string(), in.string(), in.varLong(), Lists.read(in, Message::read), in.bool(), Origin.read(in));
+        return new SharedCommand.ReturnToGroup(
+                in.string(), in.string(), in.varLong(), ListCodec.read(in, Message::read), in.bool(), DeduplicationId.read(in));
     }
 
     static Command readJoin(ByteReader in) {
@@ -118,7 +118,7 @@ final class SharedCommandCodec {
                 in.i64());
     }
 
-    private static Origin requiredOrigin(ByteReader in) {
-        return Objects.requireNonNull(Origin.read(in));
+    private static DeduplicationId requiredOrigin(ByteReader in) {
+        return Objects.requireNonNull(DeduplicationId.read(in));
     }
 }

@@ -38,9 +38,9 @@ final class SharedGroup {
 
     /**
      * Messages offered directly to connections and not yet settled, keyed by the outbox number of their
-     * {@link OutboxEffect.Offer}.
+     * {@link OutboxEffect.OfferToConnection}.
      */
-    private final TreeMap<Long, Loan> lent = new TreeMap<>();
+    private final TreeMap<Long, PendingOffer> offered = new TreeMap<>();
 
     private long bytes;
     private long earliestExpiryMillis = Message.NEVER;
@@ -49,7 +49,7 @@ final class SharedGroup {
     private int queuedMembers;
 
     /** An unsettled message that was offered to a connection, with its delivery QoS. */
-    record Loan(String clientId, long epoch, ShardAddress shard, QoS qos, QueuedMessage entry) {}
+    record PendingOffer(String clientId, long epoch, ShardAddress shard, QoS qos, QueuedMessage entry) {}
 
     SharedGroup(String filter, MemoryAccount memoryAccount, Outbox outbox) {
         this.filter = filter;
@@ -74,8 +74,8 @@ final class SharedGroup {
         return ready;
     }
 
-    Map<Long, Loan> lent() {
-        return lent;
+    Map<Long, PendingOffer> offered() {
+        return offered;
     }
 
     EntryRing waiting() {
@@ -100,7 +100,7 @@ final class SharedGroup {
     }
 
     /** Returns whether any member can receive messages, now or after resuming its session. */
-    boolean isServed() {
+    boolean hasReceiver() {
         return queuedMembers > 0 || members.values().stream().anyMatch(member -> member.shard != null);
     }
 
@@ -142,16 +142,16 @@ final class SharedGroup {
         ready.remove(member);
         memoryAccount.add(-member.bytes());
         queuedMembers -= member.isQueued() ? 1 : 0;
-        if (!isServed()) {
+        if (!hasReceiver()) {
             clearWaiting();
         }
     }
 
     /** Marks a member as offline. */
-    void markAway(SharedMember member) {
+    void markOffline(SharedMember member) {
         member.shard = null;
         updateReady(member);
-        if (!isServed()) {
+        if (!hasReceiver()) {
             clearWaiting();
         }
     }
@@ -167,23 +167,23 @@ final class SharedGroup {
                 continue;
             }
             if (member.durable) {
-                markAway(member);
+                markOffline(member);
             } else {
                 remove(member);
             }
         }
         List<Long> lost = new ArrayList<>();
-        lent.forEach((number, loan) -> {
-            if (loan.shard.node() == node) {
+        offered.forEach((number, offer) -> {
+            if (offer.shard.node() == node) {
                 lost.add(number);
             }
         });
         for (int i = lost.size() - 1; i >= 0; i--) {
-            Loan loan = Objects.requireNonNull(lent.remove(lost.get(i)));
-            if (loan.qos == QoS.AT_LEAST_ONCE && isServed()) {
-                putBack(loan.entry);
+            PendingOffer offer = Objects.requireNonNull(offered.remove(lost.get(i)));
+            if (offer.qos == QoS.AT_LEAST_ONCE && hasReceiver()) {
+                requeue(offer.entry);
             } else {
-                lose(loan.entry, isServed() ? Drop.Cause.MEMBER_LOST : Drop.Cause.GROUP_ENDED, 0);
+                lose(offer.entry, hasReceiver() ? DropReport.Cause.MEMBER_LOST : DropReport.Cause.GROUP_ENDED, 0);
             }
         }
     }
@@ -198,7 +198,7 @@ final class SharedGroup {
     }
 
     /** Re-enables the members that were stalled because their session's bucket was full. */
-    void forgetStalls() {
+    void clearStalls() {
         for (SharedMember member : members.values()) {
             if (member.stalled) {
                 member.stalled = false;
@@ -220,7 +220,7 @@ final class SharedGroup {
      *
      * @return whether the entry now fits; if not, nothing was dropped
      */
-    boolean makeRoom(long entryBytes, BucketLimits limits) {
+    boolean dropOldestToFit(long entryBytes, BucketLimits limits) {
         boolean mayDrop = limits.queueOverflow() == QueueOverflow.DROP_OLDEST && limits.queueAdmits(0, 0, entryBytes);
         while (mayDrop && !admits(entryBytes, limits)) {
             reportFull(Objects.requireNonNull(waiting.at(0)).held().message(), limits);
@@ -232,25 +232,25 @@ final class SharedGroup {
     /** Counts and reports a message that is dropped because the queue is full. */
     void reportFull(Message message, BucketLimits limits) {
         memoryAccount.countDroppedByQueueLimit();
-        Drop drop = waiting.size() >= limits.queueMessagesMax()
-                ? Drop.of(filter, Drop.Cause.QUEUE_MESSAGES, limits.queueMessagesMax(), message)
-                : Drop.of(filter, Drop.Cause.QUEUE_BYTES, limits.queueBytesMax(), message);
+        DropReport drop = waiting.size() >= limits.queueMessagesMax()
+                ? DropReport.of(filter, DropReport.Cause.QUEUE_MESSAGES, limits.queueMessagesMax(), message)
+                : DropReport.of(filter, DropReport.Cause.QUEUE_BYTES, limits.queueBytesMax(), message);
         memoryAccount.drops().record(drop);
     }
 
     /** Counts and reports a message that is dropped because it has expired. */
     void reportExpired(Message message) {
         memoryAccount.countDroppedByExpiry();
-        memoryAccount.drops().record(Drop.expired(filter, message));
+        memoryAccount.drops().record(DropReport.expired(filter, message));
     }
 
     /** Returns whether no member has a connection. */
-    boolean isAbsent() {
+    boolean isOffline() {
         return members.values().stream().allMatch(member -> member.shard == null);
     }
 
     /** Drops the oldest waiting message. Returns false if there is none. */
-    boolean dropOldest(Drop.Cause cause, long limit) {
+    boolean dropOldest(DropReport.Cause cause, long limit) {
         if (waiting.isEmpty()) {
             return false;
         }
@@ -262,30 +262,30 @@ final class SharedGroup {
     void add(QueuedMessage entry) {
         charge(entry);
         waiting.addLast(entry);
-        noteExpiry(entry);
+        trackExpiry(entry);
     }
 
     /** Requeues a message that a member has returned, at the front of the queue. */
-    void putBack(Message message) {
-        QueuedMessage entry = new QueuedMessage(new HeldMessage(message), message.qos(), message.retain(), NO_IDS);
+    void requeue(Message message) {
+        QueuedMessage entry = new QueuedMessage(new RefCountedMessage(message), message.qos(), message.retain(), NO_IDS);
         charge(entry);
         waiting.addFirst(entry);
-        noteExpiry(entry);
+        trackExpiry(entry);
     }
 
-    private void putBack(QueuedMessage lentEntry) {
-        waiting.addFirst(lentEntry);
-        bytes += lentEntry.queueBytes();
-        noteExpiry(lentEntry);
+    private void requeue(QueuedMessage offeredEntry) {
+        waiting.addFirst(offeredEntry);
+        bytes += offeredEntry.queueBytes();
+        trackExpiry(offeredEntry);
     }
 
-    private void noteExpiry(QueuedMessage entry) {
+    private void trackExpiry(QueuedMessage entry) {
         earliestExpiryMillis =
                 Math.min(earliestExpiryMillis, entry.held().message().expiresAtMillis());
     }
 
     private void charge(QueuedMessage entry) {
-        entry.held().hold(memoryAccount);
+        entry.held().retain(memoryAccount);
         memoryAccount.add(entry.ownBytes());
         memoryAccount.countQueued(entry.queueBytes());
         bytes += entry.queueBytes();
@@ -294,11 +294,11 @@ final class SharedGroup {
     private void drop(QueuedMessage entry) {
         memoryAccount.add(-entry.ownBytes());
         memoryAccount.countUnqueued(entry.queueBytes());
-        entry.held().letGo(memoryAccount);
+        entry.held().release(memoryAccount);
     }
 
-    private void lose(QueuedMessage entry, Drop.Cause cause, long limit) {
-        memoryAccount.drops().record(Drop.of(filter, cause, limit, entry.held().message()));
+    private void lose(QueuedMessage entry, DropReport.Cause cause, long limit) {
+        memoryAccount.drops().record(DropReport.of(filter, cause, limit, entry.held().message()));
         drop(entry);
     }
 
@@ -310,7 +310,7 @@ final class SharedGroup {
 
     private void clearWaiting() {
         while (!waiting.isEmpty()) {
-            lose(takeFirst(), Drop.Cause.GROUP_ENDED, 0);
+            lose(takeFirst(), DropReport.Cause.GROUP_ENDED, 0);
         }
         earliestExpiryMillis = Message.NEVER;
     }
@@ -346,42 +346,42 @@ final class SharedGroup {
         Message message = entry.held().message();
         member.assigned++;
         if (member.isQueued()) {
-            outbox.add(new OutboxEffect.HandOver(filter, member.clientId, member.incarnation, message));
+            outbox.add(new OutboxEffect.TransferToSession(filter, member.clientId, member.incarnation, message));
             drop(entry);
             return;
         }
         ShardAddress shard = Objects.requireNonNull(member.shard);
-        long number = outbox.add(new OutboxEffect.Offer(filter, member.clientId, member.epoch, shard, message));
+        long number = outbox.add(new OutboxEffect.OfferToConnection(filter, member.clientId, member.epoch, shard, message));
         QoS qos = message.qos().min(member.qos); // [MQTT-4.8.2-3]
-        lent.put(number, new Loan(member.clientId, member.epoch, shard, qos, entry));
+        offered.put(number, new PendingOffer(member.clientId, member.epoch, shard, qos, entry));
     }
 
     /** Removes the offered messages that a connection has completed, and requeues those that it has returned. */
-    void settle(SharedCommand.Settle settle) {
+    void settle(SharedCommand.SettleOffers settle) {
         for (long number : settle.completed()) {
-            Loan loan = lent.remove(number);
-            if (loan != null) {
-                drop(loan.entry);
-                countCompleted(loan);
+            PendingOffer offer = offered.remove(number);
+            if (offer != null) {
+                drop(offer.entry);
+                countCompleted(offer);
             }
         }
         long[] returned = settle.returned();
         for (int i = returned.length - 1; i >= 0; i--) {
-            Loan loan = lent.remove(returned[i]);
-            if (loan != null) {
-                if (isServed()) {
-                    putBack(loan.entry);
+            PendingOffer offer = offered.remove(returned[i]);
+            if (offer != null) {
+                if (hasReceiver()) {
+                    requeue(offer.entry);
                 } else {
-                    lose(loan.entry, Drop.Cause.GROUP_ENDED, 0);
+                    lose(offer.entry, DropReport.Cause.GROUP_ENDED, 0);
                 }
-                countCompleted(loan);
+                countCompleted(offer);
             }
         }
     }
 
-    private void countCompleted(Loan loan) {
-        SharedMember member = members.get(loan.clientId);
-        if (member != null && member.epoch == loan.epoch) {
+    private void countCompleted(PendingOffer offer) {
+        SharedMember member = members.get(offer.clientId);
+        if (member != null && member.epoch == offer.epoch) {
             member.raiseCompleted(member.completed + 1);
             updateReady(member);
         }
@@ -400,7 +400,7 @@ final class SharedGroup {
                 drop(entry);
                 dropped = true;
             } else {
-                noteExpiry(entry);
+                trackExpiry(entry);
             }
         }
         if (dropped) {
@@ -409,11 +409,11 @@ final class SharedGroup {
     }
 
     /** Restores an unsettled offer from a snapshot. */
-    void add(long number, Loan loan) {
-        loan.entry.held().hold(memoryAccount);
-        memoryAccount.add(loan.entry.ownBytes());
-        memoryAccount.countQueued(loan.entry.queueBytes());
-        lent.put(number, loan);
+    void add(long number, PendingOffer offer) {
+        offer.entry.held().retain(memoryAccount);
+        memoryAccount.add(offer.entry.ownBytes());
+        memoryAccount.countQueued(offer.entry.queueBytes());
+        offered.put(number, offer);
     }
 
     /** Restores the round-robin order of {@link #ready} from a snapshot. */
@@ -429,8 +429,8 @@ final class SharedGroup {
         clearWaiting();
         // Connections still deliver the messages offered to them. Any that they return are reported as dropped at that
         // point.
-        lent.values().forEach(loan -> drop(loan.entry));
-        lent.clear();
+        offered.values().forEach(offer -> drop(offer.entry));
+        offered.clear();
         memoryAccount.add(-baseBytes(filter));
     }
 }

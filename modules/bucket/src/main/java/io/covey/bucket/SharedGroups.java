@@ -17,7 +17,7 @@ final class SharedGroups {
     private final MemoryAccount memoryAccount;
     private final RouteCounts routes;
     private final Outbox outbox;
-    private final OriginTable origins;
+    private final DeduplicationTable origins;
     private final Map<String, SharedGroup> groups = new LinkedHashMap<>();
 
     /** Whether some group may have waiting messages because the outbox was full. */
@@ -26,14 +26,14 @@ final class SharedGroups {
     /** Whether some member may be {@link SharedMember#stalled}. */
     private boolean stalled;
 
-    SharedGroups(MemoryAccount memoryAccount, RouteCounts routes, Outbox outbox, OriginTable origins) {
+    SharedGroups(MemoryAccount memoryAccount, RouteCounts routes, Outbox outbox, DeduplicationTable origins) {
         this.memoryAccount = memoryAccount;
         this.routes = routes;
         this.outbox = outbox;
         this.origins = origins;
     }
 
-    Result settle(SharedCommand.Settle settle, long nowMillis) {
+    Result settle(SharedCommand.SettleOffers settle, long nowMillis) {
         SharedGroup group = groups.get(settle.filter());
         if (group != null) {
             group.settle(settle);
@@ -44,11 +44,11 @@ final class SharedGroups {
         return EmptyResults.DONE;
     }
 
-    Result markOffline(SharedCommand.Away offline) {
+    Result markOffline(SharedCommand.MemberOffline offline) {
         SharedGroup group = groups.get(offline.filter());
         SharedMember member = group == null ? null : group.member(offline.clientId());
         if (group != null && member != null && member.epoch == offline.epoch()) {
-            group.markAway(member);
+            group.markOffline(member);
         }
         return EmptyResults.DONE;
     }
@@ -57,10 +57,10 @@ final class SharedGroups {
         SharedGroup group = groups.get(join.filter());
         boolean isNew = group == null || group.member(join.clientId()) == null;
         long bytes = SharedGroup.baseBytes(join.filter()) + 2L * join.clientId().length();
-        QuotaReason shortage = isNew ? memoryAccount.shortageForSessions(bytes) : null;
-        if (shortage != null) {
-            memoryAccount.countRefused();
-            return new Result.Refused(shortage);
+        QuotaReason quotaReason = isNew ? memoryAccount.checkSessionQuota(bytes) : null;
+        if (quotaReason != null) {
+            memoryAccount.countRejected();
+            return new Result.QuotaExceeded(quotaReason);
         }
         SharedGroup joined = group == null ? new SharedGroup(join.filter(), memoryAccount, outbox) : group;
         groups.put(join.filter(), joined);
@@ -102,7 +102,7 @@ final class SharedGroups {
         }
     }
 
-    Result progress(SharedCommand.Progress progress, long nowMillis) {
+    Result progress(SharedCommand.ReportProgress progress, long nowMillis) {
         SharedGroup group = groups.get(progress.filter());
         SharedMember member = group == null ? null : group.member(progress.clientId());
         if (group != null && member != null && member.incarnation == progress.incarnation()) {
@@ -114,14 +114,14 @@ final class SharedGroups {
         return EmptyResults.DONE;
     }
 
-    Result decline(SharedCommand.Decline decline, long nowMillis) {
-        if (!(outbox.find(decline.number()) instanceof OutboxEffect.HandOver over)) {
+    Result decline(SharedCommand.DeclineTransfer decline, long nowMillis) {
+        if (!(outbox.find(decline.number()) instanceof OutboxEffect.TransferToSession over)) {
             return EmptyResults.DONE; // duplicate command
         }
         outbox.finish(new long[] {decline.number()});
         SharedGroup group = groups.get(over.filter());
         if (group != null) {
-            group.putBack(over.message());
+            group.requeue(over.message());
             SharedMember member = group.member(over.clientId());
             if (member != null && member.incarnation == over.incarnation()) {
                 applyDecline(group, member, decline);
@@ -136,25 +136,25 @@ final class SharedGroups {
         return EmptyResults.DONE;
     }
 
-    private void applyDecline(SharedGroup group, SharedMember member, SharedCommand.Decline decline) {
+    private void applyDecline(SharedGroup group, SharedMember member, SharedCommand.DeclineTransfer decline) {
         member.assigned = Math.max(member.completed, member.assigned - 1);
         if (decline.gone()) {
             remove(group, member);
-        } else if (decline.awayEpoch() < 0) {
+        } else if (decline.offlineEpoch() < 0) {
             member.stalled = true; // until the next Tick
             stalled = true;
             group.updateReady(member);
-        } else if (member.epoch <= decline.awayEpoch()) {
-            group.markAway(member); // the group has not seen the member's disconnect yet
+        } else if (member.epoch <= decline.offlineEpoch()) {
+            group.markOffline(member); // the group has not seen the member's disconnect yet
         } else {
             group.updateReady(member);
         }
     }
 
-    Result giveBack(SharedCommand.GiveBack back, long nowMillis) {
-        Origin origin = back.origin();
+    Result giveBack(SharedCommand.ReturnToGroup back, long nowMillis) {
+        DeduplicationId origin = back.origin();
         if (origin != null) {
-            if (origins.isRepeat(origin)) {
+            if (origins.isDuplicate(origin)) {
                 return EmptyResults.DONE;
             }
             origins.record(origin, nowMillis);
@@ -168,10 +168,10 @@ final class SharedGroups {
         if (back.left() && member != null && member.incarnation == back.incarnation()) {
             remove(group, member);
         }
-        if (group.isServed()) {
+        if (group.hasReceiver()) {
             List<Message> messages = back.messages();
             for (int i = messages.size() - 1; i >= 0; i--) {
-                group.putBack(messages.get(i));
+                group.requeue(messages.get(i));
             }
             assign(group, nowMillis);
         } else {
@@ -182,7 +182,7 @@ final class SharedGroups {
 
     /** Reports messages that return to a group which has no member left to receive them. */
     private void reportEnded(String filter, int count) {
-        memoryAccount.drops().record(new Drop(filter, Drop.Cause.GROUP_ENDED, 0, "", count));
+        memoryAccount.drops().record(new DropReport(filter, DropReport.Cause.GROUP_ENDED, 0, "", count));
     }
 
     private void assign(SharedGroup group, long nowMillis) {
@@ -209,7 +209,7 @@ final class SharedGroups {
         List<SharedGroup> found = new ArrayList<>(filters.size());
         for (String filter : filters) {
             SharedGroup group = groups.get(filter);
-            if (group != null && group.isServed()) {
+            if (group != null && group.hasReceiver()) {
                 found.add(group);
             }
         }
@@ -221,7 +221,7 @@ final class SharedGroups {
      *
      * @return how many messages were dropped because queues were full
      */
-    int append(List<SharedGroup> to, HeldMessage held, long nowMillis) {
+    int append(List<SharedGroup> to, RefCountedMessage held, long nowMillis) {
         long droppedBefore = memoryAccount.droppedByQueueLimit();
         for (int i = 0; i < to.size(); i++) {
             SharedGroup group = to.get(i);
@@ -229,14 +229,14 @@ final class SharedGroups {
             QueuedMessage entry = new QueuedMessage(held, message.qos(), message.retain(), NO_IDS);
             if (message.isExpired(nowMillis)) { // [MQTT-3.3.2-5]
                 group.reportExpired(message);
-                tellDropped(group, message, QueueObserver.Loss.EXPIRED);
-            } else if (!group.makeRoom(entry.queueBytes(), memoryAccount.limits())) {
+                traceDropped(group, message, QueueObserver.DropKind.EXPIRED);
+            } else if (!group.dropOldestToFit(entry.queueBytes(), memoryAccount.limits())) {
                 group.reportFull(message, memoryAccount.limits());
-                tellDropped(group, message, QueueObserver.Loss.QUEUE_FULL);
+                traceDropped(group, message, QueueObserver.DropKind.QUEUE_FULL);
             } else {
-                QueueObserver watch = memoryAccount.watch();
-                if (watch != null) {
-                    watch.shared(group.filter(), message);
+                QueueObserver observer = memoryAccount.observer();
+                if (observer != null) {
+                    observer.shared(group.filter(), message);
                 }
                 group.add(entry);
                 assign(group, nowMillis);
@@ -245,10 +245,10 @@ final class SharedGroups {
         return (int) (memoryAccount.droppedByQueueLimit() - droppedBefore);
     }
 
-    private void tellDropped(SharedGroup group, Message message, QueueObserver.Loss loss) {
-        QueueObserver watch = memoryAccount.watch();
-        if (watch != null) {
-            watch.dropped(group.filter(), message, loss);
+    private void traceDropped(SharedGroup group, Message message, QueueObserver.DropKind loss) {
+        QueueObserver observer = memoryAccount.observer();
+        if (observer != null) {
+            observer.dropped(group.filter(), message, loss);
         }
     }
 
@@ -271,7 +271,7 @@ final class SharedGroups {
                 group.expire(nowMillis);
             }
             if (retrying) {
-                group.forgetStalls();
+                group.clearStalls();
                 assign(group, nowMillis);
             }
         }

@@ -17,7 +17,7 @@ final class SharedMember {
 
     boolean durable;
     QoS qos;
-    int room;
+    int window;
     /** The number of messages that the group has assigned to this member. */
     long assigned;
     /** The number of assigned messages that the member has reported as completed. */
@@ -44,14 +44,14 @@ final class SharedMember {
     /** Updates the member when the same session joins again. */
     void update(SharedCommand.Join join) {
         // Messages offered to an earlier connection do not count against the new connection's window.
-        boolean lentAnew = !join.isQueued() && join.epoch() > epoch;
+        boolean newConnection = !join.isQueued() && join.epoch() > epoch;
         epoch = join.epoch();
         shard = join.shard();
         durable = join.durable();
         qos = join.qos();
-        room = join.room();
+        window = join.window();
         stalled = false;
-        if (lentAnew) {
+        if (newConnection) {
             completed = assigned;
         } else {
             raiseCompleted(join.completed());
@@ -70,7 +70,7 @@ final class SharedMember {
 
     /** Returns whether the group may give this member a message now. */
     boolean isReady() {
-        return shard != null && !stalled && assigned - completed < room;
+        return shard != null && !stalled && assigned - completed < window;
     }
 
     long bytes() {

@@ -1,7 +1,7 @@
 package io.covey.bucket;
 
 import io.covey.protocol.ByteReader;
-import io.covey.protocol.Lists;
+import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.routing.ShardAddress;
@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotReader {
     private final ByteReader in;
     private final int format;
-    private final List<HeldMessage> messages = new ArrayList<>();
+    private final List<RefCountedMessage> messages = new ArrayList<>();
 
     /** The Shared Subscriptions of the session being read, which its queue entries reference by index. */
-    private final List<Share> shares = new ArrayList<>();
+    private final List<SharedSubscriptionState> shares = new ArrayList<>();
 
     /**
      * Creates a reader.
@@ -39,15 +39,15 @@ final class SnapshotReader {
     }
 
     /** Reads the part of a snapshot that follows the bucket's version, owner and time. */
-    void read(SenderTable senders, BucketState state, MemoryAccount memoryAccount) {
+    void read(BatchRetryCache senders, BucketState state, MemoryAccount memoryAccount) {
         SessionTable sessions = state.sessions();
         sessions.restoreLastEpoch(in.varLong());
-        for (int i = Lists.count(in); i > 0; i--) {
+        for (int i = ListCodec.count(in); i > 0; i--) {
             sessions.add(session(state.index(), memoryAccount));
         }
         groups(state.groups());
-        for (int i = format == 1 ? 0 : Lists.count(in); i > 0; i--) {
-            sessions.predecessors().put(in.string(), Lists.read(in, Result.Predecessor::read));
+        for (int i = format == 1 ? 0 : ListCodec.count(in); i > 0; i--) {
+            sessions.predecessors().put(in.string(), ListCodec.read(in, Result.SupersededConnection::read));
         }
         state.index().routes().restoreVersion(in.varLong());
         retained(state.retained());
@@ -72,8 +72,8 @@ final class SnapshotReader {
         session.restoreEnd(will, in.varLong(), in.i64(), in.i64());
         DurableState durable = session.durable();
         if (durable != null) {
-            durable.queue().limitTo((flags & 8) != 0 ? QueueLimits.read(in) : QueueLimits.OF_BUCKET);
-            Lists.read(in, Subscription::read).forEach(subscription -> durable.subscribe(subscription, index));
+            durable.queue().limitTo((flags & 8) != 0 ? QueueLimits.read(in) : QueueLimits.BUCKET_DEFAULTS);
+            ListCodec.read(in, Subscription::read).forEach(subscription -> durable.subscribe(subscription, index));
             durable.restore(receipts());
             shares(durable);
             durable.queue().read(this);
@@ -83,27 +83,27 @@ final class SnapshotReader {
 
     private void shares(DurableState durable) {
         shares.clear();
-        for (int i = Lists.count(in); i > 0; i--) {
+        for (int i = ListCodec.count(in); i > 0; i--) {
             String filter = in.string();
             boolean subscribed = in.bool();
-            Share share = subscribed ? Objects.requireNonNull(durable.share(filter)) : new Share(filter);
+            SharedSubscriptionState share = subscribed ? Objects.requireNonNull(durable.share(filter)) : new SharedSubscriptionState(filter);
             share.restoreCounters(in.varLong(), in.varLong());
             if (!subscribed) {
-                durable.restoreGivenUp(share);
+                durable.restoreUnsubscribed(share);
             }
             shares.add(share);
         }
     }
 
     private void groups(SharedGroups groups) {
-        for (int i = Lists.count(in); i > 0; i--) {
+        for (int i = ListCodec.count(in); i > 0; i--) {
             SharedGroup group = groups.restore(in.string());
-            Lists.read(in, SnapshotReader::member).forEach(group::add);
-            group.restoreReady(Lists.read(in, ByteReader::string));
-            for (int k = Lists.count(in); k > 0; k--) {
+            ListCodec.read(in, SnapshotReader::member).forEach(group::add);
+            group.restoreReady(ListCodec.read(in, ByteReader::string));
+            for (int k = ListCodec.count(in); k > 0; k--) {
                 group.add(in.varLong(), loan());
             }
-            for (int k = Lists.count(in); k > 0; k--) {
+            for (int k = ListCodec.count(in); k > 0; k--) {
                 group.add(Objects.requireNonNull(entry()));
             }
             groups.finishRestore(group);
@@ -120,20 +120,20 @@ final class SnapshotReader {
         member.durable = (flags & 4) != 0;
         member.stalled = (flags & 8) != 0;
         member.shard = (flags & 16) != 0 ? ShardAddress.read(in) : null;
-        member.room = in.varInt();
+        member.window = in.varInt();
         member.assigned = in.varLong();
         member.completed = in.varLong();
         return member;
     }
 
-    private SharedGroup.Loan loan() {
-        return new SharedGroup.Loan(
+    private SharedGroup.PendingOffer loan() {
+        return new SharedGroup.PendingOffer(
                 in.string(), in.varLong(), ShardAddress.read(in), QoS.of(in.u8()), Objects.requireNonNull(entry()));
     }
 
-    private Receipts receipts() {
+    private InboundQos2State receipts() {
         long nextNumber = in.varLong();
-        return Receipts.of(Lists.read(in, ResultCodec::readReceipt), nextNumber);
+        return InboundQos2State.of(ListCodec.read(in, ResultCodec::readReceipt), nextNumber);
     }
 
     /** Reads a queue entry, or null for a slot that was released out of order. */
@@ -143,11 +143,11 @@ final class SnapshotReader {
         if (flags == 0) {
             return null;
         }
-        Share share = (flags & 32) != 0 ? shares.get(in.varInt()) : null;
-        int[] ids = Lists.readInts(in);
+        SharedSubscriptionState share = (flags & 32) != 0 ? shares.get(in.varInt()) : null;
+        int[] ids = ListCodec.readInts(in);
         int index = in.varInt();
         if (index == messages.size()) {
-            messages.add(new HeldMessage(Message.read(in)));
+            messages.add(new RefCountedMessage(Message.read(in)));
         }
         QueuedMessage entry =
                 new QueuedMessage(messages.get(index), QoS.of(flags >>> 1 & 3), (flags & 8) != 0, ids, share);
@@ -159,7 +159,7 @@ final class SnapshotReader {
 
     private void retained(RetainedStore retained) {
         retained.restoreVersion(in.varLong());
-        for (int i = Lists.count(in); i > 0; i--) {
+        for (int i = ListCodec.count(in); i > 0; i--) {
             long version = in.varLong();
             retained.add(new RetainedValue(Message.read(in), version));
         }
@@ -167,25 +167,25 @@ final class SnapshotReader {
 
     private void outbox(Outbox outbox) {
         outbox.restoreCounters(in.varLong(), in.varLong());
-        for (int i = Lists.count(in); i > 0; i--) {
+        for (int i = ListCodec.count(in); i > 0; i--) {
             outbox.add(in.varLong(), OutboxEffect.read(in));
         }
     }
 
-    private void origins(OriginTable origins) {
-        origins.restoreForgotten(in.varLong());
-        for (int i = Lists.count(in); i > 0; i--) {
-            origins.restore(in.string(), in.varLong(), in.varLong(), in.i64(), Lists.readLongs(in));
+    private void origins(DeduplicationTable origins) {
+        origins.restoreEvicted(in.varLong());
+        for (int i = ListCodec.count(in); i > 0; i--) {
+            origins.restore(in.string(), in.varLong(), in.varLong(), in.i64(), ListCodec.readLongs(in));
         }
     }
 
-    private void senders(SenderTable senders) {
-        for (int i = Lists.count(in); i > 0; i--) {
+    private void senders(BatchRetryCache senders) {
+        for (int i = ListCodec.count(in); i > 0; i--) {
             ShardAddress sender = ShardAddress.read(in);
             long sequence = in.varLong();
             ReplicationStep step = ReplicationStep.read(in);
-            senders.remember(sender, new SenderTable.Last(sequence, step, BatchCodec.readResult(in)));
+            senders.put(sender, new BatchRetryCache.LastBatch(sequence, step, BatchCodec.readResult(in)));
         }
-        Lists.read(in, ByteReader::i64).forEach(senders::markGone);
+        ListCodec.read(in, ByteReader::i64).forEach(senders::markDeparted);
     }
 }

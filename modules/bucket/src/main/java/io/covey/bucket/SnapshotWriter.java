@@ -1,7 +1,7 @@
 package io.covey.bucket;
 
 import io.covey.protocol.ByteWriter;
-import io.covey.protocol.Lists;
+import io.covey.protocol.ListCodec;
 import io.covey.routing.ShardAddress;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +36,7 @@ final class SnapshotWriter {
         return out;
     }
 
-    void write(BucketVersion version, long owner, long timeMillis, SenderTable senders, BucketState state) {
+    void write(BucketVersion version, long owner, long timeMillis, BatchRetryCache senders, BucketState state) {
         out.u8(oldestSufficientFormat(state));
         version.write(out);
         out.i64(owner).i64(timeMillis);
@@ -49,7 +49,7 @@ final class SnapshotWriter {
         out.varInt(state.sessions().predecessors().all().size());
         state.sessions().predecessors().all().forEach((clientId, all) -> {
             out.string(clientId);
-            Lists.write(all, (writer, predecessor) -> predecessor.write(writer), out);
+            ListCodec.write(all, (writer, predecessor) -> predecessor.write(writer), out);
         });
         out.varLong(state.index().routes().version());
         retained(state.retained());
@@ -73,7 +73,7 @@ final class SnapshotWriter {
 
     private static boolean hasQueueLimits(SessionState session) {
         DurableState durable = session.durable();
-        return durable != null && !durable.queue().own().equals(QueueLimits.OF_BUCKET);
+        return durable != null && !durable.queue().sessionLimits().equals(QueueLimits.BUCKET_DEFAULTS);
     }
 
     private void session(SessionState session) {
@@ -104,25 +104,25 @@ final class SnapshotWriter {
                 .i64(session.disconnectedAtMillis());
         if (durable != null) {
             if (limited) {
-                durable.queue().own().write(out);
+                durable.queue().sessionLimits().write(out);
             }
             durable(durable);
         }
     }
 
     private void durable(DurableState durable) {
-        Lists.write(durable.subscriptions(), (to, subscription) -> subscription.write(to), out);
+        ListCodec.write(durable.subscriptions(), (to, subscription) -> subscription.write(to), out);
         out.varLong(durable.receipts().nextNumber());
-        Lists.write(durable.receipts().list(), ResultCodec::writeReceipt, out);
+        ListCodec.write(durable.receipts().list(), ResultCodec::writeReceipt, out);
         shares(durable);
         durable.queue().write(this);
     }
 
     private void shares(DurableState durable) {
-        List<Share> shares = durable.shares();
+        List<SharedSubscriptionState> shares = durable.shares();
         out.varInt(shares.size());
         for (int i = 0; i < shares.size(); i++) {
-            Share share = shares.get(i);
+            SharedSubscriptionState share = shares.get(i);
             share.indexInSnapshot(i);
             out.string(share.filter())
                     .bool(i < durable.subscribedShares())
@@ -138,8 +138,8 @@ final class SnapshotWriter {
             group.members().forEach(this::member);
             out.varInt(group.ready().size());
             group.ready().forEach(member -> out.string(member.clientId));
-            out.varInt(group.lent().size());
-            group.lent().forEach(this::loan);
+            out.varInt(group.offered().size());
+            group.offered().forEach(this::loan);
             EntryRing waiting = group.waiting();
             out.varInt(waiting.size());
             for (int i = 0; i < waiting.size(); i++) {
@@ -155,10 +155,10 @@ final class SnapshotWriter {
         if (shard != null) {
             shard.write(out);
         }
-        out.varInt(member.room).varLong(member.assigned).varLong(member.completed);
+        out.varInt(member.window).varLong(member.assigned).varLong(member.completed);
     }
 
-    private void loan(long number, SharedGroup.Loan loan) {
+    private void loan(long number, SharedGroup.PendingOffer loan) {
         out.varLong(number).string(loan.clientId()).varLong(loan.epoch());
         loan.shard().write(out);
         out.u8(loan.qos().value());
@@ -171,7 +171,7 @@ final class SnapshotWriter {
             out.u8(0);
             return;
         }
-        Share share = entry.share();
+        SharedSubscriptionState share = entry.share();
         out.u8(1
                 | entry.qos().value() << 1
                 | (entry.retain() ? 8 : 0)
@@ -180,8 +180,8 @@ final class SnapshotWriter {
         if (share != null) {
             out.varInt(share.snapshotIndex());
         }
-        Lists.writeInts(entry.subscriptionIds(), out);
-        HeldMessage held = entry.held();
+        ListCodec.writeInts(entry.subscriptionIds(), out);
+        RefCountedMessage held = entry.held();
         int index = held.snapshotIndex(pass);
         if (index >= 0) {
             out.varInt(index);
@@ -208,26 +208,26 @@ final class SnapshotWriter {
         }
     }
 
-    private void origins(OriginTable origins) {
-        out.varLong(origins.forgotten());
+    private void origins(DeduplicationTable origins) {
+        out.varLong(origins.evicted());
         out.varInt(origins.unfinished().size() + origins.idle().size());
         origins.unfinished().forEach(this::origin);
         origins.idle().forEach(this::origin);
     }
 
-    private void origin(String source, OriginTable.Seen seen) {
+    private void origin(String source, DeduplicationTable.SourceRecord seen) {
         out.string(source).varLong(seen.incarnation()).varLong(seen.floor()).i64(seen.usedAtMillis());
-        Lists.writeLongs(seen.numbers(), out);
+        ListCodec.writeLongs(seen.numbers(), out);
     }
 
-    private void senders(SenderTable senders) {
+    private void senders(BatchRetryCache senders) {
         out.varInt(senders.senders().size());
-        for (Map.Entry<ShardAddress, SenderTable.Last> entry : senders.senders().entrySet()) {
+        for (Map.Entry<ShardAddress, BatchRetryCache.LastBatch> entry : senders.senders().entrySet()) {
             entry.getKey().write(out);
             out.varLong(entry.getValue().sequence());
             entry.getValue().step().write(out);
             BatchCodec.write(entry.getValue().result(), out);
         }
-        Lists.write(List.copyOf(senders.gone()), ByteWriter::i64, out);
+        ListCodec.write(List.copyOf(senders.departed()), ByteWriter::i64, out);
     }
 }

@@ -2,11 +2,11 @@ package io.covey.bucket;
 
 import io.covey.protocol.QoS;
 import io.covey.routing.ShardRoute;
-import io.covey.routing.Subscribed;
+import io.covey.routing.FilterEntry;
 import io.covey.routing.Subscription;
 
 /** One session's subscription to one filter, as stored in the subscription trie. */
-final class Subscriber implements Subscribed {
+final class Subscriber implements FilterEntry {
     /** An estimate of the bytes that a subscription takes in the session's map and in the trie, without its filter. */
     private static final int SUBSCRIPTION_BYTES = 192;
 

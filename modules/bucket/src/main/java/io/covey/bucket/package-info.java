@@ -11,7 +11,7 @@
  *       the sessions.
  *   <li>{@code SharedGroups} assigns each message of a Shared Subscription to one member.
  *   <li>{@code RetainedStore} stores retained messages.
- *   <li>{@code Outbox} holds pending effects on other buckets; {@code OriginTable} detects duplicates.
+ *   <li>{@code Outbox} holds pending effects on other buckets; {@code DeduplicationTable} detects duplicates.
  * </ul>
  *
  * <p>All of them charge their size to one {@code MemoryAccount}. {@code SnapshotWriter} and {@code BatchCodec} define

@@ -44,7 +44,7 @@ class BatchCodecTest {
             Command command = i % 100 == 0 ? random.nodeGone() : random.next(model, random.shard(), i);
             command = i % 101 == 0 ? new Command.ReadRoutes() : command;
             command = i % 103 == 0
-                    ? new Command.Reconcile(List.of(new Command.Reconcile.Progress("c" + i, i, 2L * i)))
+                    ? new Command.Reconcile(List.of(new Command.Reconcile.ConnectionProgress("c" + i, i, 2L * i)))
                     : command;
             model.begin(i);
             command = i % 7 == 0 ? random.shared(i) : command;
@@ -73,15 +73,15 @@ class BatchCodecTest {
             results.add(applied.result().results().get(0).getClass());
         }
         Set<Class<?>> all = new HashSet<>(List.of(Command.class.getPermittedSubclasses()));
-        all.remove(Command.OfShared.class);
+        all.remove(Command.SharedBase.class);
         all.addAll(List.of(SharedCommand.class.getPermittedSubclasses()));
-        all.remove(Command.OfUpkeep.class);
+        all.remove(Command.MaintenanceBase.class);
         all.addAll(List.of(MaintenanceCommand.class.getPermittedSubclasses()));
         assertThat(commands).isEqualTo(all);
-        results.add(Result.Refused.class); // needs a full bucket; written below
+        results.add(Result.QuotaExceeded.class); // needs a full bucket; written below
         Set<Class<?>> answers = new HashSet<>(List.of(Result.class.getPermittedSubclasses()));
-        answers.remove(Result.OfUpkeep.class);
-        answers.addAll(List.of(Result.OfUpkeep.class.getPermittedSubclasses()));
+        answers.remove(Result.MaintenanceResult.class);
+        answers.addAll(List.of(Result.MaintenanceResult.class.getPermittedSubclasses()));
         assertThat(results).isEqualTo(answers);
     }
 
@@ -99,35 +99,35 @@ class BatchCodecTest {
                                 0xFFFF_FFFFL,
                                 65_535,
                                 null,
-                                Command.OpenSession.AT_ONCE),
+                                Command.OpenSession.IMMEDIATE),
                         new Command.OpenSession("o", TestBucket.SHARD_A, false, 0, 1, null, Long.MAX_VALUE),
                         new Command.CloseSession("\u00e4\ud83d\ude00", Long.MAX_VALUE, -1, true, -1),
                         new Command.Acknowledge("c", 1, new long[] {Long.MAX_VALUE, 0, 5}, new long[] {3, 2, 1}),
-                        new Command.NodeGone(Long.MIN_VALUE),
+                        new Command.NodeDeparted(Long.MIN_VALUE),
                         new Command.FinishOutbox(new long[0])));
         assertThat(BatchCodec.readBatch(new ByteReader(bytes(batch))))
                 .usingRecursiveComparison()
                 .isEqualTo(batch);
 
         BatchResult result = result(
-                new Result.Refused(QuotaReason.BUCKET),
-                new Result.Described(new Result.SessionDescription(
+                new Result.QuotaExceeded(QuotaReason.BUCKET),
+                new Result.SessionDescribed(new Result.SessionDescription(
                         "c",
                         1,
                         null,
                         0xFFFF_FFFFL,
                         -1,
                         List.of(),
-                        new Result.QueueFigures(0, Long.MAX_VALUE, -1, 0, 1, 2),
+                        new Result.QueueStatistics(0, Long.MAX_VALUE, -1, 0, 1, 2),
                         3)),
-                new Result.Described(null),
-                new Result.Nodes(List.of(Long.MIN_VALUE, Long.MAX_VALUE)),
-                new Result.Occupied(new ShardAddress(-1, 65_535), Long.MAX_VALUE, Long.MAX_VALUE),
-                new Result.Opened(
+                new Result.SessionDescribed(null),
+                new Result.NodeList(List.of(Long.MIN_VALUE, Long.MAX_VALUE)),
+                new Result.ConnectedElsewhere(new ShardAddress(-1, 65_535), Long.MAX_VALUE, Long.MAX_VALUE),
+                new Result.SessionOpened(
                         1,
                         1,
                         false,
-                        List.of(new Result.Predecessor(new ShardAddress(7, 1), 9)),
+                        List.of(new Result.SupersededConnection(new ShardAddress(7, 1), 9)),
                         List.of(),
                         1,
                         List.of(),
@@ -148,7 +148,7 @@ class BatchCodecTest {
         ShardAddress shard = new ShardAddress(2, 1);
         assertThat(read.commands())
                 .containsExactly(new Command.OpenSession(
-                        "c", shard, false, 0xFFFF_FFFFL, 10, null, Command.OpenSession.AT_ONCE));
+                        "c", shard, false, 0xFFFF_FFFFL, 10, null, Command.OpenSession.IMMEDIATE));
     }
 
     @Test
@@ -199,7 +199,7 @@ class BatchCodecTest {
                 new BucketVersion(4, (1L << 40) + 1),
                 BucketLimits.DEFAULT.withQueueOverflow(QueueOverflow.REFUSE).withCounts(1, 2, 3),
                 1_700_000_000_000L,
-                NodeCapacity.SESSIONS);
+                MemoryPressure.SESSIONS);
         ByteWriter out = new ByteWriter(16);
         step.write(out);
 

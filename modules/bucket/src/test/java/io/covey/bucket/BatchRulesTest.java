@@ -17,9 +17,9 @@ import org.junit.jupiter.api.Test;
 /** When a replica applies a batch, when it recognises a repeat, and when it refuses. */
 class BatchRulesTest {
     private static final long TIME = TestBucket.START_MILLIS;
-    private static final ApplyContext FIT = new ApplyContext(1, ApplyContext.ALONE, true, node -> true, TIME);
-    private static final ApplyContext FIT_2 = new ApplyContext(2, ApplyContext.ALONE, true, node -> true, TIME);
-    private static final ApplyContext FIT_3 = new ApplyContext(3, ApplyContext.ALONE, true, node -> true, TIME);
+    private static final ApplyContext FIT = new ApplyContext(1, ApplyContext.STANDALONE_TERM, true, node -> true, TIME);
+    private static final ApplyContext FIT_2 = new ApplyContext(2, ApplyContext.STANDALONE_TERM, true, node -> true, TIME);
+    private static final ApplyContext FIT_3 = new ApplyContext(3, ApplyContext.STANDALONE_TERM, true, node -> true, TIME);
 
     private final Bucket owner = new Bucket(BucketLimits.DEFAULT);
     private final Bucket backup = new Bucket(BucketLimits.DEFAULT);
@@ -29,11 +29,11 @@ class BatchRulesTest {
                 sender,
                 sequence,
                 TIME,
-                List.of(new Command.OpenSession(clientId, sender, false, 60, 10, null, Command.OpenSession.AT_ONCE)));
+                List.of(new Command.OpenSession(clientId, sender, false, 60, 10, null, Command.OpenSession.IMMEDIATE)));
     }
 
     private static ReplicationStep step(long owner, long ownerBefore, BucketVersion before, BucketVersion after) {
-        return new ReplicationStep(owner, ownerBefore, before, after, BucketLimits.DEFAULT, TIME, NodeCapacity.ALL);
+        return new ReplicationStep(owner, ownerBefore, before, after, BucketLimits.DEFAULT, TIME, MemoryPressure.ALL);
     }
 
     private static BatchOutcome.Applied applied(BatchOutcome outcome) {
@@ -41,7 +41,7 @@ class BatchRulesTest {
     }
 
     private static BatchRejection refused(BatchOutcome outcome) {
-        return ((BatchOutcome.Refused) outcome).refusal();
+        return ((BatchOutcome.Rejected) outcome).rejection();
     }
 
     @Test
@@ -164,12 +164,12 @@ class BatchRulesTest {
                 1,
                 TIME,
                 List.of(new MaintenanceCommand.ListSessions(
-                        SessionSelection.ABSENT, MaintenanceCommand.Order.ABSENT, 9)));
+                        SessionSelection.OFFLINE, MaintenanceCommand.SortOrder.ABSENT, 9)));
         BatchOutcome.Applied first = applied(owner.apply(list, FIT));
 
         BatchOutcome.Applied repeat = applied(owner.apply(list, FIT));
 
-        assertThat(first.result().results()).containsExactly(new Result.Sessions(0, List.of()));
+        assertThat(first.result().results()).containsExactly(new Result.SessionList(0, List.of()));
         assertThat(repeat).isEqualTo(first);
         assertThat(backup.replicate(list.forLog(), first.step())).isTrue();
         assertThat(backup.digest()).as("after a start from the log").isEqualTo(owner.digest());
@@ -206,7 +206,7 @@ class BatchRulesTest {
                 .isEqualTo(BatchRejection.SENDER_NOT_MEMBER);
         assertThat(refused(owner.apply(gap, new ApplyContext(1, ApplyContext.NO_TERM, false, node -> true, TIME))))
                 .isEqualTo(BatchRejection.LEASE_LOST);
-        assertThat(refused(owner.apply(gap, new ApplyContext(1, ApplyContext.ALONE, false, node -> true, TIME))))
+        assertThat(refused(owner.apply(gap, new ApplyContext(1, ApplyContext.STANDALONE_TERM, false, node -> true, TIME))))
                 .isEqualTo(BatchRejection.REPLICAS_MISSING);
         assertThat(refused(owner.apply(gap, FIT))).isEqualTo(BatchRejection.SEQUENCE_GAP);
         assertThat(owner.digest()).isEqualTo(empty);
@@ -286,7 +286,7 @@ class BatchRulesTest {
         ShardAddress shardC = new ShardAddress(300, 0);
         owner.apply(open(SHARD_A, 1, "a"), FIT);
         owner.apply(open(SHARD_B, 1, "b"), FIT);
-        owner.apply(new Batch(SHARD_A, 2, TIME, List.of(new Command.NodeGone(NODE_B))), FIT);
+        owner.apply(new Batch(SHARD_A, 2, TIME, List.of(new Command.NodeDeparted(NODE_B))), FIT);
 
         assertThat(refused(owner.apply(open(SHARD_B, 1, "b"), FIT))).isEqualTo(BatchRejection.SEQUENCE_GAP);
         assertThat(refused(owner.apply(open(SHARD_B, 2, "b"), FIT))).isEqualTo(BatchRejection.SEQUENCE_GAP);
@@ -302,19 +302,19 @@ class BatchRulesTest {
         owner.apply(open(SHARD_B, 1, "b"), FIT);
         Batch asked = new Batch(SHARD_A, 2, TIME, List.of(new Command.ReadNodes()));
         assertThat(applied(owner.apply(asked, FIT)).result().results())
-                .containsExactly(new Result.Nodes(
+                .containsExactly(new Result.NodeList(
                         Stream.of(SHARD_A.node(), NODE_B).sorted().toList()));
 
-        owner.apply(new Batch(SHARD_A, 3, TIME, List.of(new Command.NodeGone(NODE_B))), FIT);
+        owner.apply(new Batch(SHARD_A, 3, TIME, List.of(new Command.NodeDeparted(NODE_B))), FIT);
         Batch again = new Batch(SHARD_A, 4, TIME, List.of(new Command.ReadNodes()));
         assertThat(applied(owner.apply(again, FIT)).result().results())
-                .containsExactly(new Result.Nodes(List.of(SHARD_A.node())));
+                .containsExactly(new Result.NodeList(List.of(SHARD_A.node())));
     }
 
     @Test
     void onlyTheNewestGoneNodesAreRemembered() {
-        for (int i = 0; i <= SenderTable.GONE_MAX; i++) {
-            owner.apply(new Batch(SHARD_A, i + 1, TIME, List.of(new Command.NodeGone(1_000 + i))), FIT);
+        for (int i = 0; i <= BatchRetryCache.DEPARTED_MAX; i++) {
+            owner.apply(new Batch(SHARD_A, i + 1, TIME, List.of(new Command.NodeDeparted(1_000 + i))), FIT);
         }
 
         assertThat(owner.apply(open(new ShardAddress(1_000, 0), 1, "x"), FIT)).isInstanceOf(BatchOutcome.Applied.class);

@@ -62,7 +62,7 @@ class BucketModelTest {
             if (commands.random.nextInt(50) == 0) {
                 bucket = TestBucket.copy(bucket, limits);
             }
-            ApplyContext applyContext = new ApplyContext(9, ApplyContext.ALONE, true, node -> true, now);
+            ApplyContext applyContext = new ApplyContext(9, ApplyContext.STANDALONE_TERM, true, node -> true, now);
             BatchOutcome.Applied applied =
                     (BatchOutcome.Applied) bucket.apply(new Batch(sender, i, now, batch), applyContext);
             int number = i;
@@ -100,7 +100,7 @@ class BucketModelTest {
     }
 
     private static String withoutNumber(OutboxEntry entry) {
-        OutboxEffect.Publish will = TestBucket.will(entry);
+        OutboxEffect.PublishWill will = TestBucket.will(entry);
         return will.clientId() + " " + TestBucket.text(will.message()) + " "
                 + will.message().publishedAtMillis() + " " + will.message().expiresAtMillis();
     }
@@ -112,12 +112,12 @@ class BucketModelTest {
     /** All fields of a result that the model knows, as text. */
     private static String render(Result result) {
         Result known = result;
-        if (result instanceof Result.Described described && described.session() != null) {
-            known = new Result.Described(withoutBytes(described.session()));
-        } else if (result instanceof Result.Ticked) {
-            known = new Result.Ticked(List.of());
-        } else if (result instanceof Result.Nodes) {
-            known = new Result.Nodes(List.of());
+        if (result instanceof Result.SessionDescribed described && described.session() != null) {
+            known = new Result.SessionDescribed(withoutBytes(described.session()));
+        } else if (result instanceof Result.TickResult) {
+            known = new Result.TickResult(List.of());
+        } else if (result instanceof Result.NodeList) {
+            known = new Result.NodeList(List.of());
         } else if (result instanceof Result.RetainedPage page) {
             known = new Result.RetainedPage(page.messages(), page.more(), "");
         }
@@ -134,7 +134,7 @@ class BucketModelTest {
                 session.expirySeconds(),
                 session.disconnectedAtMillis(),
                 session.subscriptions(),
-                new Result.QueueFigures(
+                new Result.QueueStatistics(
                         session.queue().messages(),
                         0,
                         session.queue().oldestPublishedAtMillis(),

@@ -55,7 +55,7 @@ class DeliveryTest {
         assertThat(bucket.publish("a/b", "two").recipients()).isEmpty();
         bucket.restart();
 
-        Result.Opened opened = bucket.connect("c");
+        Result.SessionOpened opened = bucket.connect("c");
 
         assertThat(texts(opened.entries())).containsExactly("one", "two");
         assertThat(sequences(opened.entries())).containsExactly(1L, 2L);
@@ -77,7 +77,7 @@ class DeliveryTest {
         assertThat(bucket.publish("a", "m5").recipients()).isEmpty();
         assertThat(bucket.publish("a", "m6").recipients()).isEmpty();
 
-        Result.Handed handed = bucket.acknowledge("c", epoch, 2);
+        Result.Dispatched handed = bucket.acknowledge("c", epoch, 2);
 
         assertThat(texts(handed.entries())).containsExactly("m5");
         assertThat(sequences(handed.entries())).containsExactly(5L);
@@ -129,7 +129,7 @@ class DeliveryTest {
         bucket.acknowledge("c", epoch, 2);
         bucket.restart();
 
-        Result.Opened reopened = bucket.open("c", false, NEVER_EXPIRES, 2, null);
+        Result.SessionOpened reopened = bucket.open("c", false, NEVER_EXPIRES, 2, null);
 
         assertThat(sequences(reopened.entries())).containsExactly(1L, 3L, 4L);
         assertThat(texts(reopened.entries())).containsExactly("m1", "m3", "m4");
@@ -142,7 +142,7 @@ class DeliveryTest {
         connectAndSubscribe(2, QoS.AT_LEAST_ONCE);
         publish(1, 4);
 
-        Result.Opened reopened = bucket.open("c", false, NEVER_EXPIRES, 1, null);
+        Result.SessionOpened reopened = bucket.open("c", false, NEVER_EXPIRES, 1, null);
 
         assertThat(reopened.entries()).hasSize(4);
     }
@@ -154,7 +154,7 @@ class DeliveryTest {
         bucket.close("c", epoch, false, 2);
         assertThat(bucket.describe("c").queue().inFlight()).isEqualTo(2);
 
-        Result.Opened reopened = bucket.connect("c");
+        Result.SessionOpened reopened = bucket.connect("c");
 
         assertThat(texts(reopened.entries())).containsExactly("m1", "m2", "m3", "m4");
         assertThat(sequences(reopened.entries())).containsExactly(1L, 2L, 3L, 4L);
@@ -185,7 +185,7 @@ class DeliveryTest {
         connectAndSubscribe(2, QoS.AT_LEAST_ONCE);
         publish(1, 3);
         bucket.sender = TestBucket.SHARD_B;
-        bucket.run(new Command.NodeGone(NODE_A));
+        bucket.run(new Command.NodeDeparted(NODE_A));
 
         assertThat(bucket.connect("c").entries()).allMatch(QueueEntry::dup).hasSize(3);
     }
@@ -200,7 +200,7 @@ class DeliveryTest {
         // The second connection has sent message 1 only, but the first may have sent 2 and 3.
         bucket.close("c", second, false, 1);
 
-        Result.Opened third = bucket.connect("c");
+        Result.SessionOpened third = bucket.connect("c");
         assertThat(sequences(third.entries())).containsExactly(1L, 2L, 3L, 4L);
         assertThat(third.entries()).extracting(QueueEntry::dup).containsExactly(true, true, true, false);
     }
@@ -215,7 +215,7 @@ class DeliveryTest {
         bucket.close("c", epoch, false, 1);
         bucket.advanceSeconds(5);
 
-        Result.Opened reopened = bucket.connect("c");
+        Result.SessionOpened reopened = bucket.connect("c");
 
         assertThat(texts(reopened.entries())).containsExactly("m1", "m3");
         assertThat(sequences(reopened.entries())).containsExactly(1L, 2L);
@@ -275,7 +275,7 @@ class DeliveryTest {
         publish(1, 5);
         bucket.acknowledge("c", epoch, 3);
 
-        Result.Handed handed = bucket.fetch("c", epoch, 2);
+        Result.Dispatched handed = bucket.fetch("c", epoch, 2);
 
         assertThat(sequences(handed.entries())).containsExactly(2L, 4L, 5L);
         assertThat(handed.entries()).noneMatch(QueueEntry::dup);
@@ -290,16 +290,16 @@ class DeliveryTest {
         long transients = bucket.open("t", true, 0).epoch();
 
         Result.Reconciled reconciled = bucket.run(new Command.Reconcile(List.of(
-                new Command.Reconcile.Progress("c", epoch, 2),
-                new Command.Reconcile.Progress("other", other, 1),
-                new Command.Reconcile.Progress("other", other - 1, 1),
-                new Command.Reconcile.Progress("t", transients, 1),
-                new Command.Reconcile.Progress("nobody", 1, 1))));
+                new Command.Reconcile.ConnectionProgress("c", epoch, 2),
+                new Command.Reconcile.ConnectionProgress("other", other, 1),
+                new Command.Reconcile.ConnectionProgress("other", other - 1, 1),
+                new Command.Reconcile.ConnectionProgress("t", transients, 1),
+                new Command.Reconcile.ConnectionProgress("nobody", 1, 1))));
 
         assertThat(reconciled.behind()).containsExactly("c");
         assertThat(reconciled.fenced()).containsExactly("other", "nobody");
         Result.Reconciled caughtUp =
-                bucket.run(new Command.Reconcile(List.of(new Command.Reconcile.Progress("c", epoch, 3))));
+                bucket.run(new Command.Reconcile(List.of(new Command.Reconcile.ConnectionProgress("c", epoch, 3))));
         assertThat(caughtUp.behind()).isEmpty();
     }
 
@@ -307,13 +307,13 @@ class DeliveryTest {
     void enqueueQueuesForOneSessionBehindWhatWaits() {
         long epoch = connectAndSubscribe(2, QoS.AT_LEAST_ONCE);
         publish(1, 3);
-        Result.Handed handed = bucket.run(new Command.Enqueue(
+        Result.Dispatched handed = bucket.run(new Command.EnqueueRetained(
                 "c",
                 epoch,
                 List.of(
-                        new Command.Enqueue.Item(
+                        new Command.EnqueueRetained.Item(
                                 bucket.message("r/1", "r1", QoS.EXACTLY_ONCE), QoS.AT_LEAST_ONCE, true, new int[] {3}),
-                        new Command.Enqueue.Item(
+                        new Command.EnqueueRetained.Item(
                                 bucket.message("r/2", "r2", QoS.EXACTLY_ONCE), QoS.EXACTLY_ONCE, true, new int[0]))));
 
         assertThat(texts(handed.entries())).containsExactly("r1");
@@ -339,7 +339,7 @@ class DeliveryTest {
                 .containsExactly(65_535L);
         assertThat(wide.publishQuietly("a", "waits").recipients()).isEmpty();
         assertThat(QueueEntry.packetId(65_536)).isEqualTo(QueueEntry.packetId(1));
-        Result.Handed handed = wide.runQuietly(new Command.Acknowledge("c", epoch, new long[] {1}, new long[0]));
+        Result.Dispatched handed = wide.runQuietly(new Command.Acknowledge("c", epoch, new long[] {1}, new long[0]));
         assertThat(sequences(handed.entries())).containsExactly(65_536L);
     }
 
@@ -354,7 +354,7 @@ class DeliveryTest {
             assertThat(large.publishQuietly("a", megabyte).recipients()).hasSize(1);
         }
         assertThat(large.publishQuietly("a", megabyte).recipients()).isEmpty();
-        Result.Handed handed = large.runQuietly(new Command.Acknowledge("c", epoch, new long[] {1}, new long[0]));
+        Result.Dispatched handed = large.runQuietly(new Command.Acknowledge("c", epoch, new long[] {1}, new long[0]));
         assertThat(handed.entries()).hasSize(1);
 
         large.runQuietly(new Command.Acknowledge("c", epoch, new long[] {2, 3, 4}, new long[0]));

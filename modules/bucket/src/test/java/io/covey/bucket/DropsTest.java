@@ -5,7 +5,7 @@ import static io.covey.bucket.TestBucket.SHARD_A;
 import static io.covey.bucket.TestBucket.SHARD_B;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.covey.bucket.Drop.Cause;
+import io.covey.bucket.DropReport.Cause;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import java.util.Arrays;
@@ -22,8 +22,8 @@ class DropsTest {
     private TestBucket bucket = new TestBucket(LIMITS);
 
     private long online(String clientId, long expirySeconds, QueueLimits queue) {
-        Result.Opened opened = bucket.run(new Command.OpenSession(
-                clientId, bucket.sender, false, expirySeconds, 10, null, Command.OpenSession.AT_ONCE, queue));
+        Result.SessionOpened opened = bucket.run(new Command.OpenSession(
+                clientId, bucket.sender, false, expirySeconds, 10, null, Command.OpenSession.IMMEDIATE, queue));
         bucket.subscribe(clientId, opened.epoch(), "a", QoS.EXACTLY_ONCE);
         return opened.epoch();
     }
@@ -33,7 +33,7 @@ class DropsTest {
     }
 
     private void offline(String clientId) {
-        offline(clientId, NEVER_EXPIRES, QueueLimits.OF_BUCKET);
+        offline(clientId, NEVER_EXPIRES, QueueLimits.BUCKET_DEFAULTS);
     }
 
     /** Publishes in one batch, to the sessions and to the group. */
@@ -57,14 +57,14 @@ class DropsTest {
 
     private void offlineMember() {
         bucket.run(new SharedCommand.Join(GROUP, "m", 1, 1, SHARD_A, true, QoS.AT_LEAST_ONCE, 2, 0));
-        bucket.run(new SharedCommand.Away(GROUP, "m", 1));
+        bucket.run(new SharedCommand.MemberOffline(GROUP, "m", 1));
     }
 
-    private void assertDrops(Drop... expected) {
+    private void assertDrops(DropReport... expected) {
         assertThat(bucket.owner.takeDrops()).containsExactlyInAnyOrder(expected);
         assertThat(bucket.owner.takeDrops()).as("a second call").isEmpty();
         assertThat(bucket.backup.takeDrops()).as("the backup").isEmpty();
-        assertThat(bucket.backup.takeLosses().messages()).as("the backup").isZero();
+        assertThat(bucket.backup.takeEvictionCounts().messages()).as("the backup").isZero();
     }
 
     @ParameterizedTest
@@ -81,31 +81,31 @@ class DropsTest {
         publish(3, sized(1_000));
 
         assertDrops(
-                new Drop("c", Cause.QUEUE_MESSAGES, 3, "a", 2),
-                new Drop("own", Cause.QUEUE_MESSAGES, 4, "a", 1),
-                new Drop("small", Cause.QUEUE_BYTES, 2_500, "a", 3),
-                new Drop(GROUP, Cause.QUEUE_MESSAGES, 3, "a", 2));
+                new DropReport("c", Cause.QUEUE_MESSAGES, 3, "a", 2),
+                new DropReport("own", Cause.QUEUE_MESSAGES, 4, "a", 1),
+                new DropReport("small", Cause.QUEUE_BYTES, 2_500, "a", 3),
+                new DropReport(GROUP, Cause.QUEUE_MESSAGES, 3, "a", 2));
     }
 
     @Test
     void aRejectedPublishIsNoDropButARetainedMessageThatDoesNotFitIs() {
         bucket = new TestBucket(LIMITS.withQueueOverflow(QueueOverflow.REFUSE));
-        long epoch = online("c", NEVER_EXPIRES, QueueLimits.OF_BUCKET);
+        long epoch = online("c", NEVER_EXPIRES, QueueLimits.BUCKET_DEFAULTS);
         publish(5);
         assertDrops();
 
         enqueue(epoch, sized(1));
-        assertDrops(new Drop("c", Cause.QUEUE_MESSAGES, 3, "a", 1));
+        assertDrops(new DropReport("c", Cause.QUEUE_MESSAGES, 3, "a", 1));
         enqueue(epoch, sized(100_000));
-        assertDrops(new Drop("c", Cause.BUCKET_FULL, 100_000, "a", 1));
-        bucket.room = NodeCapacity.SESSIONS;
+        assertDrops(new DropReport("c", Cause.BUCKET_FULL, 100_000, "a", 1));
+        bucket.room = MemoryPressure.SESSIONS;
         enqueue(epoch, sized(1));
-        assertDrops(new Drop("c", Cause.NODE_FULL, 0, "a", 1));
+        assertDrops(new DropReport("c", Cause.NODE_FULL, 0, "a", 1));
     }
 
     private void enqueue(long epoch, Message message) {
-        bucket.run(new Command.Enqueue(
-                "c", epoch, List.of(new Command.Enqueue.Item(message, QoS.AT_LEAST_ONCE, true, new int[0]))));
+        bucket.run(new Command.EnqueueRetained(
+                "c", epoch, List.of(new Command.EnqueueRetained.Item(message, QoS.AT_LEAST_ONCE, true, new int[0]))));
     }
 
     @Test
@@ -113,7 +113,7 @@ class DropsTest {
         offline("c");
         Batch batch = new Batch(SHARD_B, 1, bucket.nowMillis, List.of(new Command.Append(sized(40_000), "p", null)));
         bucket.owner.apply(batch, bucket.applyContext());
-        assertDrops(new Drop("c", Cause.QUEUE_BYTES, 30_000, "a", 1));
+        assertDrops(new DropReport("c", Cause.QUEUE_BYTES, 30_000, "a", 1));
 
         bucket.owner.apply(batch, bucket.applyContext());
 
@@ -131,56 +131,56 @@ class DropsTest {
         bucket.tick();
 
         assertDrops(
-                new Drop("c", Cause.MESSAGE_EXPIRED, 60, "a", 2),
-                new Drop("own", Cause.QUEUE_EXPIRED, 10, "a", 2),
-                new Drop(GROUP, Cause.MESSAGE_EXPIRED, 60, "a", 2));
+                new DropReport("c", Cause.MESSAGE_EXPIRED, 60, "a", 2),
+                new DropReport("own", Cause.QUEUE_EXPIRED, 10, "a", 2),
+                new DropReport(GROUP, Cause.MESSAGE_EXPIRED, 60, "a", 2));
     }
 
     @Test
     void evictionNamesTheBucketOnlyIfItIsNearlyFull() {
         offline("c", NEVER_EXPIRES, new QueueLimits(100, 100_000, 0));
         publish(3, sized(30_000));
-        bucket.run(new MaintenanceCommand.MakeRoom(1));
-        assertDrops(new Drop("c", Cause.EVICTED_FOR_BUCKET, 100_000, "a", 1));
+        bucket.run(new MaintenanceCommand.EvictMessages(1));
+        assertDrops(new DropReport("c", Cause.EVICTED_FOR_BUCKET, 100_000, "a", 1));
 
         offlineMember();
         publish(1);
-        bucket.run(new MaintenanceCommand.MakeRoom(100_000));
+        bucket.run(new MaintenanceCommand.EvictMessages(100_000));
 
         assertDrops(
-                new Drop("c", Cause.EVICTED_FOR_NODE, 0, "a", 3), new Drop(GROUP, Cause.EVICTED_FOR_NODE, 0, "a", 1));
+                new DropReport("c", Cause.EVICTED_FOR_NODE, 0, "a", 3), new DropReport(GROUP, Cause.EVICTED_FOR_NODE, 0, "a", 1));
     }
 
     @Test
     void aLoweredLimitIsReported() {
         offline("c", NEVER_EXPIRES, new QueueLimits(10, 0, 0));
         publish(10);
-        bucket.close("c", online("c", NEVER_EXPIRES, QueueLimits.OF_BUCKET), false, 0);
+        bucket.close("c", online("c", NEVER_EXPIRES, QueueLimits.BUCKET_DEFAULTS), false, 0);
 
-        bucket.run(new MaintenanceCommand.KeepToLimits(NEVER_EXPIRES));
+        bucket.run(new MaintenanceCommand.EnforceLimits(NEVER_EXPIRES));
 
-        assertDrops(new Drop("c", Cause.QUEUE_MESSAGES, 3, "a", 7));
+        assertDrops(new DropReport("c", Cause.QUEUE_MESSAGES, 3, "a", 7));
     }
 
     @Test
     void aSessionThatEndsReportsItsQueue() {
-        offline("expires", 60, QueueLimits.OF_BUCKET);
+        offline("expires", 60, QueueLimits.BUCKET_DEFAULTS);
         offline("cleans");
         offline("deleted");
-        long epoch = online("closes", NEVER_EXPIRES, QueueLimits.OF_BUCKET);
+        long epoch = online("closes", NEVER_EXPIRES, QueueLimits.BUCKET_DEFAULTS);
         publish(3);
-        offline("empty", 60, QueueLimits.OF_BUCKET);
+        offline("empty", 60, QueueLimits.BUCKET_DEFAULTS);
 
         bucket.open("cleans", true, 0);
-        assertDrops(new Drop("cleans", Cause.CLEAN_START, 0, "a", 3));
+        assertDrops(new DropReport("cleans", Cause.CLEAN_START, 0, "a", 3));
         bucket.received("closes", epoch, 1);
         bucket.run(new Command.CloseSession("closes", epoch, 0, false, -1));
-        assertDrops(new Drop("closes", Cause.SESSION_CLOSED, 0, "a", 2));
+        assertDrops(new DropReport("closes", Cause.SESSION_CLOSED, 0, "a", 2));
         bucket.advanceSeconds(60);
         bucket.tick();
-        assertDrops(new Drop("expires", Cause.SESSION_EXPIRED, 60, "a", 3));
-        bucket.run(new MaintenanceCommand.EndSessions(SessionSelection.ABSENT));
-        assertDrops(new Drop("deleted", Cause.DELETED, 0, "a", 3));
+        assertDrops(new DropReport("expires", Cause.SESSION_EXPIRED, 60, "a", 3));
+        bucket.run(new MaintenanceCommand.DeleteSessions(SessionSelection.OFFLINE));
+        assertDrops(new DropReport("deleted", Cause.DELETED, 0, "a", 3));
     }
 
     @Test
@@ -188,11 +188,11 @@ class DropsTest {
         offline("c");
         publish(3);
 
-        bucket.run(new MaintenanceCommand.RemoveWaiting(
-                "c", List.of(MaintenanceCommand.RemoveWaiting.fingerprint(sized(1)))));
+        bucket.run(new MaintenanceCommand.PurgeQueue(
+                "c", List.of(MaintenanceCommand.PurgeQueue.fingerprint(sized(1)))));
         assertDrops();
-        bucket.run(new MaintenanceCommand.RemoveWaiting("c", List.of()));
-        assertDrops(new Drop("c", Cause.DELETED, 0, "", 2));
+        bucket.run(new MaintenanceCommand.PurgeQueue("c", List.of()));
+        assertDrops(new DropReport("c", Cause.DELETED, 0, "", 2));
     }
 
     @Test
@@ -201,11 +201,11 @@ class DropsTest {
         publish(2);
 
         bucket.run(new SharedCommand.Leave(GROUP, "m", 1, 1));
-        assertDrops(new Drop(GROUP, Cause.GROUP_ENDED, 0, "a", 2));
+        assertDrops(new DropReport(GROUP, Cause.GROUP_ENDED, 0, "a", 2));
         bucket.batch(
-                new SharedCommand.GiveBack(GROUP, "m", 1, List.of(sized(1)), true, null),
-                new SharedCommand.Settle(GROUP, "m", 1, new long[] {1}, new long[] {2, 3}));
-        assertDrops(new Drop(GROUP, Cause.GROUP_ENDED, 0, "", 3));
+                new SharedCommand.ReturnToGroup(GROUP, "m", 1, List.of(sized(1)), true, null),
+                new SharedCommand.SettleOffers(GROUP, "m", 1, new long[] {1}, new long[] {2, 3}));
+        assertDrops(new DropReport(GROUP, Cause.GROUP_ENDED, 0, "", 3));
     }
 
     @Test
@@ -214,8 +214,8 @@ class DropsTest {
         bucket.run(new SharedCommand.Join(GROUP, "t", 2, 2, SHARD_B, false, QoS.EXACTLY_ONCE, 2, 0));
         publish(1);
 
-        bucket.run(new Command.NodeGone(TestBucket.NODE_B));
+        bucket.run(new Command.NodeDeparted(TestBucket.NODE_B));
 
-        assertDrops(new Drop(GROUP, Cause.MEMBER_LOST, 0, "a", 1));
+        assertDrops(new DropReport(GROUP, Cause.MEMBER_LOST, 0, "a", 1));
     }
 }

@@ -14,18 +14,18 @@ class ExactlyOnceTest {
     private final long subscriber = bucket.connect("subscriber").epoch();
 
     private Result receive(int packetId) {
-        return bucket.answer(new Command.Receive("publisher", publisher, packetId));
+        return bucket.answer(new Command.ReceiveQos2("publisher", publisher, packetId));
     }
 
     private Result release(int packetId) {
-        return bucket.answer(new Command.Release("publisher", publisher, packetId));
+        return bucket.answer(new Command.ReleaseQos2("publisher", publisher, packetId));
     }
 
-    private static Origin origin(long incarnation, long number, long floor) {
-        return Origin.ofClient("publisher", incarnation, number, floor);
+    private static DeduplicationId origin(long incarnation, long number, long floor) {
+        return DeduplicationId.ofClient("publisher", incarnation, number, floor);
     }
 
-    private boolean appended(Origin origin) {
+    private boolean appended(DeduplicationId origin) {
         Result.Appended appended =
                 bucket.run(new Command.Append(bucket.message("a", "m", QoS.EXACTLY_ONCE), "publisher", origin));
         return appended.matched() == 1;
@@ -41,9 +41,9 @@ class ExactlyOnceTest {
 
     @Test
     void aPacketIdentifierGetsANumberAndARepeatGetsTheSame() { // [MQTT-4.3.3-10]
-        assertThat(receive(7)).isEqualTo(new Result.Numbered(1, 1, false));
-        assertThat(receive(9)).isEqualTo(new Result.Numbered(2, 1, false));
-        assertThat(receive(7)).isEqualTo(new Result.Numbered(1, 1, true));
+        assertThat(receive(7)).isEqualTo(new Result.Qos2Received(1, 1, false));
+        assertThat(receive(9)).isEqualTo(new Result.Qos2Received(2, 1, false));
+        assertThat(receive(7)).isEqualTo(new Result.Qos2Received(1, 1, true));
     }
 
     @Test
@@ -52,12 +52,12 @@ class ExactlyOnceTest {
         receive(8);
         receive(9);
 
-        assertThat(release(8)).isEqualTo(new Result.Released(true, 2, 1));
-        assertThat(release(7)).isEqualTo(new Result.Released(true, 1, 3));
-        assertThat(release(7)).isEqualTo(new Result.Released(false, 0, 3));
-        assertThat(receive(7)).isEqualTo(new Result.Numbered(4, 3, false));
+        assertThat(release(8)).isEqualTo(new Result.Qos2Released(true, 2, 1));
+        assertThat(release(7)).isEqualTo(new Result.Qos2Released(true, 1, 3));
+        assertThat(release(7)).isEqualTo(new Result.Qos2Released(false, 0, 3));
+        assertThat(receive(7)).isEqualTo(new Result.Qos2Received(4, 3, false));
         release(9);
-        assertThat(release(7)).isEqualTo(new Result.Released(true, 4, 5));
+        assertThat(release(7)).isEqualTo(new Result.Qos2Released(true, 4, 5));
     }
 
     @Test
@@ -68,13 +68,13 @@ class ExactlyOnceTest {
         bucket.close("publisher", publisher);
         bucket.restart();
 
-        Result.Opened opened = bucket.connect("publisher");
+        Result.SessionOpened opened = bucket.connect("publisher");
 
-        assertThat(opened.received()).containsExactly(new Result.Receipt(8, 2));
-        assertThat(bucket.answer(new Command.Receive("publisher", opened.epoch(), 8)))
-                .isEqualTo(new Result.Numbered(2, 2, true));
-        assertThat(bucket.answer(new Command.Receive("publisher", opened.epoch(), 9)))
-                .isEqualTo(new Result.Numbered(3, 2, false));
+        assertThat(opened.received()).containsExactly(new Result.PendingPubrel(8, 2));
+        assertThat(bucket.answer(new Command.ReceiveQos2("publisher", opened.epoch(), 8)))
+                .isEqualTo(new Result.Qos2Received(2, 2, true));
+        assertThat(bucket.answer(new Command.ReceiveQos2("publisher", opened.epoch(), 9)))
+                .isEqualTo(new Result.Qos2Received(3, 2, false));
     }
 
     @Test
@@ -106,7 +106,7 @@ class ExactlyOnceTest {
     void numbersBelowTheFloorAreSkippedForGood() {
         subscribe();
         appended(origin(1, 5, 4));
-        bucket.run(new Command.RaiseFloor("c:publisher", 1, 6));
+        bucket.run(new Command.AdvanceWatermark("c:publisher", 1, 6));
 
         assertThat(appended(origin(1, 5, 4))).isFalse();
         assertThat(appended(origin(1, 4, 4))).isFalse();
@@ -122,7 +122,7 @@ class ExactlyOnceTest {
 
         assertThat(appended(origin(4, 1, 1))).isTrue();
         assertThat(appended(origin(3, 6, 4))).isFalse();
-        bucket.run(new Command.RaiseFloor("c:publisher", 3, 100));
+        bucket.run(new Command.AdvanceWatermark("c:publisher", 3, 100));
         assertThat(appended(origin(4, 2, 1))).isTrue();
     }
 
@@ -130,12 +130,12 @@ class ExactlyOnceTest {
     void sourcesDoNotMeet() {
         subscribe();
         OutboxEntry entry =
-                new OutboxEntry(5, 5, new OutboxEffect.Publish("x", bucket.message("a", "will", QoS.AT_LEAST_ONCE)));
+                new OutboxEntry(5, 5, new OutboxEffect.PublishWill("x", bucket.message("a", "will", QoS.AT_LEAST_ONCE)));
 
         assertThat(appended(origin(0, 5, 5))).isTrue();
-        assertThat(appended(Origin.ofOutbox(3, entry))).isTrue();
-        assertThat(appended(Origin.ofOutbox(4, entry))).isTrue();
-        assertThat(appended(Origin.ofOutbox(3, entry))).isFalse();
+        assertThat(appended(DeduplicationId.ofOutbox(3, entry))).isTrue();
+        assertThat(appended(DeduplicationId.ofOutbox(4, entry))).isTrue();
+        assertThat(appended(DeduplicationId.ofOutbox(3, entry))).isFalse();
     }
 
     @Test
@@ -152,12 +152,12 @@ class ExactlyOnceTest {
         Message message = bucket.message("a", "m", QoS.EXACTLY_ONCE, true, Message.NEVER);
         Message overwritten = bucket.message("a", "other", QoS.EXACTLY_ONCE, true, Message.NEVER);
 
-        assertThat(bucket.answer(new Command.Retain(message, origin(1, 5, 5))))
+        assertThat(bucket.answer(new Command.StoreRetained(message, origin(1, 5, 5))))
                 .isEqualTo(new Result.RetainedStored(1, null));
         assertThat(appended(origin(1, 5, 5))).isTrue();
-        assertThat(bucket.answer(new Command.Retain(overwritten, null))).isEqualTo(new Result.RetainedStored(2, null));
+        assertThat(bucket.answer(new Command.StoreRetained(overwritten, null))).isEqualTo(new Result.RetainedStored(2, null));
         // The repeat must not bring back the older value.
-        assertThat(bucket.answer(new Command.Retain(message, origin(1, 5, 5))))
+        assertThat(bucket.answer(new Command.StoreRetained(message, origin(1, 5, 5))))
                 .isEqualTo(new Result.RetainedStored(2, null));
         Result.RetainedPage page = bucket.run(new Command.ReadRetained("a", ""));
         assertThat(page.messages()).extracting(TestBucket::text).isEqualTo(List.of("other"));
@@ -172,7 +172,7 @@ class ExactlyOnceTest {
         // A record with an unfinished number never expires.
         assertThat(appended(origin(1, 5, 5))).isFalse();
 
-        bucket.run(new Command.RaiseFloor("c:publisher", 1, 6));
+        bucket.run(new Command.AdvanceWatermark("c:publisher", 1, 6));
         bucket.advanceSeconds(3599);
         bucket.restart();
         bucket.tick();
@@ -189,20 +189,20 @@ class ExactlyOnceTest {
         small.subscribe("c", epoch, "a", QoS.EXACTLY_ONCE);
         for (int i = 0; i < 40; i++) {
             small.runQuietly(new Command.Append(
-                    small.message("a", "m", QoS.EXACTLY_ONCE), "p", Origin.ofClient("p" + i, 1, 1, 1)));
+                    small.message("a", "m", QoS.EXACTLY_ONCE), "p", DeduplicationId.ofClient("p" + i, 1, 1, 1)));
         }
         small.tick();
 
-        long forgotten = small.owner.figures().losses().forgottenOrigins();
+        long forgotten = small.owner.statistics().losses().forgottenOrigins();
         assertThat(forgotten).isBetween(10L, 30L);
         Command oldest =
-                new Command.Append(small.message("a", "m", QoS.EXACTLY_ONCE), "p", Origin.ofClient("p0", 1, 1, 1));
+                new Command.Append(small.message("a", "m", QoS.EXACTLY_ONCE), "p", DeduplicationId.ofClient("p0", 1, 1, 1));
         Command newest =
-                new Command.Append(small.message("a", "m", QoS.EXACTLY_ONCE), "p", Origin.ofClient("p39", 1, 1, 1));
+                new Command.Append(small.message("a", "m", QoS.EXACTLY_ONCE), "p", DeduplicationId.ofClient("p39", 1, 1, 1));
         assertThat(((Result.Appended) small.answer(newest)).matched()).isZero();
         assertThat(((Result.Appended) small.answer(oldest)).matched()).isEqualTo(1);
         small.tick();
         small.restart();
-        assertThat(small.owner.figures().losses().forgottenOrigins()).isEqualTo(forgotten + 1);
+        assertThat(small.owner.statistics().losses().forgottenOrigins()).isEqualTo(forgotten + 1);
     }
 }

@@ -24,8 +24,8 @@ class LargePayloadsTest {
     private void enqueue(int sessions) {
         for (int i = 0; i < sessions; i++) {
             long epoch = bucket.connect("device-" + i).epoch();
-            Command.Enqueue.Item item = new Command.Enqueue.Item(firmware, QoS.AT_LEAST_ONCE, true, new int[0]);
-            Result.Handed handed = bucket.run(new Command.Enqueue("device-" + i, epoch, List.of(item)));
+            Command.EnqueueRetained.Item item = new Command.EnqueueRetained.Item(firmware, QoS.AT_LEAST_ONCE, true, new int[0]);
+            Result.Dispatched handed = bucket.run(new Command.EnqueueRetained("device-" + i, epoch, List.of(item)));
             assertThat(handed.entries()).hasSize(1);
         }
     }
@@ -34,8 +34,8 @@ class LargePayloadsTest {
     void onlyDistinctPayloadsCountTowardsTheBucketLimit() {
         enqueue(6);
 
-        Result.RetainedStored second = bucket.run(new Command.Retain(message("second"), null));
-        Result.RetainedStored third = bucket.run(new Command.Retain(message("third"), null));
+        Result.RetainedStored second = bucket.run(new Command.StoreRetained(message("second"), null));
+        Result.RetainedStored third = bucket.run(new Command.StoreRetained(message("third"), null));
         assertThat(second.refused()).isNull();
         assertThat(third.refused()).isEqualTo(QuotaReason.BUCKET);
     }
@@ -44,15 +44,15 @@ class LargePayloadsTest {
     void aSnapshotUsesTheNewFormatOnlyIfItSavesMuch() {
         enqueue(2);
         assertThat(bucket.owner.snapshot().toByteArray())
-                .isEqualTo(bucket.owner.written().toByteArray());
+                .isEqualTo(bucket.owner.serialize().toByteArray());
 
-        bucket.run(new Command.Retain(firmware, null));
+        bucket.run(new Command.StoreRetained(firmware, null));
         for (int i = 0; i < 4; i++) {
             long epoch = bucket.connect("late-" + i).epoch();
-            bucket.run(new Command.Enqueue(
+            bucket.run(new Command.EnqueueRetained(
                     "late-" + i,
                     epoch,
-                    List.of(new Command.Enqueue.Item(firmware, QoS.AT_LEAST_ONCE, true, new int[0]))));
+                    List.of(new Command.EnqueueRetained.Item(firmware, QoS.AT_LEAST_ONCE, true, new int[0]))));
         }
         byte[] compact = bucket.owner.snapshot().toByteArray();
 
@@ -65,7 +65,7 @@ class LargePayloadsTest {
     @Test
     void theAccountSeesAPayloadFromItsFirstMessageToItsLast() {
         List<String> events = new ArrayList<>();
-        bucket.run(new Command.Retain(firmware, null));
+        bucket.run(new Command.StoreRetained(firmware, null));
         bucket.owner.accountTo(new PayloadAccount() {
             @Override
             public void add(byte[] payload) {
@@ -78,7 +78,7 @@ class LargePayloadsTest {
             }
         });
         enqueue(1);
-        bucket.run(new Command.Retain(bucket.message("firmware", "", QoS.AT_LEAST_ONCE), null));
+        bucket.run(new Command.StoreRetained(bucket.message("firmware", "", QoS.AT_LEAST_ONCE), null));
         assertThat(events).containsExactly("add");
 
         bucket.open("device-0", true, 0);

@@ -56,7 +56,7 @@ class LimitsTest {
 
         assertThat(appended.dropped()).isEqualTo(1);
         assertThat(bucket.describe("full").queue().droppedByLimit()).isEqualTo(1);
-        assertThat(bucket.owner.figures().losses().byQueueLimit()).isEqualTo(1);
+        assertThat(bucket.owner.statistics().losses().byQueueLimit()).isEqualTo(1);
         assertThat(texts(bucket.connect("full").entries())).containsExactly("two", "three", "four");
     }
 
@@ -106,13 +106,13 @@ class LimitsTest {
         bucket.publish("a", "two");
         long epoch = subscribed(bucket, "empty", "a");
         Command append =
-                new Command.Append(bucket.message("a", "three", QoS.EXACTLY_ONCE), "p", Origin.ofClient("p", 1, 1, 1));
+                new Command.Append(bucket.message("a", "three", QoS.EXACTLY_ONCE), "p", DeduplicationId.ofClient("p", 1, 1, 1));
 
         assertThat(bucket.answer(append)).isEqualTo(new Result.Appended(List.of(), 2, 0, QuotaReason.QUEUE));
 
         assertThat(bucket.describe("empty").queue().messages()).isZero();
         assertThat(bucket.describe("full").queue().droppedByLimit()).isZero();
-        assertThat(bucket.owner.figures().losses().refusals()).isEqualTo(1);
+        assertThat(bucket.owner.statistics().losses().refusals()).isEqualTo(1);
         assertThat(texts(bucket.connect("full").entries())).containsExactly("one", "two");
         bucket.acknowledge("full", bucket.describe("full").epoch(), 1);
         Result.Appended again = bucket.run(append);
@@ -125,10 +125,10 @@ class LimitsTest {
     void retainedMessagesOfASubscriptionAreDroppedAlsoWherePublishesAreRefused() { // no publisher waits for an answer
         TestBucket bucket = bucket(1, 1 << 20, QueueOverflow.REFUSE);
         long epoch = subscribed(bucket, "c", "a");
-        Command.Enqueue.Item item = new Command.Enqueue.Item(
+        Command.EnqueueRetained.Item item = new Command.EnqueueRetained.Item(
                 bucket.message("r", "r", QoS.AT_LEAST_ONCE), QoS.AT_LEAST_ONCE, true, new int[0]);
 
-        Result.Handed handed = bucket.run(new Command.Enqueue("c", epoch, List.of(item, item)));
+        Result.Dispatched handed = bucket.run(new Command.EnqueueRetained("c", epoch, List.of(item, item)));
 
         assertThat(handed.entries()).hasSize(1);
         assertThat(bucket.describe("c").queue().droppedByLimit()).isEqualTo(1);
@@ -144,8 +144,8 @@ class LimitsTest {
         assertThat(retain(bucket, "b", "2")).isNull();
         assertThat(retain(bucket, "a", "")).isNull();
         assertThat(retain(bucket, "c", "1")).isNull();
-        assertThat(bucket.owner.figures().retained().messages()).isEqualTo(2);
-        assertThat(bucket.owner.figures().losses().refusals()).isEqualTo(1);
+        assertThat(bucket.owner.statistics().retained().messages()).isEqualTo(2);
+        assertThat(bucket.owner.statistics().losses().refusals()).isEqualTo(1);
     }
 
     @Test
@@ -157,14 +157,14 @@ class LimitsTest {
         assertThat(retain(bucket, "a", "x".repeat(2_900))).isEqualTo(QuotaReason.RETAINED_BYTES);
         assertThat(retain(bucket, "a", "x".repeat(10))).isNull();
         assertThat(retain(bucket, "b", "x".repeat(2_000))).isNull();
-        assertThat(bucket.owner.figures().retained().bytes()).isBetween(2_010L, 3_000L);
+        assertThat(bucket.owner.statistics().retained().bytes()).isBetween(2_010L, 3_000L);
         bucket.restart();
         assertThat(retain(bucket, "c", "x".repeat(2_000))).isEqualTo(QuotaReason.RETAINED_BYTES);
     }
 
     private static QuotaReason retain(TestBucket bucket, String topic, String text) {
         Message message = bucket.message(topic, text, QoS.AT_LEAST_ONCE, true, Message.NEVER);
-        Result.RetainedStored stored = bucket.run(new Command.Retain(message, null));
+        Result.RetainedStored stored = bucket.run(new Command.StoreRetained(message, null));
         return stored.refused();
     }
 
@@ -175,8 +175,8 @@ class LimitsTest {
         long epoch = bucket.connect("two").epoch();
 
         assertThat(bucket.answer(new Command.OpenSession(
-                        "three", TestBucket.SHARD_A, false, 60, 1, null, Command.OpenSession.AT_ONCE)))
-                .isEqualTo(new Result.Refused(QuotaReason.SESSIONS));
+                        "three", TestBucket.SHARD_A, false, 60, 1, null, Command.OpenSession.IMMEDIATE)))
+                .isEqualTo(new Result.QuotaExceeded(QuotaReason.SESSIONS));
         assertThat(bucket.connect("one").sessionPresent()).isTrue();
         bucket.run(new Command.CloseSession("two", epoch, 0, false, -1));
         assertThat(bucket.connect("three").sessionPresent()).isFalse();
@@ -187,20 +187,20 @@ class LimitsTest {
         TestBucket bucket = new TestBucket();
         long epoch = subscribed(bucket, "c", "a");
         bucket.publish("a", "one");
-        bucket.room = NodeCapacity.SESSIONS;
+        bucket.room = MemoryPressure.SESSIONS;
 
         assertThat(bucket.publish("a", "two").refused()).isEqualTo(QuotaReason.NODE);
         assertThat(retain(bucket, "a", "r")).isEqualTo(QuotaReason.NODE);
         subscribed(bucket, "d", "a");
-        bucket.room = NodeCapacity.NOTHING;
+        bucket.room = MemoryPressure.NOTHING;
         assertThat(bucket.answer(new Command.OpenSession(
-                        "e", TestBucket.SHARD_A, false, 60, 1, null, Command.OpenSession.AT_ONCE)))
-                .isEqualTo(new Result.Refused(QuotaReason.NODE));
+                        "e", TestBucket.SHARD_A, false, 60, 1, null, Command.OpenSession.IMMEDIATE)))
+                .isEqualTo(new Result.QuotaExceeded(QuotaReason.NODE));
         assertThat(bucket.subscribe("c", epoch, "b", QoS.AT_LEAST_ONCE))
-                .isEqualTo(new Result.Refused(QuotaReason.NODE));
+                .isEqualTo(new Result.QuotaExceeded(QuotaReason.NODE));
         assertThat(bucket.connect("c").entries()).hasSize(1);
 
-        bucket.room = NodeCapacity.ALL;
+        bucket.room = MemoryPressure.ALL;
         assertThat(bucket.publish("a", "two").refused()).isNull();
     }
 
@@ -245,10 +245,10 @@ class LimitsTest {
     void enqueueDropsBeyondTheLimits() {
         TestBucket bucket = bucket(2, 1 << 20, 1 << 20);
         long epoch = subscribed(bucket, "c", "a");
-        Command.Enqueue.Item item = new Command.Enqueue.Item(
+        Command.EnqueueRetained.Item item = new Command.EnqueueRetained.Item(
                 bucket.message("r", "r", QoS.AT_LEAST_ONCE), QoS.AT_LEAST_ONCE, true, new int[0]);
 
-        Result.Handed handed = bucket.run(new Command.Enqueue("c", epoch, List.of(item, item, item)));
+        Result.Dispatched handed = bucket.run(new Command.EnqueueRetained("c", epoch, List.of(item, item, item)));
 
         assertThat(handed.entries()).hasSize(2);
         assertThat(bucket.describe("c").queue().droppedByLimit()).isEqualTo(1);
@@ -260,7 +260,7 @@ class LimitsTest {
         bucket.close("one", subscribed(bucket, "one", "a"));
         bucket.close("two", subscribed(bucket, "two", "a"));
         while (bucket.publish("a", "x".repeat(500)).refused() == null) {
-            assertThat(bucket.owner.figures().bytes()).isLessThan(10_000);
+            assertThat(bucket.owner.statistics().bytes()).isLessThan(10_000);
         }
         int queued = bucket.describe("one").queue().messages();
 
@@ -282,7 +282,7 @@ class LimitsTest {
         long epoch = subscribed(bucket, "c", "a");
         Message large = bucket.message("a", "x".repeat(8_500), QoS.EXACTLY_ONCE);
         bucket.publish("a", "x".repeat(1_000));
-        Command append = new Command.Append(large, "p", Origin.ofClient("p", 1, 1, 1));
+        Command append = new Command.Append(large, "p", DeduplicationId.ofClient("p", 1, 1, 1));
         assertThat(((Result.Appended) bucket.answer(append)).refused()).isEqualTo(QuotaReason.BUCKET);
 
         bucket.acknowledge("c", epoch, 1);
@@ -298,16 +298,16 @@ class LimitsTest {
         for (int i = 0; i < epochs.length; i++) {
             epochs[i] = subscribed(bucket, "c" + i, "a");
         }
-        long before = bucket.owner.figures().bytes();
+        long before = bucket.owner.statistics().bytes();
 
         bucket.publish("a", "x".repeat(10_000));
 
-        assertThat(bucket.owner.figures().bytes() - before).isBetween(10_000L, 12_000L);
+        assertThat(bucket.owner.statistics().bytes() - before).isBetween(10_000L, 12_000L);
         for (int i = 0; i < epochs.length; i++) {
-            assertThat(bucket.owner.figures().bytes()).isGreaterThan(before);
+            assertThat(bucket.owner.statistics().bytes()).isGreaterThan(before);
             bucket.acknowledge("c" + i, epochs[i], 1);
         }
-        assertThat(bucket.owner.figures().bytes()).isEqualTo(before);
+        assertThat(bucket.owner.statistics().bytes()).isEqualTo(before);
     }
 
     @Test
@@ -317,11 +317,11 @@ class LimitsTest {
         Message second = bucket.message("b", "x".repeat(2_000), QoS.AT_LEAST_ONCE, true, Message.NEVER);
         Message deletion = bucket.message("a", "", QoS.AT_LEAST_ONCE, true, Message.NEVER);
 
-        assertThat(bucket.answer(new Command.Retain(first, null))).isEqualTo(new Result.RetainedStored(1, null));
-        assertThat(bucket.answer(new Command.Retain(second, null)))
+        assertThat(bucket.answer(new Command.StoreRetained(first, null))).isEqualTo(new Result.RetainedStored(1, null));
+        assertThat(bucket.answer(new Command.StoreRetained(second, null)))
                 .isEqualTo(new Result.RetainedStored(1, QuotaReason.BUCKET));
-        assertThat(bucket.answer(new Command.Retain(deletion, null))).isEqualTo(new Result.RetainedStored(2, null));
-        assertThat(bucket.answer(new Command.Retain(second, null))).isEqualTo(new Result.RetainedStored(3, null));
+        assertThat(bucket.answer(new Command.StoreRetained(deletion, null))).isEqualTo(new Result.RetainedStored(2, null));
+        assertThat(bucket.answer(new Command.StoreRetained(second, null))).isEqualTo(new Result.RetainedStored(3, null));
     }
 
     @Test
@@ -329,21 +329,21 @@ class LimitsTest {
         TestBucket bucket = bucket(1_000, 1 << 20, 10_000);
         bucket.close("c", subscribed(bucket, "c", "a"));
         while (bucket.publish("a", "x".repeat(100)).refused() == null) {
-            assertThat(bucket.owner.figures().bytes()).isLessThan(10_000);
+            assertThat(bucket.owner.statistics().bytes()).isLessThan(10_000);
         }
 
         long epoch = subscribed(bucket, "another", "b");
         Result answer = bucket.subscribe("another", epoch, "x".repeat(1_000), QoS.AT_LEAST_ONCE);
-        assertThat(answer).isEqualTo(new Result.Refused(QuotaReason.BUCKET));
+        assertThat(answer).isEqualTo(new Result.QuotaExceeded(QuotaReason.BUCKET));
         assertThat(bucket.describe("another").subscriptions()).hasSize(1);
         int opened = 0;
         while (bucket.answer(new Command.OpenSession(
-                        "n" + opened, TestBucket.SHARD_A, false, 60, 1, null, Command.OpenSession.AT_ONCE))
-                instanceof Result.Opened) {
+                        "n" + opened, TestBucket.SHARD_A, false, 60, 1, null, Command.OpenSession.IMMEDIATE))
+                instanceof Result.SessionOpened) {
             opened++;
         }
         assertThat(opened).isBetween(1, 10);
-        assertThat(bucket.owner.figures().bytes()).isLessThan(12_500);
+        assertThat(bucket.owner.statistics().bytes()).isLessThan(12_500);
         assertThat(bucket.connect("c").sessionPresent()).isTrue();
         assertThat(bucket.subscribe("another", epoch, "b", QoS.EXACTLY_ONCE))
                 .isInstanceOf(Result.SubscriptionsChanged.class);
@@ -356,18 +356,18 @@ class LimitsTest {
         bucket.subscribe("c", epoch, subscription("a", QoS.EXACTLY_ONCE), subscription("b/#", QoS.AT_LEAST_ONCE));
         bucket.publish("a", "one");
         bucket.publish("b/1", "two");
-        bucket.run(new Command.Receive("c", epoch, 1));
-        bucket.run(new Command.Append(bucket.message("a", "m", QoS.EXACTLY_ONCE), "p", Origin.ofClient("p", 1, 1, 1)));
-        bucket.run(new Command.RaiseFloor("c:p", 1, 2));
+        bucket.run(new Command.ReceiveQos2("c", epoch, 1));
+        bucket.run(new Command.Append(bucket.message("a", "m", QoS.EXACTLY_ONCE), "p", DeduplicationId.ofClient("p", 1, 1, 1)));
+        bucket.run(new Command.AdvanceWatermark("c:p", 1, 2));
         bucket.close("c", epoch, true, -1);
         bucket.run(new Command.FinishOutbox(new long[] {1}));
-        assertThat(bucket.owner.figures().bytes()).isPositive();
+        assertThat(bucket.owner.statistics().bytes()).isPositive();
         bucket.advanceSeconds(3600);
         bucket.tick();
 
-        assertThat(bucket.owner.figures())
+        assertThat(bucket.owner.statistics())
                 .isEqualTo(new BucketStatistics(
-                        new BucketStatistics.Sessions(0, 0, 1),
+                        new BucketStatistics.SessionCounts(0, 0, 1),
                         BucketStatistics.NONE.subscriptions(),
                         BucketStatistics.NONE.queues(),
                         BucketStatistics.NONE.retained(),

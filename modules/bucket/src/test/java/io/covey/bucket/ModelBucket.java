@@ -24,7 +24,7 @@ import java.util.TreeSet;
 final class ModelBucket {
     final BucketLimits limits;
     final Map<String, Session> sessions = new LinkedHashMap<>();
-    private final Map<String, List<Result.Predecessor>> predecessors = new HashMap<>();
+    private final Map<String, List<Result.SupersededConnection>> predecessors = new HashMap<>();
     final Map<Long, OutboxEntry> outbox = new TreeMap<>();
     final Map<String, Message> retained = new TreeMap<>(
             Comparator.comparing(topic -> Arrays.asList(topic.split("/", -1)), ModelBucket::compareLevels));
@@ -133,7 +133,7 @@ final class ModelBucket {
             return append(append);
         } else if (command instanceof Command.OpenSession open) {
             return open(open);
-        } else if (command instanceof Command.Retain retain) {
+        } else if (command instanceof Command.StoreRetained retain) {
             return retain(retain);
         } else if (command instanceof Command.ReadRetained read) {
             List<Message> page = retained.entrySet().stream()
@@ -144,7 +144,7 @@ final class ModelBucket {
             return new Result.RetainedPage(page, false, "");
         } else if (command instanceof Command.Tick) {
             return tick();
-        } else if (command instanceof Command.NodeGone gone) {
+        } else if (command instanceof Command.NodeDeparted gone) {
             for (Session session : List.copyOf(sessions.values())) {
                 if (session.owner != null && session.owner.node() == gone.node()) {
                     endConnection(session, true);
@@ -155,22 +155,22 @@ final class ModelBucket {
                     .forEach(all -> all.removeIf(each -> each.shard().node() == gone.node()));
             return new Result.Done();
         } else if (command instanceof Command.ReadNodes) {
-            return new Result.Nodes(List.of());
+            return new Result.NodeList(List.of());
         } else if (command instanceof Command.FinishOutbox finish) {
             Arrays.stream(finish.numbers()).forEach(outbox::remove);
             return new Result.Done();
-        } else if (command instanceof Command.RaiseFloor raise) {
+        } else if (command instanceof Command.AdvanceWatermark raise) {
             raiseFloor(appendOrigins, raise);
             raiseFloor(retainOrigins, raise);
             return new Result.Done();
-        } else if (command instanceof Command.Describe describe) {
+        } else if (command instanceof Command.DescribeSession describe) {
             return describe(describe);
         }
         return applyToSession(command);
     }
 
     private Result applyToSession(Command command) {
-        if (command instanceof Command.Settle settle) {
+        if (command instanceof Command.CompleteTakeover settle) {
             if (find(settle.clientId(), settle.epoch()) == null) {
                 return new Result.Fenced();
             }
@@ -185,7 +185,7 @@ final class ModelBucket {
         } else if (command instanceof Command.Fetch fetch) {
             Session session = durable(fetch.clientId(), fetch.epoch());
             return session == null ? new Result.Fenced() : handed(session, fetch.fromSequence());
-        } else if (command instanceof Command.Enqueue enqueue) {
+        } else if (command instanceof Command.EnqueueRetained enqueue) {
             Session session = durable(enqueue.clientId(), enqueue.epoch());
             if (session == null) {
                 return new Result.Fenced();
@@ -210,7 +210,7 @@ final class ModelBucket {
                         present -> present.filter().equals(filter)));
             }
             return new Result.SubscriptionsChanged(existed);
-        } else if (command instanceof Command.Receive receive) {
+        } else if (command instanceof Command.ReceiveQos2 receive) {
             Session session = durable(receive.clientId(), receive.epoch());
             if (session == null) {
                 return new Result.Fenced();
@@ -219,15 +219,15 @@ final class ModelBucket {
             if (!repeated) {
                 session.receipts.put(receive.packetId(), session.nextNumber++);
             }
-            return new Result.Numbered(session.receipts.get(receive.packetId()), session.floor(), repeated);
+            return new Result.Qos2Received(session.receipts.get(receive.packetId()), session.floor(), repeated);
         }
-        Command.Release release = (Command.Release) command;
+        Command.ReleaseQos2 release = (Command.ReleaseQos2) command;
         Session session = durable(release.clientId(), release.epoch());
         if (session == null) {
             return new Result.Fenced();
         }
         Long number = session.receipts.remove(release.packetId());
-        return new Result.Released(number != null, number == null ? 0 : number, session.floor());
+        return new Result.Qos2Released(number != null, number == null ? 0 : number, session.floor());
     }
 
     private Session find(String clientId, long epoch) {
@@ -243,7 +243,7 @@ final class ModelBucket {
     private Result open(Command.OpenSession open) {
         Session old = sessions.get(open.clientId());
         if (old == null && sessions.size() >= limits.sessionsMax()) {
-            return new Result.Refused(QuotaReason.SESSIONS);
+            return new Result.QuotaExceeded(QuotaReason.SESSIONS);
         }
         if (old != null
                 && open.user() != null
@@ -253,17 +253,17 @@ final class ModelBucket {
             return new Result.BoundToOtherUser();
         }
         if (old != null && old.owner != null && open.ticket() == 0 && !old.owner.equals(open.owner())) {
-            return new Result.Occupied(old.owner, old.epoch, ++lastEpoch);
+            return new Result.ConnectedElsewhere(old.owner, old.epoch, ++lastEpoch);
         }
         if (old != null && open.ticket() > 0 && open.ticket() < old.ticket) {
             return new Result.Fenced();
         }
         remind(open.clientId());
-        List<Result.Predecessor> before = predecessors.computeIfAbsent(open.clientId(), id -> new ArrayList<>());
+        List<Result.SupersededConnection> before = predecessors.computeIfAbsent(open.clientId(), id -> new ArrayList<>());
         if (old != null && old.owner != null) {
             ShardAddress last = old.owner;
             before.removeIf(each -> each.shard().equals(last));
-            before.add(new Result.Predecessor(last, old.epoch));
+            before.add(new Result.SupersededConnection(last, old.epoch));
         }
         if (old != null && old.owner != null) {
             endConnection(old, true);
@@ -289,15 +289,15 @@ final class ModelBucket {
         session.ticket = open.ticket() > 0 ? open.ticket() : epoch;
         session.owner = open.owner();
         session.user = open.user() == null ? "" : open.user();
-        session.window = open.receiveMaximum() + Math.max(open.receiveMaximum(), limits.handedAheadMin());
+        session.window = open.receiveMaximum() + Math.max(open.receiveMaximum(), limits.prefetchMin());
         session.expirySeconds = open.expirySeconds();
         session.will = open.will();
         session.willDue = Long.MAX_VALUE;
         session.disconnectedAt = -1;
-        Result.Handed handed = handed(session, 0);
-        List<Result.Receipt> receipts = new ArrayList<>();
-        session.receipts.forEach((id, number) -> receipts.add(new Result.Receipt(id, number)));
-        return new Result.Opened(
+        Result.Dispatched handed = handed(session, 0);
+        List<Result.PendingPubrel> receipts = new ArrayList<>();
+        session.receipts.forEach((id, number) -> receipts.add(new Result.PendingPubrel(id, number)));
+        return new Result.SessionOpened(
                 epoch,
                 session.incarnation,
                 present,
@@ -311,7 +311,7 @@ final class ModelBucket {
     private void remind(String clientId) {
         for (OutboxEntry entry : outbox.values()) {
             boolean ofClient =
-                    ((OutboxEffect.Publish) entry.effect()).clientId().equals(clientId);
+                    ((OutboxEffect.PublishWill) entry.effect()).clientId().equals(clientId);
             if (ofClient && created.stream().noneMatch(each -> each.number() == entry.number())) {
                 created.add(entry);
             }
@@ -320,7 +320,7 @@ final class ModelBucket {
 
     private Result close(Session session, Command.CloseSession close) {
         if (session.owner == null) {
-            return new Result.Closed(false);
+            return new Result.SessionClosed(false);
         }
         predecessors.remove(close.clientId());
         if (close.lastSentSequence() >= 0) {
@@ -343,7 +343,7 @@ final class ModelBucket {
             session.expirySeconds = close.expirySeconds();
         }
         endConnection(session, close.publishWill());
-        return new Result.Closed(!sessions.containsKey(close.clientId()));
+        return new Result.SessionClosed(!sessions.containsKey(close.clientId()));
     }
 
     private void endConnection(Session session, boolean publishWill) {
@@ -383,9 +383,9 @@ final class ModelBucket {
                 now,
                 session.will.expirySeconds() < 0 ? Message.NEVER : now + 1000 * session.will.expirySeconds());
         session.will = null;
-        outbox.put(number, new OutboxEntry(number, 0, new OutboxEffect.Publish(session.clientId, message)));
+        outbox.put(number, new OutboxEntry(number, 0, new OutboxEffect.PublishWill(session.clientId, message)));
         created.add(new OutboxEntry(
-                number, outbox.keySet().iterator().next(), new OutboxEffect.Publish(session.clientId, message)));
+                number, outbox.keySet().iterator().next(), new OutboxEffect.PublishWill(session.clientId, message)));
     }
 
     private Result tick() {
@@ -402,7 +402,7 @@ final class ModelBucket {
             session.droppedByExpiry += before - session.queue.size();
         }
         retained.values().removeIf(message -> message.expiresAtMillis() <= now);
-        return new Result.Ticked(List.of());
+        return new Result.TickResult(List.of());
     }
 
     private static boolean isOutdated(Session session, Message message) {
@@ -530,7 +530,7 @@ final class ModelBucket {
     }
 
     /** Hands out waiting messages, and lists them after those that were handed out before, from this sequence on. */
-    private Result.Handed handed(Session session, long fromSequence) {
+    private Result.Dispatched handed(Session session, long fromSequence) {
         List<QueueEntry> list = new ArrayList<>();
         List<Entry> kept = new ArrayList<>();
         boolean full = session.owner == null;
@@ -558,7 +558,7 @@ final class ModelBucket {
         }
         session.queue = kept;
         int waiting = (int) (session.queue.size() - session.handed());
-        return new Result.Handed(list, session.nextSequence, waiting);
+        return new Result.Dispatched(list, session.nextSequence, waiting);
     }
 
     private static Result subscribe(Session session, Command.Subscribe subscribe) {
@@ -580,7 +580,7 @@ final class ModelBucket {
         return new Result.SubscriptionsChanged(existed);
     }
 
-    private Result retain(Command.Retain retain) {
+    private Result retain(Command.StoreRetained retain) {
         String topic = retain.message().topic();
         if (isSeen(retainOrigins, retain.origin())) {
             long version = retained.containsKey(topic) ? retainedVersions.get(topic) : retainedVersion;
@@ -602,7 +602,7 @@ final class ModelBucket {
         return new Result.RetainedStored(retainedVersion, null);
     }
 
-    private static boolean isSeen(Map<String, Seen> origins, Origin origin) {
+    private static boolean isSeen(Map<String, Seen> origins, DeduplicationId origin) {
         Seen seen = origin == null ? null : origins.get(origin.source());
         if (seen == null || origin.incarnation() > seen.incarnation) {
             return false;
@@ -612,7 +612,7 @@ final class ModelBucket {
                 || seen.numbers.contains(origin.number());
     }
 
-    private static void see(Map<String, Seen> origins, Origin origin) {
+    private static void see(Map<String, Seen> origins, DeduplicationId origin) {
         if (origin == null) {
             return;
         }
@@ -626,26 +626,26 @@ final class ModelBucket {
         seen.numbers.add(origin.number());
     }
 
-    private static void raiseFloor(Map<String, Seen> origins, Command.RaiseFloor raise) {
+    private static void raiseFloor(Map<String, Seen> origins, Command.AdvanceWatermark raise) {
         Seen seen = origins.get(raise.source());
         if (seen != null && seen.incarnation == raise.incarnation()) {
             seen.floor = Math.max(seen.floor, raise.floor());
         }
     }
 
-    private Result describe(Command.Describe describe) {
+    private Result describe(Command.DescribeSession describe) {
         Session session = sessions.get(describe.clientId());
         if (session == null) {
-            return new Result.Described(null);
+            return new Result.SessionDescribed(null);
         }
-        return new Result.Described(new Result.SessionDescription(
+        return new Result.SessionDescribed(new Result.SessionDescription(
                 session.clientId,
                 session.epoch,
                 session.owner,
                 session.expirySeconds,
                 session.disconnectedAt,
                 List.copyOf(session.subscriptions),
-                new Result.QueueFigures(
+                new Result.QueueStatistics(
                         session.queue.size(),
                         0,
                         session.queue.isEmpty()

@@ -103,18 +103,18 @@ final class ModelGroups {
             for (long number : finish.numbers()) {
                 outbox.remove(number);
             }
-        } else if (command instanceof Command.NodeGone node) {
+        } else if (command instanceof Command.NodeDeparted node) {
             if (gone.add(node.node())) {
                 List.copyOf(groups.values()).forEach(group -> nodeGone(group, node.node()));
             }
         } else if (command instanceof Command.Tick) {
             groups.values().forEach(this::tick);
-            return new Result.Ticked(List.of());
+            return new Result.TickResult(List.of());
         } else if (command instanceof SharedCommand.Join join) {
             join(join);
-        } else if (command instanceof SharedCommand.Decline decline) {
+        } else if (command instanceof SharedCommand.DeclineTransfer decline) {
             decline(decline);
-        } else if (command instanceof SharedCommand.GiveBack back) {
+        } else if (command instanceof SharedCommand.ReturnToGroup back) {
             giveBack(back);
         } else {
             ofMember(command);
@@ -128,12 +128,12 @@ final class ModelGroups {
             if (member != null && member.incarnation == leave.incarnation() && member.epoch <= leave.epoch()) {
                 remove(group(leave.filter()), member);
             }
-        } else if (command instanceof SharedCommand.Away away) {
+        } else if (command instanceof SharedCommand.MemberOffline away) {
             Member member = find(away.filter(), away.clientId());
             if (member != null && member.epoch == away.epoch()) {
                 away(group(away.filter()), member);
             }
-        } else if (command instanceof SharedCommand.Progress progress) {
+        } else if (command instanceof SharedCommand.ReportProgress progress) {
             Member member = find(progress.filter(), progress.clientId());
             if (member != null && member.incarnation == progress.incarnation()) {
                 member.stalled = false;
@@ -141,7 +141,7 @@ final class ModelGroups {
                 rank(group(progress.filter()), member);
                 assign(group(progress.filter()));
             }
-        } else if (command instanceof SharedCommand.Settle settle && groups.containsKey(settle.filter())) {
+        } else if (command instanceof SharedCommand.SettleOffers settle && groups.containsKey(settle.filter())) {
             settle(group(settle.filter()), settle);
         }
     }
@@ -191,7 +191,7 @@ final class ModelGroups {
         member.shard = join.shard();
         member.durable = join.durable();
         member.qos = join.qos();
-        member.room = join.room();
+        member.room = join.window();
         member.stalled = false;
         completed(member, lentAnew ? member.assigned : join.completed());
         rank(group, member);
@@ -320,8 +320,8 @@ final class ModelGroups {
             member.assigned++;
             lastNumber++;
             OutboxEffect effect = member.isQueued()
-                    ? new OutboxEffect.HandOver(group.filter, member.clientId, member.incarnation, message)
-                    : new OutboxEffect.Offer(group.filter, member.clientId, member.epoch, member.shard, message);
+                    ? new OutboxEffect.TransferToSession(group.filter, member.clientId, member.incarnation, message)
+                    : new OutboxEffect.OfferToConnection(group.filter, member.clientId, member.epoch, member.shard, message);
             if (!member.isQueued()) {
                 QoS qos = message.qos().min(member.qos);
                 group.lent.put(lastNumber, new Loan(member, member.epoch, member.shard, qos, message));
@@ -332,7 +332,7 @@ final class ModelGroups {
         }
     }
 
-    private void settle(Group group, SharedCommand.Settle settle) {
+    private void settle(Group group, SharedCommand.SettleOffers settle) {
         for (long number : settle.completed()) {
             repaid(group, group.lent.remove(number));
         }
@@ -354,8 +354,8 @@ final class ModelGroups {
         }
     }
 
-    private void decline(SharedCommand.Decline decline) {
-        if (!(outbox.get(decline.number()) instanceof OutboxEffect.HandOver over)) {
+    private void decline(SharedCommand.DeclineTransfer decline) {
+        if (!(outbox.get(decline.number()) instanceof OutboxEffect.TransferToSession over)) {
             return;
         }
         outbox.remove(decline.number());
@@ -369,10 +369,10 @@ final class ModelGroups {
             member.assigned = Math.max(member.completed, member.assigned - 1);
             if (decline.gone()) {
                 remove(group, member);
-            } else if (decline.awayEpoch() < 0) {
+            } else if (decline.offlineEpoch() < 0) {
                 member.stalled = true;
                 rank(group, member);
-            } else if (member.epoch <= decline.awayEpoch()) {
+            } else if (member.epoch <= decline.offlineEpoch()) {
                 away(group, member);
             } else {
                 rank(group, member);
@@ -383,7 +383,7 @@ final class ModelGroups {
         }
     }
 
-    private void giveBack(SharedCommand.GiveBack back) {
+    private void giveBack(SharedCommand.ReturnToGroup back) {
         if (back.origin() != null
                 && !seen.add(back.origin().source() + " " + back.origin().number())) {
             return;

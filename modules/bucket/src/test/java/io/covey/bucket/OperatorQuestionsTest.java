@@ -4,7 +4,7 @@ import static io.covey.bucket.TestBucket.NEVER_EXPIRES;
 import static io.covey.bucket.TestBucket.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.covey.bucket.SessionFilter.Presence;
+import io.covey.bucket.SessionFilter.ConnectionState;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import java.util.List;
@@ -20,13 +20,13 @@ class OperatorQuestionsTest {
         return epoch;
     }
 
-    private static SessionFilter filter(String clientIds, Presence presence, boolean queued, long absentMillis) {
+    private static SessionFilter filter(String clientIds, ConnectionState presence, boolean queued, long absentMillis) {
         return new SessionFilter(clientIds, List.of(), presence, queued, false, absentMillis);
     }
 
     private List<String> find(SessionFilter filter, String after, int max) {
-        Result.Sessions found = bucket.run(new MaintenanceCommand.FindSessions(filter, after, max));
-        return found.first().stream().map(Result.SessionLine::clientId).toList();
+        Result.SessionList found = bucket.run(new MaintenanceCommand.FindSessions(filter, after, max));
+        return found.first().stream().map(Result.SessionSummary::clientId).toList();
     }
 
     @Test
@@ -36,17 +36,17 @@ class OperatorQuestionsTest {
             bucket.advanceSeconds(10);
         }
         subscribed("here");
-        SessionFilter all = filter("*", Presence.ANY, false, 0);
+        SessionFilter all = filter("*", ConnectionState.ANY, false, 0);
 
         assertThat(find(all, "", 3)).containsExactly("a", "b", "bb");
         assertThat(find(all, "bb", 9)).containsExactly("c", "d", "here");
-        assertThat(find(filter("*b*", Presence.ANY, false, 0), "", 9)).containsExactly("b", "bb");
-        assertThat(find(filter("*", Presence.CONNECTED, false, 0), "", 9)).containsExactly("here");
-        assertThat(find(filter("*", Presence.AWAY, false, 35_000), "", 9)).containsExactly("b", "d");
-        assertThat(find(all.among(List.of("c", "nobody", "a")), "", 9)).containsExactly("a", "c");
-        assertThat(find(filter("*", Presence.ANY, true, 0), "", 9)).isEmpty();
+        assertThat(find(filter("*b*", ConnectionState.ANY, false, 0), "", 9)).containsExactly("b", "bb");
+        assertThat(find(filter("*", ConnectionState.CONNECTED, false, 0), "", 9)).containsExactly("here");
+        assertThat(find(filter("*", ConnectionState.AWAY, false, 35_000), "", 9)).containsExactly("b", "d");
+        assertThat(find(all.restrictedTo(List.of("c", "nobody", "a")), "", 9)).containsExactly("a", "c");
+        assertThat(find(filter("*", ConnectionState.ANY, true, 0), "", 9)).isEmpty();
         bucket.publish("a", "one");
-        assertThat(find(filter("*", Presence.ANY, true, 0), "", 2)).containsExactly("a", "b");
+        assertThat(find(filter("*", ConnectionState.ANY, true, 0), "", 2)).containsExactly("a", "b");
     }
 
     @Test
@@ -57,15 +57,15 @@ class OperatorQuestionsTest {
             bucket.publish("a", text);
         }
 
-        Result.Queue all = bucket.run(new MaintenanceCommand.ReadQueue("c", false, 4));
-        Result.Queue waiting = bucket.run(new MaintenanceCommand.ReadQueue("c", true, 4));
+        Result.QueueContents all = bucket.run(new MaintenanceCommand.ReadQueue("c", false, 4));
+        Result.QueueContents waiting = bucket.run(new MaintenanceCommand.ReadQueue("c", true, 4));
 
         assertThat(texts(all.first())).containsExactly("1", "2", "3", "4");
         assertThat(all.first()).extracting(QueueEntry::sequence).containsExactly(1L, 2L, 3L, 4L);
         assertThat(all.messages()).isEqualTo(5);
         assertThat(all.nextSequence()).isEqualTo(4);
         assertThat(texts(waiting.first())).containsExactly("4", "5");
-        Result.Queue nobody = bucket.run(new MaintenanceCommand.ReadQueue("nobody", false, 4));
+        Result.QueueContents nobody = bucket.run(new MaintenanceCommand.ReadQueue("nobody", false, 4));
         assertThat(nobody.present()).isFalse();
     }
 
@@ -73,7 +73,7 @@ class OperatorQuestionsTest {
     @Test
     void aRepeatedQuestionIsAnsweredAgain() {
         Command question = new MaintenanceCommand.FindRetained(List.of(new Command.ReadRetained("a/+", "")));
-        bucket.run(new Command.Retain(bucket.message("a/b", "1", QoS.AT_LEAST_ONCE, true, Message.NEVER), null));
+        bucket.run(new Command.StoreRetained(bucket.message("a/b", "1", QoS.AT_LEAST_ONCE, true, Message.NEVER), null));
         Batch batch = new Batch(TestBucket.SHARD_B, 1, bucket.nowMillis, List.of(new Command.ReadNodes(), question));
         BatchOutcome.Applied first = (BatchOutcome.Applied) bucket.owner.apply(batch, bucket.applyContext());
         long digest = bucket.owner.digest();
@@ -96,17 +96,17 @@ class OperatorQuestionsTest {
         for (String text : List.of("1", "2", "3", "same", "5", "same", "7")) {
             bucket.publish("a", text);
         }
-        Result.Queue waiting = bucket.run(new MaintenanceCommand.ReadQueue("c", true, 2));
+        Result.QueueContents waiting = bucket.run(new MaintenanceCommand.ReadQueue("c", true, 2));
         List<Long> two = waiting.first().stream()
-                .map(entry -> MaintenanceCommand.RemoveWaiting.fingerprint(entry.message()))
+                .map(entry -> MaintenanceCommand.PurgeQueue.fingerprint(entry.message()))
                 .toList();
 
-        Result.RoomMade removed = bucket.run(new MaintenanceCommand.RemoveWaiting("c", two));
+        Result.MessagesDropped removed = bucket.run(new MaintenanceCommand.PurgeQueue("c", two));
         assertThat(removed.messages()).isEqualTo(2);
-        Result.Queue left = bucket.run(new MaintenanceCommand.ReadQueue("c", false, 9));
+        Result.QueueContents left = bucket.run(new MaintenanceCommand.ReadQueue("c", false, 9));
         assertThat(texts(left.first())).containsExactly("1", "2", "3", "same", "7");
 
-        Result.RoomMade all = bucket.run(new MaintenanceCommand.RemoveWaiting("c", List.of()));
+        Result.MessagesDropped all = bucket.run(new MaintenanceCommand.PurgeQueue("c", List.of()));
         assertThat(all.messages()).isEqualTo(2);
         assertThat(bucket.describe("c").queue().messages()).isEqualTo(3);
     }

@@ -19,8 +19,8 @@ class QueueLimitsTest {
     }
 
     private long connect(String clientId, QueueLimits queue) {
-        Result.Opened opened = bucket.run(new Command.OpenSession(
-                clientId, bucket.sender, false, NEVER_EXPIRES, 10, null, Command.OpenSession.AT_ONCE, queue));
+        Result.SessionOpened opened = bucket.run(new Command.OpenSession(
+                clientId, bucket.sender, false, NEVER_EXPIRES, 10, null, Command.OpenSession.IMMEDIATE, queue));
         return opened.epoch();
     }
 
@@ -37,7 +37,7 @@ class QueueLimitsTest {
     @Test
     void theSessionsOwnNumberOfMessagesHolds() {
         subscribed("bridge", new QueueLimits(5, 0, 0));
-        subscribed("client", QueueLimits.OF_BUCKET);
+        subscribed("client", QueueLimits.BUCKET_DEFAULTS);
         bucket.restart();
 
         publish(7);
@@ -58,7 +58,7 @@ class QueueLimitsTest {
     @Test
     void messagesThatWaitForTooLongAreDropped() {
         subscribed("bridge", new QueueLimits(0, 0, 60));
-        subscribed("client", QueueLimits.OF_BUCKET);
+        subscribed("client", QueueLimits.BUCKET_DEFAULTS);
         publish(2);
         bucket.advanceSeconds(30);
         publish(1);
@@ -73,7 +73,7 @@ class QueueLimitsTest {
 
     @Test
     void changedLimitsHoldForWhatWaitsAlready() {
-        subscribed("bridge", QueueLimits.OF_BUCKET);
+        subscribed("bridge", QueueLimits.BUCKET_DEFAULTS);
         publish(2);
         bucket.advanceSeconds(100);
 
@@ -88,13 +88,13 @@ class QueueLimitsTest {
     /** A bucket of a later form could not move to a node of an earlier release. */
     @Test
     void withoutSuchLimitsABucketIsWrittenInTheFormThatEarlierReleasesRead() {
-        subscribed("client", QueueLimits.OF_BUCKET);
+        subscribed("client", QueueLimits.BUCKET_DEFAULTS);
         assertThat(format()).isEqualTo(3);
 
         subscribed("bridge", new QueueLimits(5, 0, 0));
         assertThat(format()).isEqualTo(4);
 
-        connect("bridge", QueueLimits.OF_BUCKET);
+        connect("bridge", QueueLimits.BUCKET_DEFAULTS);
         assertThat(format()).isEqualTo(3);
     }
 

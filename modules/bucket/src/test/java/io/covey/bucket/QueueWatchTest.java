@@ -30,7 +30,7 @@ class QueueWatchTest {
             }
 
             @Override
-            public void dropped(String receiver, Message message, Loss loss) {
+            public void dropped(String receiver, Message message, DropKind loss) {
                 told.add(text(message) + " lost by " + receiver + " " + loss);
             }
         };

@@ -40,7 +40,7 @@ final class RandomCommands {
         int index = random.nextInt(nodes.length);
         long gone = nodes[index];
         nodes[index] = ++lastNode;
-        return new Command.NodeGone(gone);
+        return new Command.NodeDeparted(gone);
     }
 
     /** One command that fits the state of the model more often than not. */
@@ -72,15 +72,15 @@ final class RandomCommands {
         } else if (kind < 82) {
             return new Command.Fetch(clientId, epoch, Math.max(0, next - random.nextInt(8)));
         } else if (kind < 84) {
-            return new Command.Enqueue(clientId, epoch, items(nowMillis));
+            return new Command.EnqueueRetained(clientId, epoch, items(nowMillis));
         } else if (kind < 86) {
-            return new Command.Receive(clientId, epoch, 1 + random.nextInt(5));
+            return new Command.ReceiveQos2(clientId, epoch, 1 + random.nextInt(5));
         } else if (kind < 88) {
-            return new Command.Release(clientId, epoch, 1 + random.nextInt(5));
+            return new Command.ReleaseQos2(clientId, epoch, 1 + random.nextInt(5));
         } else if (kind < 90) {
-            return new Command.RaiseFloor("c:" + clientId, 1 + random.nextInt(3), random.nextInt(40));
+            return new Command.AdvanceWatermark("c:" + clientId, 1 + random.nextInt(3), random.nextInt(40));
         } else if (kind < 93) {
-            return new Command.Retain(message(nowMillis, random.nextInt(3)), origin());
+            return new Command.StoreRetained(message(nowMillis, random.nextInt(3)), origin());
         } else if (kind < 94) {
             return new Command.ReadRetained(filter(), "");
         } else if (kind < 97) {
@@ -90,9 +90,9 @@ final class RandomCommands {
                     LongStream.generate(() -> 1 + random.nextInt(50)).limit(5).toArray());
         }
         return switch (random.nextInt(6)) {
-            case 0, 1 -> new Command.Settle(clientId, epoch);
+            case 0, 1 -> new Command.CompleteTakeover(clientId, epoch);
             case 2 -> new Command.ReadNodes();
-            default -> new Command.Describe(clientId);
+            default -> new Command.DescribeSession(clientId);
         };
     }
 
@@ -101,16 +101,16 @@ final class RandomCommands {
         String filter = "$share/g/" + filter();
         String clientId = CLIENTS[random.nextInt(CLIENTS.length)];
         long number = 1 + random.nextInt(60);
-        Origin origin = new Origin("o:" + random.nextInt(3), 0, number, Math.max(1, number - random.nextInt(9)));
+        DeduplicationId origin = new DeduplicationId("o:" + random.nextInt(3), 0, number, Math.max(1, number - random.nextInt(9)));
         return switch (random.nextInt(10)) {
             case 0 -> new SharedCommand.Leave(filter, clientId, random.nextInt(3), random.nextInt(5));
-            case 1 -> new SharedCommand.Away(filter, clientId, random.nextInt(5));
-            case 2 -> new SharedCommand.Progress(filter, clientId, random.nextInt(3), random.nextInt(30));
-            case 3 -> new SharedCommand.Settle(filter, clientId, random.nextInt(5), sequences(30), sequences(30));
-            case 4 -> new SharedCommand.HandOver(filter, clientId, random.nextInt(3), message(nowMillis, 1), origin);
-            case 5 -> new SharedCommand.Decline(number, random.nextBoolean(), random.nextInt(5) - 1);
+            case 1 -> new SharedCommand.MemberOffline(filter, clientId, random.nextInt(5));
+            case 2 -> new SharedCommand.ReportProgress(filter, clientId, random.nextInt(3), random.nextInt(30));
+            case 3 -> new SharedCommand.SettleOffers(filter, clientId, random.nextInt(5), sequences(30), sequences(30));
+            case 4 -> new SharedCommand.TransferToSession(filter, clientId, random.nextInt(3), message(nowMillis, 1), origin);
+            case 5 -> new SharedCommand.DeclineTransfer(number, random.nextBoolean(), random.nextInt(5) - 1);
             case 6 ->
-                new SharedCommand.GiveBack(
+                new SharedCommand.ReturnToGroup(
                         filter,
                         clientId,
                         random.nextInt(3),
@@ -140,12 +140,12 @@ final class RandomCommands {
         long absent = random.nextBoolean() ? SessionSelection.ALSO_CONNECTED : random.nextInt(10);
         SessionSelection selection = new SessionSelection(clientIds, true, absent);
         return switch (random.nextInt(9)) {
-            case 0 -> new MaintenanceCommand.MakeRoom(1 + random.nextInt(2_000));
-            case 1 -> new MaintenanceCommand.KeepToLimits(random.nextInt(20));
+            case 0 -> new MaintenanceCommand.EvictMessages(1 + random.nextInt(2_000));
+            case 1 -> new MaintenanceCommand.EnforceLimits(random.nextInt(20));
             case 2 ->
                 new MaintenanceCommand.ListSessions(
-                        selection, MaintenanceCommand.Order.of(random.nextInt(2)), 1 + random.nextInt(9));
-            case 3 -> new MaintenanceCommand.FindReceivers(random.nextBoolean() ? "a" : "a/b", 1 + random.nextInt(3));
+                        selection, MaintenanceCommand.SortOrder.of(random.nextInt(2)), 1 + random.nextInt(9));
+            case 3 -> new MaintenanceCommand.FindSubscriptions(random.nextBoolean() ? "a" : "a/b", 1 + random.nextInt(3));
             case 4 ->
                 new MaintenanceCommand.FindSessions(
                         filter(clientIds), random.nextBoolean() ? "" : "b", 1 + random.nextInt(9));
@@ -153,13 +153,13 @@ final class RandomCommands {
             case 7 ->
                 new MaintenanceCommand.FindRetained(
                         List.of(new Command.ReadRetained(filter(), ""), new Command.ReadRetained(filter(), "a")));
-            case 6 -> new MaintenanceCommand.RemoveWaiting("b", random.nextBoolean() ? List.of() : List.of(1L, -2L));
-            default -> new MaintenanceCommand.EndSessions(selection);
+            case 6 -> new MaintenanceCommand.PurgeQueue("b", random.nextBoolean() ? List.of() : List.of(1L, -2L));
+            default -> new MaintenanceCommand.DeleteSessions(selection);
         };
     }
 
     private SessionFilter filter(String clientIds) {
-        SessionFilter.Presence[] all = SessionFilter.Presence.values();
+        SessionFilter.ConnectionState[] all = SessionFilter.ConnectionState.values();
         return new SessionFilter(
                 clientIds,
                 random.nextBoolean() ? List.of() : List.of("a", "c"),
@@ -183,14 +183,14 @@ final class RandomCommands {
                 1 + random.nextInt(4),
                 will,
                 ticket(lastEpoch),
-                QueueLimits.OF_BUCKET,
+                QueueLimits.BUCKET_DEFAULTS,
                 users[random.nextInt(users.length)]);
     }
 
-    /** No ticket, {@link Command.OpenSession#AT_ONCE}, or a ticket that the bucket may have given lately. */
+    /** No ticket, {@link Command.OpenSession#IMMEDIATE}, or a ticket that the bucket may have given lately. */
     private long ticket(long lastEpoch) {
         return switch (random.nextInt(3)) {
-            case 0 -> Command.OpenSession.AT_ONCE;
+            case 0 -> Command.OpenSession.IMMEDIATE;
             case 1 -> Command.OpenSession.NO_TICKET;
             default -> Math.max(1, lastEpoch - random.nextInt(12));
         };
@@ -213,13 +213,13 @@ final class RandomCommands {
                 random.nextInt(3) == 0 ? nowMillis + random.nextInt(10_000) : Message.NEVER);
     }
 
-    private Origin origin() {
+    private DeduplicationId origin() {
         if (random.nextInt(3) > 0) {
             return null;
         }
         long number = 1 + random.nextInt(40);
         long floor = Math.max(1, number - random.nextInt(10));
-        return Origin.ofClient(CLIENTS[random.nextInt(2)], 1 + random.nextInt(3), number, floor);
+        return DeduplicationId.ofClient(CLIENTS[random.nextInt(2)], 1 + random.nextInt(3), number, floor);
     }
 
     private long[] sequences(long next) {
@@ -246,13 +246,13 @@ final class RandomCommands {
         return subscriptions;
     }
 
-    private List<Command.Enqueue.Item> items(long nowMillis) {
-        List<Command.Enqueue.Item> items = new ArrayList<>();
+    private List<Command.EnqueueRetained.Item> items(long nowMillis) {
+        List<Command.EnqueueRetained.Item> items = new ArrayList<>();
         for (int i = random.nextInt(4); i >= 0; i--) {
             int[] ids = random.nextBoolean() ? new int[0] : new int[] {1 + random.nextInt(9)};
             QoS qos = QoS.of(1 + random.nextInt(2));
             Message earlier = message(nowMillis - random.nextInt(5_000), 2);
-            items.add(new Command.Enqueue.Item(earlier, qos, random.nextBoolean(), ids, random.nextBoolean()));
+            items.add(new Command.EnqueueRetained.Item(earlier, qos, random.nextBoolean(), ids, random.nextBoolean()));
         }
         return items;
     }

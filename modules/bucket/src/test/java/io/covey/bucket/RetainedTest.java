@@ -22,11 +22,11 @@ class RetainedTest {
 
     private Result retain(String topic, String text) {
         return bucket.answer(
-                new Command.Retain(bucket.message(topic, text, QoS.AT_LEAST_ONCE, true, Message.NEVER), null));
+                new Command.StoreRetained(bucket.message(topic, text, QoS.AT_LEAST_ONCE, true, Message.NEVER), null));
     }
 
     private void retainQuietly(String topic) {
-        bucket.runQuietly(new Command.Retain(bucket.message(topic, "1", QoS.AT_LEAST_ONCE, true, Message.NEVER), null));
+        bucket.runQuietly(new Command.StoreRetained(bucket.message(topic, "1", QoS.AT_LEAST_ONCE, true, Message.NEVER), null));
     }
 
     private List<String> read(String filter) {
@@ -89,7 +89,7 @@ class RetainedTest {
     @Test
     void pagesAreBoundedByMessages() {
         for (int i = 0; i < 600; i++) {
-            bucket.runQuietly(new Command.Retain(
+            bucket.runQuietly(new Command.StoreRetained(
                     bucket.message("t/%03d".formatted(i), "1", QoS.AT_LEAST_ONCE, true, Message.NEVER), null));
         }
 
@@ -157,18 +157,18 @@ class RetainedTest {
     void expiredValuesAreSkippedAndTickDropsThem() { // [MQTT-3.3.2-5]
         for (int i = 1; i <= 3; i++) {
             long expires = bucket.nowMillis + 1000L * i;
-            bucket.run(new Command.Retain(bucket.message("t/" + i, "1", QoS.AT_LEAST_ONCE, true, expires), null));
+            bucket.run(new Command.StoreRetained(bucket.message("t/" + i, "1", QoS.AT_LEAST_ONCE, true, expires), null));
         }
         retain("t/2", "kept");
         bucket.restart();
-        long before = bucket.owner.figures().bytes();
+        long before = bucket.owner.statistics().bytes();
 
         bucket.advanceSeconds(2);
         assertThat(read("#")).containsExactly("t/2=kept", "t/3=1");
-        assertThat(bucket.owner.figures().retained().messages()).isEqualTo(3);
+        assertThat(bucket.owner.statistics().retained().messages()).isEqualTo(3);
         bucket.tick();
-        assertThat(bucket.owner.figures().retained().messages()).isEqualTo(2);
-        assertThat(bucket.owner.figures().bytes()).isLessThan(before);
+        assertThat(bucket.owner.statistics().retained().messages()).isEqualTo(2);
+        assertThat(bucket.owner.statistics().bytes()).isLessThan(before);
         bucket.advanceSeconds(100);
         bucket.tick();
         assertThat(read("#")).containsExactly("t/2=kept");
@@ -177,7 +177,7 @@ class RetainedTest {
     @Test
     void aSearchThatFindsNothingStopsAfterABoundedNumberOfSteps() {
         for (int i = 0; i <= RetainedStore.PAGE_STEPS_MAX; i++) {
-            bucket.runQuietly(new Command.Retain(
+            bucket.runQuietly(new Command.StoreRetained(
                     bucket.message("t/" + i + "/x", "1", QoS.AT_LEAST_ONCE, true, Message.NEVER), null));
         }
 
@@ -201,7 +201,7 @@ class RetainedTest {
                     continue;
                 }
                 tried.runQuietly(
-                        new Command.Retain(tried.message(topic, "" + i, QoS.AT_LEAST_ONCE, true, Message.NEVER), null));
+                        new Command.StoreRetained(tried.message(topic, "" + i, QoS.AT_LEAST_ONCE, true, Message.NEVER), null));
                 naive.put(topic, "" + i);
             }
             for (int i = 0; i < 20; i++) {
@@ -238,7 +238,7 @@ class RetainedTest {
                         "site/" + random.nextInt(20) + (random.nextBoolean() ? "/dev-" : "/") + random.nextInt(100);
                 String text = random.nextInt(round < 15 ? 4 : 2) == 0 ? "" : round + "." + i;
                 bucket.runQuietly(
-                        new Command.Retain(bucket.message(topic, text, QoS.AT_LEAST_ONCE, true, Message.NEVER), null));
+                        new Command.StoreRetained(bucket.message(topic, text, QoS.AT_LEAST_ONCE, true, Message.NEVER), null));
                 if (text.isEmpty()) {
                     naive.remove(topic);
                 } else {
@@ -291,7 +291,7 @@ class RetainedTest {
             looks++;
             found += scan.matches(topic) ? 1 : 0;
             String next = scan.next();
-            topic = scan.isOver() ? null : next == null ? topics.higherKey(topic) : topics.ceilingKey(next);
+            topic = scan.isFinished() ? null : next == null ? topics.higherKey(topic) : topics.ceilingKey(next);
         }
         assertThat(found).describedAs(filter).isEqualTo(expected);
         return looks;

@@ -16,11 +16,11 @@ class SessionBindingTest {
 
     private Result open(String user, boolean cleanStart, long expirySeconds) {
         return bucket.answer(new Command.OpenSession(
-                "c", bucket.sender, cleanStart, expirySeconds, 10, null, NO_TICKET, QueueLimits.OF_BUCKET, user));
+                "c", bucket.sender, cleanStart, expirySeconds, 10, null, NO_TICKET, QueueLimits.BUCKET_DEFAULTS, user));
     }
 
     private void createOffline(String user) {
-        long epoch = ((Result.Opened) open(user, false, 60)).epoch();
+        long epoch = ((Result.SessionOpened) open(user, false, 60)).epoch();
         bucket.subscribe("c", epoch, "t", QoS.AT_LEAST_ONCE);
         bucket.close("c", epoch);
     }
@@ -35,7 +35,7 @@ class SessionBindingTest {
         assertThat(open(other, false, 60)).isEqualTo(DENIED);
         assertThat(open(other, true, 0)).isEqualTo(DENIED);
 
-        assertThat(((Result.Opened) open("ann", false, 60)).entries()).hasSize(1);
+        assertThat(((Result.SessionOpened) open("ann", false, 60)).entries()).hasSize(1);
     }
 
     @ParameterizedTest
@@ -45,7 +45,7 @@ class SessionBindingTest {
         bucket.sender = TestBucket.SHARD_B;
 
         assertThat(open("bob", true, 0)).isEqualTo(DENIED);
-        assertThat(open("ann", true, 0)).isInstanceOf(Result.Occupied.class);
+        assertThat(open("ann", true, 0)).isInstanceOf(Result.ConnectedElsewhere.class);
     }
 
     @Test
@@ -56,14 +56,14 @@ class SessionBindingTest {
 
         bucket.advanceSeconds(1);
 
-        assertThat(((Result.Opened) open("bob", false, 60)).sessionPresent()).isFalse();
+        assertThat(((Result.SessionOpened) open("bob", false, 60)).sessionPresent()).isFalse();
     }
 
     @Test
     void theFirstUserAdoptsAnUnboundSession() {
         createOffline(ANONYMOUS);
 
-        assertThat(((Result.Opened) open("ann", false, 60)).sessionPresent()).isTrue();
+        assertThat(((Result.SessionOpened) open("ann", false, 60)).sessionPresent()).isTrue();
         assertThat(open("bob", false, 60)).isEqualTo(DENIED);
     }
 
@@ -71,7 +71,7 @@ class SessionBindingTest {
     void withBindingOffAnyClientOpensTheSessionAndReleasesIt() {
         createOffline("ann");
 
-        assertThat(((Result.Opened) open(null, false, 60)).sessionPresent()).isTrue();
-        assertThat(open("bob", false, 60)).isInstanceOf(Result.Opened.class);
+        assertThat(((Result.SessionOpened) open(null, false, 60)).sessionPresent()).isTrue();
+        assertThat(open("bob", false, 60)).isInstanceOf(Result.SessionOpened.class);
     }
 }

@@ -20,7 +20,7 @@ class SessionTest {
 
     @Test // [MQTT-3.1.2-6]
     void aNewSessionIsNotPresent() {
-        Result.Opened opened = bucket.connect("c");
+        Result.SessionOpened opened = bucket.connect("c");
 
         assertThat(opened.sessionPresent()).isFalse(); // [MQTT-3.2.2-3]
         assertThat(opened.predecessors()).isEmpty();
@@ -30,13 +30,13 @@ class SessionTest {
 
     @Test // [MQTT-3.1.2-5]
     void aSessionGoesOnWithItsSubscriptionsUnderANewEpoch() {
-        Result.Opened first = bucket.connect("c");
+        Result.SessionOpened first = bucket.connect("c");
         Subscription kept = new Subscription("a/+", QoS.EXACTLY_ONCE, true, true, 2, 7);
         bucket.subscribe("c", first.epoch(), kept, subscription("b", QoS.AT_MOST_ONCE));
         bucket.close("c", first.epoch());
         bucket.restart();
 
-        Result.Opened second = bucket.connect("c");
+        Result.SessionOpened second = bucket.connect("c");
 
         assertThat(second.sessionPresent()).isTrue(); // [MQTT-3.2.2-3]
         assertThat(second.epoch()).isGreaterThan(first.epoch());
@@ -47,12 +47,12 @@ class SessionTest {
 
     @Test // [MQTT-3.1.4-4]
     void cleanStartEndsTheSession() { // [MQTT-3.1.2-4]
-        Result.Opened first = bucket.connect("c");
+        Result.SessionOpened first = bucket.connect("c");
         bucket.subscribe("c", first.epoch(), "a", QoS.AT_LEAST_ONCE);
         bucket.close("c", first.epoch());
         bucket.publish("a", "one");
 
-        Result.Opened second = bucket.open("c", true, NEVER_EXPIRES);
+        Result.SessionOpened second = bucket.open("c", true, NEVER_EXPIRES);
 
         assertThat(second.sessionPresent()).isFalse(); // [MQTT-3.2.2-2]
         assertThat(second.incarnation()).isGreaterThan(first.incarnation());
@@ -63,49 +63,49 @@ class SessionTest {
 
     @Test
     void aTakeoverNamesTheConnectionThatHeldTheSession() {
-        Result.Opened first = bucket.connect("c");
+        Result.SessionOpened first = bucket.connect("c");
         bucket.sender = SHARD_B;
 
-        Result.Opened second = bucket.connect("c");
+        Result.SessionOpened second = bucket.connect("c");
 
-        assertThat(second.predecessors()).containsExactly(new Result.Predecessor(SHARD_A, first.epoch()));
+        assertThat(second.predecessors()).containsExactly(new Result.SupersededConnection(SHARD_A, first.epoch()));
         assertThat(second.sessionPresent()).isTrue();
     }
 
     @Test // [single session owner]
     void earlierConnectionsAreNamedUntilTheyAreKnownToBeClosedAlsoWhenTheOneThatWaitedForThemIsGone() {
-        Result.Opened first = bucket.connect("c");
+        Result.SessionOpened first = bucket.connect("c");
         bucket.sender = SHARD_B;
-        Result.Opened second = bucket.connect("c");
+        Result.SessionOpened second = bucket.connect("c");
         bucket.sender = SHARD_A;
-        bucket.run(new Command.NodeGone(SHARD_B.node()));
+        bucket.run(new Command.NodeDeparted(SHARD_B.node()));
 
-        Result.Opened third = bucket.connect("c");
-        assertThat(third.predecessors()).containsExactly(new Result.Predecessor(SHARD_A, first.epoch()));
-        Result.Opened fourth = bucket.connect("c");
+        Result.SessionOpened third = bucket.connect("c");
+        assertThat(third.predecessors()).containsExactly(new Result.SupersededConnection(SHARD_A, first.epoch()));
+        Result.SessionOpened fourth = bucket.connect("c");
         assertThat(fourth.predecessors())
                 .as("per shard, the newest")
-                .containsExactly(new Result.Predecessor(SHARD_A, third.epoch()));
+                .containsExactly(new Result.SupersededConnection(SHARD_A, third.epoch()));
 
-        Result stale = bucket.run(new Command.Settle("c", second.epoch()));
+        Result stale = bucket.run(new Command.CompleteTakeover("c", second.epoch()));
         assertThat(stale).isInstanceOf(Result.Fenced.class);
-        bucket.run(new Command.Settle("c", fourth.epoch()));
-        Result.Opened fifth = bucket.connect("c");
-        assertThat(fifth.predecessors()).containsExactly(new Result.Predecessor(SHARD_A, fourth.epoch()));
+        bucket.run(new Command.CompleteTakeover("c", fourth.epoch()));
+        Result.SessionOpened fifth = bucket.connect("c");
+        assertThat(fifth.predecessors()).containsExactly(new Result.SupersededConnection(SHARD_A, fourth.epoch()));
         bucket.close("c", fifth.epoch());
         assertThat(bucket.connect("c").predecessors()).isEmpty();
     }
 
     @Test // [single session owner]
     void earlierConnectionsOfATransientSessionAreNamedToo() {
-        Result.Opened first = bucket.open("c", true, 0);
+        Result.SessionOpened first = bucket.open("c", true, 0);
         bucket.sender = SHARD_B;
         bucket.open("c", true, 0);
         bucket.sender = SHARD_A;
-        bucket.run(new Command.NodeGone(SHARD_B.node()));
+        bucket.run(new Command.NodeDeparted(SHARD_B.node()));
 
         assertThat(bucket.open("c", true, 0).predecessors())
-                .containsExactly(new Result.Predecessor(SHARD_A, first.epoch()));
+                .containsExactly(new Result.SupersededConnection(SHARD_A, first.epoch()));
     }
 
     private Command.OpenSession first(ShardAddress shard, long expirySeconds) {
@@ -115,18 +115,18 @@ class SessionTest {
 
     @Test
     void aConnectionAtAnotherShardReportsItsEndBeforeItsSessionIsOpened() {
-        Result.Opened opened = bucket.run(first(SHARD_A, NEVER_EXPIRES));
+        Result.SessionOpened opened = bucket.run(first(SHARD_A, NEVER_EXPIRES));
         bucket.subscribe("c", opened.epoch(), "a", QoS.AT_LEAST_ONCE);
         bucket.publish("a", "one");
         Command.OpenSession moved = first(SHARD_B, NEVER_EXPIRES);
 
-        Result.Occupied occupied = bucket.run(moved);
+        Result.ConnectedElsewhere occupied = bucket.run(moved);
         assertThat(occupied.shard()).isEqualTo(SHARD_A);
         assertThat(occupied.epoch()).isEqualTo(opened.epoch());
         bucket.acknowledge("c", opened.epoch(), 1);
         bucket.close("c", opened.epoch(), false, 1); // DISCONNECT: no will
         bucket.restart();
-        Result.Opened again = bucket.run(moved.withTicket(occupied.ticket()));
+        Result.SessionOpened again = bucket.run(moved.withTicket(occupied.ticket()));
 
         assertThat(again.sessionPresent()).isTrue();
         assertThat(again.epoch()).isGreaterThan(occupied.ticket());
@@ -137,36 +137,36 @@ class SessionTest {
 
     @Test
     void whoDoesNotReportItsEndIsTakenOverAtTheSecondAttempt() {
-        Result.Opened opened = bucket.run(first(SHARD_A, NEVER_EXPIRES));
+        Result.SessionOpened opened = bucket.run(first(SHARD_A, NEVER_EXPIRES));
         Command.OpenSession moved = first(SHARD_B, NEVER_EXPIRES);
-        Result.Occupied occupied = bucket.run(moved);
+        Result.ConnectedElsewhere occupied = bucket.run(moved);
 
-        Result.Opened again = bucket.run(moved.withTicket(occupied.ticket()));
+        Result.SessionOpened again = bucket.run(moved.withTicket(occupied.ticket()));
 
-        assertThat(again.predecessors()).containsExactly(new Result.Predecessor(SHARD_A, opened.epoch()));
+        assertThat(again.predecessors()).containsExactly(new Result.SupersededConnection(SHARD_A, opened.epoch()));
         assertThat(bucket.tick()).as("wills").hasSize(1);
     }
 
     @Test
     void theShardOfTheConnectionItselfTakesOverAtOnce() {
-        Result.Opened opened = bucket.run(first(SHARD_A, NEVER_EXPIRES));
+        Result.SessionOpened opened = bucket.run(first(SHARD_A, NEVER_EXPIRES));
 
-        Result.Opened again = bucket.run(first(SHARD_A, NEVER_EXPIRES));
+        Result.SessionOpened again = bucket.run(first(SHARD_A, NEVER_EXPIRES));
 
-        assertThat(again.predecessors()).containsExactly(new Result.Predecessor(SHARD_A, opened.epoch()));
+        assertThat(again.predecessors()).containsExactly(new Result.SupersededConnection(SHARD_A, opened.epoch()));
     }
 
     @Test // [single session owner]
     void ofThoseThatWaitedTheOneThatCameLastHasTheSession() {
         for (long expirySeconds : new long[] {0, NEVER_EXPIRES}) {
-            Result.Opened opened = bucket.run(first(SHARD_A, expirySeconds));
+            Result.SessionOpened opened = bucket.run(first(SHARD_A, expirySeconds));
             Command.OpenSession earlier = first(new ShardAddress(SHARD_B.node(), 1), expirySeconds);
             Command.OpenSession later = first(SHARD_B, expirySeconds);
-            Result.Occupied one = bucket.run(earlier);
-            Result.Occupied two = bucket.run(later);
+            Result.ConnectedElsewhere one = bucket.run(earlier);
+            Result.ConnectedElsewhere two = bucket.run(later);
             bucket.close("c", opened.epoch());
 
-            Result.Opened winner = bucket.run(later.withTicket(two.ticket()));
+            Result.SessionOpened winner = bucket.run(later.withTicket(two.ticket()));
             bucket.restart();
             assertThat(bucket.answer(earlier.withTicket(one.ticket()))).isEqualTo(new Result.Fenced());
             assertThat(bucket.describe("c").epoch()).isEqualTo(winner.epoch());
@@ -177,8 +177,8 @@ class SessionTest {
             two = bucket.run(later);
             bucket.close("c", opened.epoch());
             winner = bucket.run(earlier.withTicket(one.ticket()));
-            Result.Opened last = bucket.run(later.withTicket(two.ticket()));
-            assertThat(last.predecessors()).containsExactly(new Result.Predecessor(earlier.owner(), winner.epoch()));
+            Result.SessionOpened last = bucket.run(later.withTicket(two.ticket()));
+            assertThat(last.predecessors()).containsExactly(new Result.SupersededConnection(earlier.owner(), winner.epoch()));
             bucket.close("c", last.epoch());
         }
     }
@@ -195,11 +195,11 @@ class SessionTest {
                 new Command.CloseSession("c", old, -1, false, 0),
                 new Command.Subscribe("c", old, List.of(subscription("b", QoS.AT_LEAST_ONCE))),
                 new Command.Unsubscribe("c", old, List.of("a")),
-                new Command.Enqueue("c", old, List.of()),
+                new Command.EnqueueRetained("c", old, List.of()),
                 new Command.Acknowledge("c", old, new long[] {1}, new long[0]),
                 new Command.Fetch("c", old, 1),
-                new Command.Receive("c", old, 1),
-                new Command.Release("c", old, 1));
+                new Command.ReceiveQos2("c", old, 1),
+                new Command.ReleaseQos2("c", old, 1));
 
         for (Command command : stale) {
             assertThat(bucket.answer(command)).isEqualTo(new Result.Fenced());
@@ -220,16 +220,16 @@ class SessionTest {
         long epoch = bucket.open("c", true, 0).epoch();
 
         assertThat(bucket.subscribe("c", epoch, "a", QoS.AT_LEAST_ONCE)).isEqualTo(new Result.Fenced());
-        assertThat(bucket.answer(new Command.Receive("c", epoch, 1))).isEqualTo(new Result.Fenced());
+        assertThat(bucket.answer(new Command.ReceiveQos2("c", epoch, 1))).isEqualTo(new Result.Fenced());
     }
 
     @Test
     void aTransientSessionEndsWithItsConnectionAndItsEpochIsNotUsedAgain() {
-        Result.Opened first = bucket.open("c", true, 0);
+        Result.SessionOpened first = bucket.open("c", true, 0);
 
-        assertThat(bucket.close("c", first.epoch())).isEqualTo(new Result.Closed(true));
+        assertThat(bucket.close("c", first.epoch())).isEqualTo(new Result.SessionClosed(true));
         assertThat(bucket.describe("c")).isNull();
-        Result.Opened second = bucket.open("c", false, 0);
+        Result.SessionOpened second = bucket.open("c", false, 0);
         assertThat(second.sessionPresent()).isFalse();
         assertThat(second.epoch()).isGreaterThan(first.epoch());
     }
@@ -238,7 +238,7 @@ class SessionTest {
     void aTransientSessionIsNeverContinued() {
         bucket.open("c", false, 0);
 
-        Result.Opened second = bucket.open("c", false, NEVER_EXPIRES);
+        Result.SessionOpened second = bucket.open("c", false, NEVER_EXPIRES);
 
         assertThat(second.predecessors()).hasSize(1);
         assertThat(second.sessionPresent()).isFalse();
@@ -252,11 +252,11 @@ class SessionTest {
         bucket.subscribe("c", first, "a", QoS.AT_LEAST_ONCE);
         bucket.close("c", first);
 
-        Result.Opened second = bucket.open("c", false, 0);
+        Result.SessionOpened second = bucket.open("c", false, 0);
 
         assertThat(second.sessionPresent()).isTrue();
         assertThat(bucket.publish("a", "one").recipients()).hasSize(1);
-        assertThat(bucket.close("c", second.epoch())).isEqualTo(new Result.Closed(true));
+        assertThat(bucket.close("c", second.epoch())).isEqualTo(new Result.SessionClosed(true));
         assertThat(bucket.publish("a", "two").matched()).isZero();
     }
 
@@ -313,16 +313,16 @@ class SessionTest {
 
         long next = bucket.open("c", false, 60).epoch();
         assertThat(bucket.answer(new Command.CloseSession("c", next, 0, false, 0)))
-                .isEqualTo(new Result.Closed(true));
+                .isEqualTo(new Result.SessionClosed(true));
     }
 
     @Test
     void aRepeatedCloseChangesNothing() {
         long epoch = bucket.open("c", false, 60).epoch();
-        assertThat(bucket.close("c", epoch)).isEqualTo(new Result.Closed(false));
+        assertThat(bucket.close("c", epoch)).isEqualTo(new Result.SessionClosed(false));
         bucket.advanceSeconds(30);
         assertThat(bucket.answer(new Command.CloseSession("c", epoch, 1000, true, 0)))
-                .isEqualTo(new Result.Closed(false));
+                .isEqualTo(new Result.SessionClosed(false));
         bucket.advanceSeconds(30);
         bucket.tick();
 
@@ -336,13 +336,13 @@ class SessionTest {
         bucket.sender = SHARD_B;
         bucket.open("elsewhere", true, 0);
 
-        bucket.run(new Command.NodeGone(NODE_A));
+        bucket.run(new Command.NodeDeparted(NODE_A));
 
         assertThat(bucket.describe("durable").owner()).isNull();
         assertThat(bucket.describe("durable").disconnectedAtMillis()).isEqualTo(bucket.nowMillis);
         assertThat(bucket.describe("transient")).isNull();
         assertThat(bucket.describe("elsewhere").owner()).isEqualTo(SHARD_B);
-        Result.Opened opened = bucket.open("durable", false, 60);
+        Result.SessionOpened opened = bucket.open("durable", false, 60);
         assertThat(opened.predecessors()).isEmpty();
         assertThat(opened.sessionPresent()).isTrue();
     }
@@ -350,7 +350,7 @@ class SessionTest {
     @Test
     void tickEndsABoundedNumberOfSessionsAtATime() {
         for (int i = 0; i < 1_100; i++) {
-            Result.Opened opened = bucket.openQuietly("c" + i, 1);
+            Result.SessionOpened opened = bucket.openQuietly("c" + i, 1);
             bucket.closeQuietly("c" + i, opened.epoch());
         }
         bucket.advanceSeconds(1);
@@ -367,7 +367,7 @@ class SessionTest {
         long epoch = bucket.open("c", false, 60).epoch();
         bucket.subscribe("c", epoch, "a", QoS.AT_LEAST_ONCE);
         bucket.publish("a", "one");
-        bucket.run(new Command.Receive("c", epoch, 5));
+        bucket.run(new Command.ReceiveQos2("c", epoch, 5));
 
         Result.SessionDescription connected = bucket.describe("c");
 
@@ -387,13 +387,13 @@ class SessionTest {
     @Test
     void commandsOutOfRangeCannotBeMade() {
         assertThatThrownBy(() -> new Command.OpenSession(
-                        "c", SHARD_A, false, 0x1_0000_0000L, 1, null, Command.OpenSession.AT_ONCE))
+                        "c", SHARD_A, false, 0x1_0000_0000L, 1, null, Command.OpenSession.IMMEDIATE))
                 .hasMessageContaining("expirySeconds");
-        assertThatThrownBy(() -> new Command.OpenSession("c", SHARD_A, false, 0, 0, null, Command.OpenSession.AT_ONCE))
+        assertThatThrownBy(() -> new Command.OpenSession("c", SHARD_A, false, 0, 0, null, Command.OpenSession.IMMEDIATE))
                 .hasMessageContaining("receiveMaximum");
         assertThatThrownBy(() -> new Command.CloseSession("c", 1, -2, false, 0)).hasMessageContaining("expirySeconds");
         assertThatThrownBy(() -> new Command.CloseSession("c", 1, 0, false, -2)).hasMessageContaining("lastSent");
-        assertThatThrownBy(() -> new Command.Receive("c", 1, 0)).hasMessageContaining("packetId");
+        assertThatThrownBy(() -> new Command.ReceiveQos2("c", 1, 0)).hasMessageContaining("packetId");
         assertThatThrownBy(() -> new Command.Subscribe("c", 1, List.of(subscription("a/#/b", QoS.AT_LEAST_ONCE))))
                 .hasMessageContaining("filter");
         assertThatThrownBy(() -> new Command.Subscribe("c", 1, List.of(subscription("$share/g+/a", QoS.AT_LEAST_ONCE))))

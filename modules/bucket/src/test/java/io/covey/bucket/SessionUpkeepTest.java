@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Operators and nodes drop messages of absent clients, and list and end their sessions. */
 class SessionUpkeepTest {
     private static final long WEEK_SECONDS = 7 * 86_400;
-    private static final SessionSelection ALL_ABSENT = SessionSelection.ABSENT;
+    private static final SessionSelection ALL_ABSENT = SessionSelection.OFFLINE;
 
     private final TestBucket bucket = new TestBucket(new BucketLimits(1_000, 1 << 20, 1 << 20, 2));
 
@@ -35,17 +35,17 @@ class SessionUpkeepTest {
         }
 
         // Dropping one entry frees few bytes, since the other sessions share its message.
-        Result.RoomMade some = bucket.run(new MaintenanceCommand.MakeRoom(4 * QueuedMessage.ownBytes(0)));
+        Result.MessagesDropped some = bucket.run(new MaintenanceCommand.EvictMessages(4 * QueuedMessage.ownBytes(0)));
 
         assertThat(some.messages()).isEqualTo(4);
-        assertThat(bucket.owner.takeLosses().most(9)).containsExactly(Map.entry("a/#", 4L));
+        assertThat(bucket.owner.takeEvictionCounts().topFilters(9)).containsExactly(Map.entry("a/#", 4L));
         assertThat(bucket.describe("first").queue().messages()).isEqualTo(6);
         assertThat(bucket.describe("first").queue().droppedByLimit()).isEqualTo(4);
         assertThat(bucket.describe("second").queue().messages()).isEqualTo(10);
-        Result.RoomMade all = bucket.run(new MaintenanceCommand.MakeRoom(1 << 20));
+        Result.MessagesDropped all = bucket.run(new MaintenanceCommand.EvictMessages(1 << 20));
         assertThat(all.messages()).isEqualTo(16);
-        assertThat(bucket.owner.takeLosses().most(9)).containsExactly(Map.entry("a/b", 10L), Map.entry("a/#", 6L));
-        assertThat(bucket.owner.takeLosses().messages()).isZero();
+        assertThat(bucket.owner.takeEvictionCounts().topFilters(9)).containsExactly(Map.entry("a/b", 10L), Map.entry("a/#", 6L));
+        assertThat(bucket.owner.takeEvictionCounts().messages()).isZero();
         assertThat(bucket.describe("here").queue().messages()).isEqualTo(10);
         assertThat(texts(bucket.fetch("here", connected, 1).entries())).hasSize(10);
     }
@@ -53,16 +53,16 @@ class SessionUpkeepTest {
     @Test
     void aPublishToANearlyFullBucketMakesItsOwnRoom() {
         absent(bucket, "away", "a");
-        while (bucket.owner.figures().bytes() < 1_000_000) {
+        while (bucket.owner.statistics().bytes() < 1_000_000) {
             bucket.publish("a", "x".repeat(20_000));
         }
-        bucket.room = NodeCapacity.TIGHT;
+        bucket.room = MemoryPressure.TIGHT;
 
         for (int i = 0; i < 100; i++) {
             assertThat(bucket.publish("a", i + "x".repeat(20_000)).refused()).isNull();
         }
 
-        assertThat(bucket.owner.figures().bytes()).isLessThanOrEqualTo(1 << 20);
+        assertThat(bucket.owner.statistics().bytes()).isLessThanOrEqualTo(1 << 20);
         assertThat(texts(bucket.connect("away").entries()).get(0)).doesNotStartWith("x");
     }
 
@@ -70,13 +70,13 @@ class SessionUpkeepTest {
     void onAFullNodeOnlyWhatIsGivenUpIsTaken() {
         absent(bucket, "away", "a");
         bucket.publish("a", "x".repeat(1_000));
-        bucket.room = NodeCapacity.EXCHANGE;
+        bucket.room = MemoryPressure.EXCHANGE;
 
         assertThat(bucket.publish("a", "y".repeat(2_000)).refused()).isEqualTo(QuotaReason.NODE);
         assertThat(bucket.publish("a", "z").refused()).isEqualTo(QuotaReason.NODE); // nothing is left to give up
-        bucket.room = NodeCapacity.ALL;
+        bucket.room = MemoryPressure.ALL;
         bucket.publish("a", "x".repeat(1_000));
-        bucket.room = NodeCapacity.EXCHANGE;
+        bucket.room = MemoryPressure.EXCHANGE;
         assertThat(bucket.publish("a", "z").refused()).isNull();
 
         assertThat(texts(bucket.connect("away").entries())).containsExactly("z");
@@ -91,7 +91,7 @@ class SessionUpkeepTest {
         }
         bucket.close("c", epoch, false, 3);
 
-        Result.RoomMade made = bucket.run(new MaintenanceCommand.MakeRoom(1 << 20));
+        Result.MessagesDropped made = bucket.run(new MaintenanceCommand.EvictMessages(1 << 20));
 
         assertThat(made.messages()).isEqualTo(1);
         assertThat(texts(bucket.connect("c").entries())).containsExactly("one", "two", "three");
@@ -101,13 +101,13 @@ class SessionUpkeepTest {
     void roomIsMadeOutOfGroupsWithoutAConnectedMember() {
         String filter = "$share/g/a";
         bucket.run(new SharedCommand.Join(filter, "m", 1, 1, TestBucket.SHARD_A, true, QoS.AT_LEAST_ONCE, 2, 0));
-        bucket.run(new SharedCommand.Away(filter, "m", 1));
+        bucket.run(new SharedCommand.MemberOffline(filter, "m", 1));
         bucket.run(new Command.Append(bucket.message("a", "one", QoS.AT_LEAST_ONCE), "p", null, List.of(filter)));
 
-        Result.RoomMade made = bucket.run(new MaintenanceCommand.MakeRoom(1 << 20));
+        Result.MessagesDropped made = bucket.run(new MaintenanceCommand.EvictMessages(1 << 20));
 
         assertThat(made.messages()).isEqualTo(1);
-        assertThat(bucket.owner.takeLosses().most(1)).containsExactly(Map.entry(filter, 1L));
+        assertThat(bucket.owner.takeEvictionCounts().topFilters(1)).containsExactly(Map.entry(filter, 1L));
     }
 
     @Test
@@ -116,7 +116,7 @@ class SessionUpkeepTest {
         for (int i = 0; i < 10; i++) {
             bucket.publish("a", "m" + i);
         }
-        assertThat(bucket.owner.isBeyondLimits(NEVER_EXPIRES)).isFalse();
+        assertThat(bucket.owner.exceedsLimits(NEVER_EXPIRES)).isFalse();
         BucketLimits lowered = new BucketLimits(4, 1 << 20, 1 << 20, 2);
         TestBucket after = new TestBucket(lowered);
         after.owner = TestBucket.copy(bucket.owner, lowered);
@@ -124,16 +124,16 @@ class SessionUpkeepTest {
         after.sender = TestBucket.SHARD_B;
         after.nowMillis = bucket.nowMillis;
 
-        assertThat(after.owner.isBeyondLimits(NEVER_EXPIRES)).isTrue();
-        Result.RoomMade made = after.run(new MaintenanceCommand.KeepToLimits(WEEK_SECONDS));
+        assertThat(after.owner.exceedsLimits(NEVER_EXPIRES)).isTrue();
+        Result.MessagesDropped made = after.run(new MaintenanceCommand.EnforceLimits(WEEK_SECONDS));
 
         assertThat(made.messages()).isEqualTo(6);
         assertThat(after.describe("c").expirySeconds()).isEqualTo(WEEK_SECONDS);
-        assertThat(after.owner.isBeyondLimits(WEEK_SECONDS)).isFalse();
+        assertThat(after.owner.exceedsLimits(WEEK_SECONDS)).isFalse();
         assertThat(texts(after.connect("c").entries()))
                 .containsExactly("m0", "m1", "m2", "m3"); // drop-newest is the rule
         after.close("c", after.describe("c").epoch());
-        after.run(new MaintenanceCommand.KeepToLimits(60));
+        after.run(new MaintenanceCommand.EnforceLimits(60));
         after.advanceSeconds(61);
         after.tick();
         assertThat(after.describe("c")).isNull();
@@ -154,7 +154,7 @@ class SessionUpkeepTest {
         after.sender = TestBucket.SHARD_B;
         after.nowMillis = oldest.nowMillis;
 
-        after.run(new MaintenanceCommand.KeepToLimits(NEVER_EXPIRES));
+        after.run(new MaintenanceCommand.EnforceLimits(NEVER_EXPIRES));
 
         assertThat(texts(after.connect("c").entries())).containsExactly("m4", "m5");
     }
@@ -166,15 +166,15 @@ class SessionUpkeepTest {
         bucket.connect("here");
         bucket.publish("b", "one");
 
-        Result.Sessions absent = bucket.run(
-                new MaintenanceCommand.ListSessions(SessionSelection.ALL, MaintenanceCommand.Order.ABSENT, 2));
-        Result.Sessions queues = bucket.run(
-                new MaintenanceCommand.ListSessions(SessionSelection.ALL, MaintenanceCommand.Order.QUEUE, 10));
+        Result.SessionList absent = bucket.run(
+                new MaintenanceCommand.ListSessions(SessionSelection.ALL, MaintenanceCommand.SortOrder.ABSENT, 2));
+        Result.SessionList queues = bucket.run(
+                new MaintenanceCommand.ListSessions(SessionSelection.ALL, MaintenanceCommand.SortOrder.QUEUE, 10));
 
         assertThat(absent.selected()).isEqualTo(3);
-        assertThat(absent.first()).extracting(Result.SessionLine::clientId).containsExactly("sensor-1", "sensor-2");
+        assertThat(absent.first()).extracting(Result.SessionSummary::clientId).containsExactly("sensor-1", "sensor-2");
         assertThat(queues.first())
-                .extracting(Result.SessionLine::clientId)
+                .extracting(Result.SessionSummary::clientId)
                 .containsExactly("sensor-2", "sensor-1", "here");
         assertThat(queues.first().get(0).queueMessages()).isEqualTo(1);
     }
@@ -186,20 +186,20 @@ class SessionUpkeepTest {
         absent(bucket, "sensor-2", "a");
         bucket.connect("sensor-3");
 
-        Result.SessionsEnded old =
-                bucket.run(new MaintenanceCommand.EndSessions(new SessionSelection("sensor-*", true, 180_000)));
-        assertThat(old).isEqualTo(new Result.SessionsEnded(1, false));
-        Result.SessionsEnded rest =
-                bucket.run(new MaintenanceCommand.EndSessions(new SessionSelection("sensor-*", true, 0)));
+        Result.SessionsDeleted old =
+                bucket.run(new MaintenanceCommand.DeleteSessions(new SessionSelection("sensor-*", true, 180_000)));
+        assertThat(old).isEqualTo(new Result.SessionsDeleted(1, false));
+        Result.SessionsDeleted rest =
+                bucket.run(new MaintenanceCommand.DeleteSessions(new SessionSelection("sensor-*", true, 0)));
 
         assertThat(rest.sessions()).isEqualTo(1);
         assertThat(bucket.describe("sensor-3")).isNotNull();
         assertThat(bucket.describe("meter-1")).isNotNull();
         assertThat(bucket.publish("a", "still one").matched()).isEqualTo(1);
-        Result.SessionsEnded exact =
-                bucket.run(new MaintenanceCommand.EndSessions(new SessionSelection("meter-*", false, 0)));
+        Result.SessionsDeleted exact =
+                bucket.run(new MaintenanceCommand.DeleteSessions(new SessionSelection("meter-*", false, 0)));
         assertThat(exact.sessions()).as("a client id may have a * in it").isZero();
-        assertThat(bucket.<Result.SessionsEnded>run(new MaintenanceCommand.EndSessions(ALL_ABSENT))
+        assertThat(bucket.<Result.SessionsDeleted>run(new MaintenanceCommand.DeleteSessions(ALL_ABSENT))
                         .sessions())
                 .isEqualTo(1);
     }
@@ -215,6 +215,6 @@ class SessionUpkeepTest {
     }
 
     private static boolean matches(String pattern, String clientId) {
-        return new SessionSelection(pattern, true, 0).names(clientId);
+        return new SessionSelection(pattern, true, 0).matchesClientId(clientId);
     }
 }

@@ -158,7 +158,7 @@ class SharedDistributionTest {
             } else {
                 // The first client keeps its session, so that the group always has a member.
                 boolean clean = !client.id.equals("c0") && random.nextInt(3) == 0;
-                Result.Opened opened = run(
+                Result.SessionOpened opened = run(
                         home(client),
                         new Command.OpenSession(
                                 client.id,
@@ -167,7 +167,7 @@ class SharedDistributionTest {
                                 TestBucket.NEVER_EXPIRES,
                                 4,
                                 null,
-                                Command.OpenSession.AT_ONCE));
+                                Command.OpenSession.IMMEDIATE));
                 if (!opened.sessionPresent()) {
                     sessionEnded(client);
                 }
@@ -230,17 +230,17 @@ class SharedDistributionTest {
                 return done;
             });
             long[] sequences = released.stream().mapToLong(Long::longValue).toArray();
-            Result.Handed handed =
+            Result.Dispatched handed =
                     run(home(client), new Command.Acknowledge(client.id, client.epoch, sequences, new long[0]));
             handed.entries().forEach(entry -> client.handed.put(entry.sequence(), entry));
             report(client, handed);
         }
 
-        private void report(Client client, Result.Handed handed) {
+        private void report(Client client, Result.Dispatched handed) {
             for (Result.ShareProgress share : handed.shares()) {
                 run(
                         buckets[0],
-                        new SharedCommand.Progress(share.filter(), client.id, client.incarnation, share.completed()));
+                        new SharedCommand.ReportProgress(share.filter(), client.id, client.incarnation, share.completed()));
             }
         }
 
@@ -251,7 +251,7 @@ class SharedDistributionTest {
         private void settle(Client client, List<Long> done, List<Long> returned) {
             run(
                     buckets[0],
-                    new SharedCommand.Settle(
+                    new SharedCommand.SettleOffers(
                             FILTER,
                             client.id,
                             client.epoch,
@@ -279,7 +279,7 @@ class SharedDistributionTest {
             } else {
                 run(home(client), new Command.CloseSession(client.id, client.epoch, -1, false, client.lastSent));
                 if (random.nextBoolean()) {
-                    run(buckets[0], new SharedCommand.Away(FILTER, client.id, client.epoch));
+                    run(buckets[0], new SharedCommand.MemberOffline(FILTER, client.id, client.epoch));
                 } // else the group learns it when the node is gone
             }
             client.handed.clear();
@@ -288,7 +288,7 @@ class SharedDistributionTest {
 
         private void nodeGone(long node) {
             for (TestBucket bucket : buckets) {
-                run(bucket, new Command.NodeGone(node));
+                run(bucket, new Command.NodeDeparted(node));
             }
             for (Client client : clients) {
                 if (client.shard != null && client.shard.node() == node) {
@@ -313,7 +313,7 @@ class SharedDistributionTest {
 
         private void lostOffers(long node) {
             for (OutboxEntry entry : buckets[0].tick()) {
-                if (entry.effect() instanceof OutboxEffect.Offer offer
+                if (entry.effect() instanceof OutboxEffect.OfferToConnection offer
                         && offer.shard().node() == node) {
                     String text = TestBucket.text(offer.message());
                     if (text.startsWith("two")) {
@@ -341,12 +341,12 @@ class SharedDistributionTest {
             }
             OutboxEntry entry = open.get(random.nextInt(open.size()));
             Command answer = new Command.FinishOutbox(new long[] {entry.number()});
-            Origin origin = Origin.ofOutbox(index, entry);
-            if (entry.effect() instanceof OutboxEffect.HandOver over) {
+            DeduplicationId origin = DeduplicationId.ofOutbox(index, entry);
+            if (entry.effect() instanceof OutboxEffect.TransferToSession over) {
                 Client client = clients.get(Integer.parseInt(over.clientId().substring(1)));
-                Result.HandedOver result = run(
+                Result.TransferResult result = run(
                         home(client),
-                        new SharedCommand.HandOver(
+                        new SharedCommand.TransferToSession(
                                 over.filter(), over.clientId(), over.incarnation(), over.message(), origin));
                 for (Result.Recipient delivery : result.recipients()) {
                     if (delivery.epoch() == client.epoch && client.shard != null) {
@@ -360,14 +360,14 @@ class SharedDistributionTest {
                     }
                 }
                 if (!result.taken()) {
-                    answer = new SharedCommand.Decline(entry.number(), result.gone(), result.awayEpoch());
+                    answer = new SharedCommand.DeclineTransfer(entry.number(), result.gone(), result.offlineEpoch());
                 }
-            } else if (entry.effect() instanceof OutboxEffect.Offer offer) {
+            } else if (entry.effect() instanceof OutboxEffect.OfferToConnection offer) {
                 offered(entry.number(), offer);
-            } else if (entry.effect() instanceof OutboxEffect.GiveBack back) {
+            } else if (entry.effect() instanceof OutboxEffect.ReturnToGroup back) {
                 run(
                         buckets[0],
-                        new SharedCommand.GiveBack(
+                        new SharedCommand.ReturnToGroup(
                                 back.filter(),
                                 back.clientId(),
                                 back.incarnation(),
@@ -381,7 +381,7 @@ class SharedDistributionTest {
             return true;
         }
 
-        private void offered(long number, OutboxEffect.Offer offer) {
+        private void offered(long number, OutboxEffect.OfferToConnection offer) {
             Client client = clients.get(Integer.parseInt(offer.clientId().substring(1)));
             if (goneNodes.contains(offer.shard().node()) || !offersSeen.add(number)) {
                 return; // the connection's node is gone, or the connection has the message
@@ -392,7 +392,7 @@ class SharedDistributionTest {
             } else {
                 run(
                         buckets[0],
-                        new SharedCommand.Settle(
+                        new SharedCommand.SettleOffers(
                                 FILTER, offer.clientId(), offer.epoch(), new long[0], new long[] {number}));
             }
         }
@@ -415,7 +415,7 @@ class SharedDistributionTest {
 
     /** Finds out which messages earlier connections of a session have sent. */
     private static final class Deliveries {
-        private static long sentBefore(Result.Opened opened) {
+        private static long sentBefore(Result.SessionOpened opened) {
             for (QueueEntry entry : opened.entries()) {
                 if (!entry.dup()) {
                     return entry.sequence() - 1;

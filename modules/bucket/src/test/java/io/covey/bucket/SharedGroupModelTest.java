@@ -64,7 +64,7 @@ class SharedGroupModelTest {
                 }
                 BatchOutcome.Applied applied = (BatchOutcome.Applied) bucket.apply(
                         new Batch(new ShardAddress(1, 0), i, now, batch),
-                        new ApplyContext(9, ApplyContext.ALONE, true, node -> true, now));
+                        new ApplyContext(9, ApplyContext.STANDALONE_TERM, true, node -> true, now));
                 check(applied.result(), expected, "seed %d, batch %d: %s".formatted(seed, i, batch));
             }
         }
@@ -79,7 +79,7 @@ class SharedGroupModelTest {
             routes.addAll(result.routes().added());
             routes.removeAll(result.routes().removed());
             assertThat(routes).as(context).isEqualTo(model.routes());
-            BucketStatistics figures = bucket.figures();
+            BucketStatistics figures = bucket.statistics();
             assertThat(figures.queues().messages()).as(context).isEqualTo(model.queued());
             assertThat(figures.losses().byQueueLimit()).as(context).isEqualTo(model.droppedByLimit);
             assertThat(figures.losses().byExpiry()).as(context).isEqualTo(model.droppedByExpiry);
@@ -123,14 +123,14 @@ class SharedGroupModelTest {
                 case 3:
                     return random(2) == 0
                             ? new SharedCommand.Leave(filter, clientId, incarnation, epoch)
-                            : new SharedCommand.Away(filter, clientId, epoch);
+                            : new SharedCommand.MemberOffline(filter, clientId, epoch);
                 case 4, 5, 6:
                     long completed = member == null ? 0 : member.completed + random((int) room(member) + 1);
-                    return new SharedCommand.Progress(filter, clientId, incarnation, completed);
+                    return new SharedCommand.ReportProgress(filter, clientId, incarnation, completed);
                 case 7, 8, 9:
-                    return new SharedCommand.Settle(filter, clientId, epoch, loans(group), loans(group));
+                    return new SharedCommand.SettleOffers(filter, clientId, epoch, loans(group), loans(group));
                 case 10:
-                    return new SharedCommand.Decline(outboxNumber(), random(4) == 0, random(2) == 0 ? -1 : epoch);
+                    return new SharedCommand.DeclineTransfer(outboxNumber(), random(4) == 0, random(2) == 0 ? -1 : epoch);
                 case 11:
                     return giveBack(filter, clientId, incarnation);
                 case 12, 13:
@@ -168,8 +168,8 @@ class SharedGroupModelTest {
             }
             long number = Math.max(1, lastOrigin + (random(4) == 0 ? 0 : 1));
             lastOrigin = number;
-            Origin origin = random(4) == 0 ? null : new Origin("o:1", 0, number, Math.max(1, number - 3));
-            return new SharedCommand.GiveBack(filter, clientId, incarnation, messages, random(3) == 0, origin);
+            DeduplicationId origin = random(4) == 0 ? null : new DeduplicationId("o:1", 0, number, Math.max(1, number - 3));
+            return new SharedCommand.ReturnToGroup(filter, clientId, incarnation, messages, random(3) == 0, origin);
         }
     }
 }

@@ -43,9 +43,9 @@ class SharedGroupTest {
     private List<String> given() {
         List<String> given = new ArrayList<>();
         for (OutboxEntry entry : bucket.tick()) {
-            if (entry.effect() instanceof OutboxEffect.HandOver over) {
+            if (entry.effect() instanceof OutboxEffect.TransferToSession over) {
                 given.add(over.clientId() + ":" + TestBucket.text(over.message()));
-            } else if (entry.effect() instanceof OutboxEffect.Offer offer) {
+            } else if (entry.effect() instanceof OutboxEffect.OfferToConnection offer) {
                 given.add(offer.clientId() + ":" + TestBucket.text(offer.message()));
             }
         }
@@ -77,7 +77,7 @@ class SharedGroupTest {
         publish("1", "2", "3", "4");
         assertThat(given()).containsExactly("c:1", "t:2", "c:3");
 
-        bucket.run(new SharedCommand.Progress(FILTER, "c", 1, 1));
+        bucket.run(new SharedCommand.ReportProgress(FILTER, "c", 1, 1));
         assertThat(given()).containsExactly("c:1", "t:2", "c:3", "c:4");
     }
 
@@ -86,9 +86,9 @@ class SharedGroupTest {
     void messagesWaitWhileNobodyIsOnline() {
         bucket.run(persistent("c", 1, SHARD_A, 9));
         bucket.run(persistent("d", 1, SHARD_A, 9));
-        bucket.run(new SharedCommand.Away(FILTER, "c", 1));
+        bucket.run(new SharedCommand.MemberOffline(FILTER, "c", 1));
         publish("1");
-        bucket.run(new SharedCommand.Away(FILTER, "d", 1));
+        bucket.run(new SharedCommand.MemberOffline(FILTER, "d", 1));
         publish("2", "3");
         assertThat(given()).containsExactly("d:1");
         bucket.restart();
@@ -104,8 +104,8 @@ class SharedGroupTest {
         publish("1");
         bucket.run(persistent("d", 1, SHARD_A, 9));
 
-        bucket.run(new SharedCommand.Decline(1, true, -1));
-        bucket.run(new SharedCommand.Decline(1, true, -1));
+        bucket.run(new SharedCommand.DeclineTransfer(1, true, -1));
+        bucket.run(new SharedCommand.DeclineTransfer(1, true, -1));
 
         assertThat(given()).containsExactly("d:1");
         publish("2");
@@ -123,7 +123,7 @@ class SharedGroupTest {
         bucket.run(new Command.FinishOutbox(new long[] {1, 2, 3}));
         bucket.sender = SHARD_B;
 
-        bucket.run(new Command.NodeGone(NODE_A));
+        bucket.run(new Command.NodeDeparted(NODE_A));
 
         assertThat(given()).containsExactly("c:1", "c:3");
     }
@@ -135,8 +135,8 @@ class SharedGroupTest {
         publish("1", "2", "3");
         bucket.run(new Command.FinishOutbox(new long[] {1, 2, 3}));
         bucket.run(transientMember("u", SHARD_B, 9));
-        bucket.run(new SharedCommand.Settle(FILTER, "t", 1, new long[] {2}, new long[] {1, 3}));
-        bucket.run(new SharedCommand.Settle(FILTER, "t", 1, new long[] {1}, new long[] {1, 3}));
+        bucket.run(new SharedCommand.SettleOffers(FILTER, "t", 1, new long[] {2}, new long[] {1, 3}));
+        bucket.run(new SharedCommand.SettleOffers(FILTER, "t", 1, new long[] {1}, new long[] {1, 3}));
 
         assertThat(given()).containsExactlyInAnyOrder("t:1", "u:3");
     }
@@ -146,34 +146,34 @@ class SharedGroupTest {
     void theQueueIsBounded() {
         TestBucket small = new TestBucket(new BucketLimits(2, 1 << 20, 1 << 20, 8));
         small.run(persistent("c", 1, SHARD_A, 9));
-        small.run(new SharedCommand.Away(FILTER, "c", 1));
+        small.run(new SharedCommand.MemberOffline(FILTER, "c", 1));
         Message expiring = small.message("t", "1", QoS.AT_LEAST_ONCE, false, small.nowMillis + 5_000);
         small.run(new Command.Append(expiring, "p", null, List.of(FILTER)));
         Command append = new Command.Append(small.message("t", "2", QoS.AT_LEAST_ONCE), "p", null, List.of(FILTER));
 
         assertThat(((Result.Appended) small.answer(append)).dropped()).isZero();
         assertThat(((Result.Appended) small.answer(append)).dropped()).isEqualTo(1);
-        assertThat(small.owner.figures().queues().messages()).isEqualTo(2);
+        assertThat(small.owner.statistics().queues().messages()).isEqualTo(2);
         small.advanceSeconds(6);
         small.tick();
 
-        assertThat(small.owner.figures().queues().messages()).isEqualTo(1);
-        assertThat(small.owner.figures().losses().byExpiry()).isEqualTo(1);
-        assertThat(small.owner.figures().losses().byQueueLimit()).isEqualTo(1);
+        assertThat(small.owner.statistics().queues().messages()).isEqualTo(1);
+        assertThat(small.owner.statistics().losses().byExpiry()).isEqualTo(1);
+        assertThat(small.owner.statistics().losses().byQueueLimit()).isEqualTo(1);
     }
 
     @Test
     @DisplayName("a group ends with its last member, and leaves nothing behind")
     void aGroupEndsWithItsLastMember() {
-        long before = bucket.owner.figures().bytes();
+        long before = bucket.owner.statistics().bytes();
         bucket.run(persistent("c", 1, SHARD_A, 9));
-        bucket.run(new SharedCommand.Away(FILTER, "c", 1));
+        bucket.run(new SharedCommand.MemberOffline(FILTER, "c", 1));
         publish("1", "2");
         bucket.run(new SharedCommand.Leave(FILTER, "c", 1, 1));
 
         assertThat(publish("3", QoS.AT_LEAST_ONCE).matched()).isZero();
-        assertThat(bucket.owner.figures().bytes()).isEqualTo(before);
-        assertThat(bucket.owner.figures().queues().messages()).isZero();
+        assertThat(bucket.owner.statistics().bytes()).isEqualTo(before);
+        assertThat(bucket.owner.statistics().queues().messages()).isZero();
     }
 
     @Test
@@ -181,7 +181,7 @@ class SharedGroupTest {
     void olderConnectionsChangeNothing() {
         bucket.run(persistent("c", 5, SHARD_B, 9));
         bucket.run(persistent("c", 4, SHARD_A, 9));
-        bucket.run(new SharedCommand.Away(FILTER, "c", 4));
+        bucket.run(new SharedCommand.MemberOffline(FILTER, "c", 4));
         bucket.run(new SharedCommand.Leave(FILTER, "c", 1, 4));
         publish("1");
 
@@ -191,41 +191,41 @@ class SharedGroupTest {
     @Test
     @DisplayName("[MQTT-4.8.2-3] a session queues at its level, with its identifiers; a repeat is not queued again")
     void aSessionTakesWhatIsHandedOver() {
-        Result.Opened opened = bucket.connect("c");
+        Result.SessionOpened opened = bucket.connect("c");
         bucket.subscribe(
                 "c", opened.epoch(), new io.covey.routing.Subscription(FILTER, QoS.AT_LEAST_ONCE, false, true, 0, 7));
         SharedCommand over = handOver(opened.incarnation(), 3, "1");
 
-        Result.HandedOver first = bucket.run(over);
-        Result.HandedOver second = bucket.run(over);
+        Result.TransferResult first = bucket.run(over);
+        Result.TransferResult second = bucket.run(over);
 
         assertThat(first.taken()).isTrue();
         Result.Recipient delivery = first.recipients().get(0);
         assertThat(delivery.qos()).isEqualTo(QoS.AT_LEAST_ONCE);
         assertThat(delivery.subscriptionIds()).containsExactly(7);
-        assertThat(second).isEqualTo(new Result.HandedOver(true, false, -1, List.of()));
+        assertThat(second).isEqualTo(new Result.TransferResult(true, false, -1, List.of()));
         assertThat(bucket.describe("c").queue().messages()).isEqualTo(1);
         assertThat(bucket.acknowledge("c", opened.epoch(), 1).shares())
                 .containsExactly(new Result.ShareProgress(FILTER, 1));
     }
 
     private SharedCommand handOver(long incarnation, long number, String text) {
-        return new SharedCommand.HandOver(
-                FILTER, "c", incarnation, bucket.message("t", text, QoS.EXACTLY_ONCE), new Origin("o:5", 0, number, 1));
+        return new SharedCommand.TransferToSession(
+                FILTER, "c", incarnation, bucket.message("t", text, QoS.EXACTLY_ONCE), new DeduplicationId("o:5", 0, number, 1));
     }
 
     @Test
     @DisplayName("a session that is no member refuses, and goes on refusing that message")
     void aSessionThatIsNoMemberRefuses() {
-        Result.Opened opened = bucket.connect("c");
+        Result.SessionOpened opened = bucket.connect("c");
         SharedCommand over = handOver(opened.incarnation(), 3, "1");
-        assertThat(bucket.answer(over)).isEqualTo(new Result.HandedOver(false, true, -1, List.of()));
+        assertThat(bucket.answer(over)).isEqualTo(new Result.TransferResult(false, true, -1, List.of()));
 
         bucket.subscribe("c", opened.epoch(), FILTER, QoS.EXACTLY_ONCE);
 
-        assertThat(bucket.answer(over)).isEqualTo(new Result.HandedOver(false, false, -1, List.of()));
+        assertThat(bucket.answer(over)).isEqualTo(new Result.TransferResult(false, false, -1, List.of()));
         assertThat(bucket.answer(handOver(opened.incarnation() + 1, 4, "2")))
-                .isEqualTo(new Result.HandedOver(false, true, -1, List.of()));
+                .isEqualTo(new Result.TransferResult(false, true, -1, List.of()));
     }
 
     @Test
@@ -244,8 +244,8 @@ class SharedGroupTest {
     @DisplayName("[MQTT-4.8.2-5] when the session ends QoS 1 goes back, QoS 2 that was sent does not")
     void theEndOfASessionGivesBackWhatMayBe() {
         long epoch = memberWithMessages();
-        bucket.run(new SharedCommand.HandOver(
-                FILTER, "c", 1, bucket.message("t", "4", QoS.AT_LEAST_ONCE), new Origin("o:5", 0, 4, 1)));
+        bucket.run(new SharedCommand.TransferToSession(
+                FILTER, "c", 1, bucket.message("t", "4", QoS.AT_LEAST_ONCE), new DeduplicationId("o:5", 0, 4, 1)));
         bucket.close("c", epoch, false, 4);
         bucket.run(new Command.FinishOutbox(new long[] {1}));
 
@@ -257,8 +257,8 @@ class SharedGroupTest {
     @Test
     @DisplayName("what goes back goes in parts of bounded number and size, and comes in its order")
     void whatGoesBackGoesInParts() {
-        int count = SharedHandOvers.GIVE_BACK_MESSAGES_MAX + 6;
-        Result.Opened opened = bucket.connect("c");
+        int count = SharedMessageTransfer.GIVE_BACK_MESSAGES_MAX + 6;
+        Result.SessionOpened opened = bucket.connect("c");
         bucket.subscribe("c", opened.epoch(), FILTER, QoS.AT_LEAST_ONCE);
         for (int number = 1; number <= count; number++) {
             // The two newest are too large for one part together.
@@ -269,7 +269,7 @@ class SharedGroupTest {
         List<Integer> parts = new ArrayList<>();
         List<String> order = new ArrayList<>();
         for (List<OutboxEntry> some = bucket.tick(); !some.isEmpty(); some = bucket.tick()) {
-            OutboxEffect.GiveBack back = (OutboxEffect.GiveBack) some.get(0).effect();
+            OutboxEffect.ReturnToGroup back = (OutboxEffect.ReturnToGroup) some.get(0).effect();
             parts.add(back.messages().size());
             // The group puts each part before the messages that wait.
             order.addAll(
@@ -288,7 +288,7 @@ class SharedGroupTest {
     }
 
     private long memberWithMessages() {
-        Result.Opened opened = bucket.connect("c");
+        Result.SessionOpened opened = bucket.connect("c");
         bucket.subscribe("c", opened.epoch(), FILTER, QoS.EXACTLY_ONCE);
         for (int number = 1; number <= 3; number++) {
             bucket.run(handOver(opened.incarnation(), number, "" + number));
@@ -299,7 +299,7 @@ class SharedGroupTest {
     private List<String> givenBack() {
         List<String> given = new ArrayList<>();
         for (OutboxEntry entry : bucket.tick()) {
-            OutboxEffect.GiveBack back = (OutboxEffect.GiveBack) entry.effect();
+            OutboxEffect.ReturnToGroup back = (OutboxEffect.ReturnToGroup) entry.effect();
             List<String> texts = back.messages().stream().map(TestBucket::text).toList();
             given.add(back.clientId() + ":" + texts + (back.left() ? " left" : " stays"));
         }
@@ -311,14 +311,14 @@ class SharedGroupTest {
     void whatIsGivenBackGoesToAnother() {
         bucket.run(persistent("c", 1, SHARD_A, 9));
         bucket.run(persistent("d", 1, SHARD_A, 9));
-        bucket.run(new SharedCommand.Away(FILTER, "d", 1));
-        SharedCommand back = new SharedCommand.GiveBack(
+        bucket.run(new SharedCommand.MemberOffline(FILTER, "d", 1));
+        SharedCommand back = new SharedCommand.ReturnToGroup(
                 FILTER,
                 "c",
                 1,
                 List.of(bucket.message("t", "1", QoS.AT_LEAST_ONCE), bucket.message("t", "2", QoS.AT_LEAST_ONCE)),
                 true,
-                new Origin("o:5", 0, 9, 9));
+                new DeduplicationId("o:5", 0, 9, 9));
         bucket.run(back);
         bucket.run(back);
         bucket.run(persistent("d", 2, SHARD_B, 9));

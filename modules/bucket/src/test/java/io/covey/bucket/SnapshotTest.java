@@ -89,11 +89,11 @@ class SnapshotTest {
 
         BucketVersion before = restored.version();
         Command open =
-                new Command.OpenSession("c", SHARD_2, false, NEVER_EXPIRES, 10, null, Command.OpenSession.AT_ONCE);
+                new Command.OpenSession("c", SHARD_2, false, NEVER_EXPIRES, 10, null, Command.OpenSession.IMMEDIATE);
         BatchOutcome repeated = apply(restored, SHARD_2, 1, open);
         Result result = ((BatchOutcome.Applied) repeated).result().results().get(0);
-        assertThat(((Result.Opened) result).predecessors())
-                .containsExactly(new Result.Predecessor(new ShardAddress(1, 0), 1));
+        assertThat(((Result.SessionOpened) result).predecessors())
+                .containsExactly(new Result.SupersededConnection(new ShardAddress(1, 0), 1));
         assertThat(restored.version()).isEqualTo(before);
         ByteWriter out = new ByteWriter(16);
         restored.write(out);
@@ -107,11 +107,11 @@ class SnapshotTest {
                 .result()
                 .results()
                 .get(0);
-        assertThat(result).as("the turn of who has the session is its epoch").isInstanceOf(Result.Opened.class);
+        assertThat(result).as("the turn of who has the session is its epoch").isInstanceOf(Result.SessionOpened.class);
     }
 
     private static BatchOutcome apply(Bucket bucket, ShardAddress sender, long sequence, Command command) {
-        ApplyContext applyContext = new ApplyContext(1, ApplyContext.ALONE, true, node -> true, 1_000_002);
+        ApplyContext applyContext = new ApplyContext(1, ApplyContext.STANDALONE_TERM, true, node -> true, 1_000_002);
         return bucket.apply(new Batch(sender, sequence, 1_000_002, List.of(command)), applyContext);
     }
 

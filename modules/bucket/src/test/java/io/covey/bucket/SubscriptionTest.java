@@ -56,17 +56,17 @@ class SubscriptionTest {
                 bucket.close(client, epoch);
             }
         }
-        assertThat(bucket.owner.figures().subscriptions().plain()).isEqualTo(3);
-        assertThat(bucket.owner.figures().subscriptions().shared()).isEqualTo(2);
+        assertThat(bucket.owner.statistics().subscriptions().plain()).isEqualTo(3);
+        assertThat(bucket.owner.statistics().subscriptions().shared()).isEqualTo(2);
         bucket.restart();
-        assertThat(bucket.owner.figures().subscriptions().shared()).isEqualTo(2);
+        assertThat(bucket.owner.statistics().subscriptions().shared()).isEqualTo(2);
 
         bucket.advanceSeconds(61);
         bucket.tick();
 
-        assertThat(bucket.owner.figures().sessions().expired()).isEqualTo(2);
-        assertThat(bucket.owner.figures().subscriptions().shared()).isEqualTo(1);
-        assertThat(bucket.owner.figures().subscriptions().plain()).isEqualTo(1);
+        assertThat(bucket.owner.statistics().sessions().expired()).isEqualTo(2);
+        assertThat(bucket.owner.statistics().subscriptions().shared()).isEqualTo(1);
+        assertThat(bucket.owner.statistics().subscriptions().plain()).isEqualTo(1);
     }
 
     @Test
@@ -218,7 +218,7 @@ class SubscriptionTest {
                 new Command.ReadRoutes(),
                 new Command.Subscribe("c", epoch, List.of(subscription("c", QoS.AT_LEAST_ONCE))));
 
-        assertThat(result.results().get(1)).isEqualTo(new Result.Routes(2, List.of("a", "b", "c")));
+        assertThat(result.results().get(1)).isEqualTo(new Result.RouteList(2, List.of("a", "b", "c")));
         assertThat(result.routes()).isEqualTo(new RouteDelta(2, true, List.of("a", "c"), List.of()));
     }
 }

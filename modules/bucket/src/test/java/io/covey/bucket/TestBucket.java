@@ -31,7 +31,7 @@ final class TestBucket {
     final BucketLimits limits;
     Bucket owner;
     Bucket backup;
-    NodeCapacity room = NodeCapacity.ALL;
+    MemoryPressure room = MemoryPressure.ALL;
 
     @Nullable
     QueueObserver watch;
@@ -52,7 +52,7 @@ final class TestBucket {
     }
 
     ApplyContext applyContext() {
-        return new ApplyContext(1, ApplyContext.ALONE, true, node -> true, nowMillis, room, watch);
+        return new ApplyContext(1, ApplyContext.STANDALONE_TERM, true, node -> true, nowMillis, room, watch);
     }
 
     /** Applies a batch on both replicas, and compares them with each other and with a copy. */
@@ -77,9 +77,9 @@ final class TestBucket {
         return (T) applied.result().results().get(0);
     }
 
-    Result.Opened openQuietly(String clientId, long expirySeconds) {
+    Result.SessionOpened openQuietly(String clientId, long expirySeconds) {
         return runQuietly(
-                new Command.OpenSession(clientId, sender, false, expirySeconds, 10, null, Command.OpenSession.AT_ONCE));
+                new Command.OpenSession(clientId, sender, false, expirySeconds, 10, null, Command.OpenSession.IMMEDIATE));
     }
 
     void closeQuietly(String clientId, long epoch) {
@@ -111,17 +111,17 @@ final class TestBucket {
         nowMillis += 1000 * seconds;
     }
 
-    Result.Opened open(String clientId, boolean cleanStart, long expirySeconds) {
+    Result.SessionOpened open(String clientId, boolean cleanStart, long expirySeconds) {
         return open(clientId, cleanStart, expirySeconds, 10, null);
     }
 
-    Result.Opened open(String clientId, boolean cleanStart, long expirySeconds, int receiveMaximum, Will will) {
+    Result.SessionOpened open(String clientId, boolean cleanStart, long expirySeconds, int receiveMaximum, Will will) {
         return run(new Command.OpenSession(
-                clientId, sender, cleanStart, expirySeconds, receiveMaximum, will, Command.OpenSession.AT_ONCE));
+                clientId, sender, cleanStart, expirySeconds, receiveMaximum, will, Command.OpenSession.IMMEDIATE));
     }
 
     /** Connects a client whose session never expires. */
-    Result.Opened connect(String clientId) {
+    Result.SessionOpened connect(String clientId) {
         return open(clientId, false, NEVER_EXPIRES);
     }
 
@@ -149,25 +149,25 @@ final class TestBucket {
         return run(new Command.Append(message, "publisher", null));
     }
 
-    Result.Handed acknowledge(String clientId, long epoch, long... released) {
+    Result.Dispatched acknowledge(String clientId, long epoch, long... released) {
         return run(new Command.Acknowledge(clientId, epoch, released, new long[0]));
     }
 
-    Result.Handed received(String clientId, long epoch, long... received) {
+    Result.Dispatched received(String clientId, long epoch, long... received) {
         return run(new Command.Acknowledge(clientId, epoch, new long[0], received));
     }
 
-    Result.Handed fetch(String clientId, long epoch, long from) {
+    Result.Dispatched fetch(String clientId, long epoch, long from) {
         return run(new Command.Fetch(clientId, epoch, from));
     }
 
     Result.SessionDescription describe(String clientId) {
-        Result.Described described = run(new Command.Describe(clientId));
+        Result.SessionDescribed described = run(new Command.DescribeSession(clientId));
         return described.session();
     }
 
     List<OutboxEntry> tick() {
-        Result.Ticked ticked = run(new Command.Tick());
+        Result.TickResult ticked = run(new Command.Tick());
         return ticked.outbox();
     }
 
@@ -195,8 +195,8 @@ final class TestBucket {
     }
 
     /** The will of an outbox entry. */
-    static OutboxEffect.Publish will(OutboxEntry entry) {
-        return (OutboxEffect.Publish) entry.effect();
+    static OutboxEffect.PublishWill will(OutboxEntry entry) {
+        return (OutboxEffect.PublishWill) entry.effect();
     }
 
     static String text(Message message) {

@@ -18,7 +18,7 @@ class TimeTest {
     private final Bucket backup = new Bucket(BucketLimits.DEFAULT);
 
     private static ApplyContext at(long millis) {
-        return new ApplyContext(1, ApplyContext.ALONE, true, node -> true, millis);
+        return new ApplyContext(1, ApplyContext.STANDALONE_TERM, true, node -> true, millis);
     }
 
     private BatchOutcome.Applied apply(Batch batch, long nowMillis) {
@@ -30,15 +30,15 @@ class TimeTest {
 
     @Test
     void aBatchFromAnotherDecadeIsAppliedAtTheOwnersTimeOnAllReplicas() {
-        Command open = new Command.OpenSession("a", SHARD_A, false, 60, 10, null, Command.OpenSession.AT_ONCE);
+        Command open = new Command.OpenSession("a", SHARD_A, false, 60, 10, null, Command.OpenSession.IMMEDIATE);
         apply(new Batch(SHARD_A, 1, NOW + DECADES, List.of(open)), NOW);
         apply(new Batch(SHARD_A, 2, 0, List.of(new Command.CloseSession("a", 1, -1, false, 0))), NOW + 1_000);
         assertThat(owner.timeMillis()).isEqualTo(NOW + 1_000);
 
         apply(new Batch(SHARD_B, 1, NOW + DECADES, List.of(new Command.Tick())), NOW + 60_999);
-        assertThat(owner.figures().sessions().all()).as("not due yet").isEqualTo(1);
+        assertThat(owner.statistics().sessions().all()).as("not due yet").isEqualTo(1);
         apply(new Batch(SHARD_B, 2, 0, List.of(new Command.Tick())), NOW + 61_000);
-        assertThat(owner.figures().sessions().all()).isZero();
+        assertThat(owner.statistics().sessions().all()).isZero();
     }
 
     @Test
@@ -69,7 +69,7 @@ class TimeTest {
                 new BucketVersion(1, 1),
                 BucketLimits.DEFAULT,
                 ReplicationStep.TIME_OF_BATCH,
-                NodeCapacity.ALL);
+                MemoryPressure.ALL);
 
         assertThat(backup.replicate(new Batch(SHARD_A, 1, NOW, List.of(new Command.Tick())), step))
                 .isTrue();
@@ -85,7 +85,7 @@ class TimeTest {
 
     @Test
     void theTimeOfAWrittenBatchIsReplacedWhereItStands() {
-        Batch batch = new Batch(SHARD_B, 300, NOW, List.of(new Command.Tick(), new Command.NodeGone(7)));
+        Batch batch = new Batch(SHARD_B, 300, NOW, List.of(new Command.Tick(), new Command.NodeDeparted(7)));
         ByteWriter out = new ByteWriter(16);
         BatchCodec.write(batch, out);
         byte[] bytes = out.toByteArray();

@@ -27,10 +27,10 @@ class TypeTagsTest {
         if (type.isRecord()) {
             return Stream.of(type);
         }
-        if (type == Command.OfShared.class) {
+        if (type == Command.SharedBase.class) {
             return records(SharedCommand.class);
         }
-        if (type == Command.OfUpkeep.class) {
+        if (type == Command.MaintenanceBase.class) {
             return records(MaintenanceCommand.class);
         }
         return Arrays.stream(type.getPermittedSubclasses()).flatMap(TypeTagsTest::records);

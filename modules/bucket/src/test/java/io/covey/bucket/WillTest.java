@@ -87,7 +87,7 @@ class WillTest {
         bucket.close("c", epoch, true, -1);
         bucket.advanceSeconds(DELAY);
 
-        Result.Opened opened = bucket.connect("c");
+        Result.SessionOpened opened = bucket.connect("c");
 
         assertThat(opened.sessionPresent()).isTrue();
         assertThat(published()).hasSize(1);
@@ -139,7 +139,7 @@ class WillTest {
     void aTakeoverPublishesAWillWithoutDelay() { // [MQTT-3.1.4-3]
         connect("c", NEVER_EXPIRES, 0);
 
-        Result.Opened opened = bucket.connect("c");
+        Result.SessionOpened opened = bucket.connect("c");
 
         assertThat(opened.sessionPresent()).isTrue();
         assertThat(published()).hasSize(1);
@@ -185,12 +185,12 @@ class WillTest {
         bucket.sender = SHARD_B;
         connect("elsewhere", NEVER_EXPIRES, 0);
 
-        bucket.run(new Command.NodeGone(NODE_A));
+        bucket.run(new Command.NodeDeparted(NODE_A));
 
         assertThat(published())
                 .extracting(entry -> TestBucket.will(entry).clientId())
                 .containsExactly("now", "transient");
-        bucket.run(new Command.NodeGone(NODE_A));
+        bucket.run(new Command.NodeDeparted(NODE_A));
         assertThat(published()).isEmpty();
         bucket.advanceSeconds(DELAY);
         bucket.tick();
@@ -262,8 +262,8 @@ class WillTest {
     @Test
     void aTickTellsABoundedPartOfTheOutboxOldestFirst() {
         for (int i = 1; i <= 300; i++) {
-            Result.Opened opened = bucket.runQuietly(new Command.OpenSession(
-                    "c" + i, bucket.sender, false, 60, 10, bucket.will("w", 0), Command.OpenSession.AT_ONCE));
+            Result.SessionOpened opened = bucket.runQuietly(new Command.OpenSession(
+                    "c" + i, bucket.sender, false, 60, 10, bucket.will("w", 0), Command.OpenSession.IMMEDIATE));
             bucket.runQuietly(new Command.CloseSession("c" + i, opened.epoch(), -1, true, -1));
         }
 

@@ -1,7 +1,7 @@
 package io.covey.cli;
 
 import io.covey.access.AccessRules;
-import io.covey.access.AccessRules.Answer;
+import io.covey.access.AccessRules.CheckResult;
 import io.covey.access.ClientIdentity;
 import io.covey.config.AccessKeys;
 import io.covey.config.Configuration;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
         description = "Checks whether the ACL allows a publish or subscribe, and prints the deciding rule."
                 + " Exit status 0: allowed; 1: denied.")
 final class AccessCommand implements Callable<Integer> {
-    private static final int REFUSED = 1;
+    private static final int DENIED = 1;
 
     @CommandLine.Spec
     CommandLine.Model.@Nullable CommandSpec spec;
@@ -83,32 +83,32 @@ final class AccessCommand implements Callable<Integer> {
             throw new ConfigurationException("--qos: '" + qos + "' is not allowed; expected 0, 1 or 2");
         }
         ClientIdentity client = new ClientIdentity(clientId, user, address, attributes);
-        Answer answer = publish
-                ? AccessRules.askPublish(configuration, client, topic, QoS.of(qos), retain)
-                : AccessRules.askSubscribe(configuration, client, topic, QoS.of(qos));
+        CheckResult response = publish
+                ? AccessRules.checkPublish(configuration, client, topic, QoS.of(qos), retain)
+                : AccessRules.checkSubscribe(configuration, client, topic, QoS.of(qos));
         CommandLine command = StorageCommands.commandLine(spec);
-        command.getOut().println(told(configuration, answer));
+        command.getOut().println(describe(configuration, response));
         command.getOut().flush();
-        return answer.allowed() || isOpen(configuration) ? 0 : REFUSED;
+        return response.allowed() || isOpen(configuration) ? 0 : DENIED;
     }
 
     private static boolean isOpen(Configuration configuration) {
         return configuration.text(AccessKeys.RULES).isEmpty()
                 && configuration.get(AccessKeys.FILE).isEmpty()
-                && !asksService(configuration);
+                && !usesService(configuration);
     }
 
-    private static boolean asksService(Configuration configuration) {
+    private static boolean usesService(Configuration configuration) {
         return !configuration.get(AccessKeys.HTTP_URL).isEmpty();
     }
 
-    private static String told(Configuration configuration, Answer answer) {
+    private static String describe(Configuration configuration, CheckResult response) {
         if (isOpen(configuration)) {
             return "allowed: no ACL rules are configured";
         }
-        String why = answer.rule().isEmpty() ? "no ACL rule allows it" : answer.rule();
-        return (answer.allowed() ? "allowed by " : answer.rule().isEmpty() ? "denied: " : "denied by ")
+        String why = response.rule().isEmpty() ? "no ACL rule allows it" : response.rule();
+        return (response.allowed() ? "allowed by " : response.rule().isEmpty() ? "denied: " : "denied by ")
                 + why
-                + (asksService(configuration) ? " (access.http.url was not queried)" : "");
+                + (usesService(configuration) ? " (access.http.url was not queried)" : "");
     }
 }

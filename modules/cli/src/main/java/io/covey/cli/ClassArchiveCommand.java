@@ -34,7 +34,7 @@ final class ClassArchiveCommand implements Runnable {
     private static final long POLL_MILLIS = 20;
 
     /** How long the workload runs after startup. Long enough to include the node's periodic readiness probe. */
-    private static final long USED_MILLIS = 5_000;
+    private static final long WORKLOAD_MILLIS = 5_000;
 
     /** How long the workload runs after another node was killed. */
     private static final long TAKEOVER_MILLIS = 3_000;
@@ -76,7 +76,7 @@ final class ClassArchiveCommand implements Runnable {
                 others.awaitPort(0, "cluster.port");
                 others.start(1);
             }
-            Thread end = new Thread(() -> endOnceStarted(process, others, all), "covey-end");
+            Thread end = new Thread(() -> trainAndExit(process, others, all), "covey-end");
             end.setDaemon(true);
             end.start();
             process.run();
@@ -125,7 +125,7 @@ final class ClassArchiveCommand implements Runnable {
         return ports;
     }
 
-    private static void endOnceStarted(ServerProcess process, WarmUpNodes others, List<Map<String, String>> all) {
+    private static void trainAndExit(ServerProcess process, WarmUpNodes others, List<Map<String, String>> all) {
         try {
             for (int node = 0; node < others.count(); node++) {
                 others.awaitPort(node, TCP_PORT); // wait for them first, because this node cannot start without them
@@ -134,7 +134,7 @@ final class ClassArchiveCommand implements Runnable {
                 Thread.sleep(POLL_MILLIS);
             }
             int port = port(all.get(0));
-            new WarmUp(port, port(all.get(all.size() - 1))).run(USED_MILLIS);
+            new WarmUp(port, port(all.get(all.size() - 1))).run(WORKLOAD_MILLIS);
             for (int node = 0; node < others.count(); node++) {
                 others.kill(node);
                 int survivor = others.count() - node;

@@ -26,7 +26,7 @@ final class ClientCommands {
                 "Lists connected and offline clients, sorted by client id.",
                 "Example: covey clients --user anna --state offline"
             })
-    static final class Clients extends ListCommand {
+    static final class ClientsCommand extends ListCommand {
         @Parameters(
                 arity = "0..1",
                 paramLabel = "CLIENT-ID",
@@ -91,7 +91,7 @@ final class ClientCommands {
                         + " change its subscriptions, even while it is offline.",
                 "Example: covey client device1 --subscribe 'orders/#'"
             })
-    static final class Client extends OperatorCommand {
+    static final class ClientCommand extends OperatorCommand {
         @Parameters(paramLabel = "CLIENT-ID", description = "the exact client id")
         String clientId = "";
 
@@ -123,26 +123,26 @@ final class ClientCommands {
             if (unsubscribe != null) {
                 return act(this, clientId, action("unsubscribe").put("filter", unsubscribe));
             }
-            JsonObject answer = node.client().ask("GET", path(clientId));
+            JsonObject response = node.client().send("GET", path(clientId));
             if (json) {
-                System.out.println(answer.encodePrettily());
-                return tellMissing(answer);
+                System.out.println(response.encodePrettily());
+                return reportMissing(response);
             }
             for (String field : List.of("state", "user", "address", "listener", "protocol", "node", "connectedAt")) {
-                System.out.printf("%-15s %s%n", field, told(answer, field));
+                System.out.printf("%-15s %s%n", field, displayValue(response, field));
             }
             System.out.printf(
-                    "%-15s %s%n", "sending", answer.getJsonObject("sending").getString("reason"));
+                    "%-15s %s%n", "sending", response.getJsonObject("sending").getString("reason"));
             System.out.printf(
-                    "%-15s %s%n", "queue", answer.getJsonObject("queue").encode());
+                    "%-15s %s%n", "queue", response.getJsonObject("queue").encode());
             System.out.printf(
-                    "%-15s %s%n%n", "dropped", answer.getJsonObject("drops").encode());
-            print(answer.getJsonArray("subscriptionList"), "filter", "qos", "noLocal", "retainAsPublished");
-            print(answer.getJsonArray("history"), "at", "event", "node", "address", "times", "why");
-            return tellMissing(answer);
+                    "%-15s %s%n%n", "dropped", response.getJsonObject("drops").encode());
+            print(response.getJsonArray("subscriptionList"), "filter", "qos", "noLocal", "retainAsPublished");
+            print(response.getJsonArray("history"), "at", "event", "node", "address", "times", "why");
+            return reportMissing(response);
         }
 
-        private static String told(JsonObject client, String field) {
+        private static String displayValue(JsonObject client, String field) {
             String otherwise = client.getBoolean("contactKnown", true) ? "-" : "unknown: no node has a record of it";
             Object value = client.getValue(field);
             return value == null ? otherwise : printable(value.toString());
@@ -161,7 +161,7 @@ final class ClientCommands {
                 "Diagnoses why a client cannot connect or why its messages are missing or late.",
                 "Example: covey explain device1 orders/17"
             })
-    static final class Explain extends OperatorCommand {
+    static final class ExplainCommand extends OperatorCommand {
         @Parameters(index = "0", paramLabel = "CLIENT-ID", description = "the exact client id")
         String clientId = "";
 
@@ -175,23 +175,23 @@ final class ClientCommands {
 
         @Override
         public Integer call() throws InterruptedException {
-            JsonObject answer =
-                    node.client().ask("GET", with(with("/api/v1/explain", "client", clientId), "topic", topic));
+            JsonObject response =
+                    node.client().send("GET", with(with("/api/v1/explain", "client", clientId), "topic", topic));
             if (json) {
-                System.out.println(answer.encodePrettily());
-                return tellMissing(answer);
+                System.out.println(response.encodePrettily());
+                return reportMissing(response);
             }
-            table(answer.getJsonArray("steps"), "result", "text").forEach(System.out::println);
+            table(response.getJsonArray("steps"), "result", "text").forEach(System.out::println);
             System.out.println();
-            System.out.println(printable(answer.getJsonObject("verdict").getString("text")));
-            System.out.println(printable(answer.getJsonObject("advice").getString("text")));
-            return tellMissing(answer);
+            System.out.println(printable(response.getJsonObject("verdict").getString("text")));
+            System.out.println(printable(response.getJsonObject("advice").getString("text")));
+            return reportMissing(response);
         }
     }
 
     /** Implements {@code covey queue}. */
     @Command(name = "queue", description = "Shows, purges or moves the queued messages of a client.")
-    static final class Queue extends OperatorCommand {
+    static final class QueueCommand extends OperatorCommand {
         @Parameters(paramLabel = "CLIENT-ID", description = "the exact client id")
         String clientId = "";
 
@@ -219,11 +219,11 @@ final class ClientCommands {
             if (move != null) {
                 return act(this, clientId, action("move").put("to", move));
             }
-            JsonObject answer = node.client().ask("GET", with(path(clientId) + "/queue", "limit", limit));
-            int status = printList(answer, "messages", "sequence", "state", "publishedAt", "qos", "topic", "payload");
+            JsonObject response = node.client().send("GET", with(path(clientId) + "/queue", "limit", limit));
+            int status = printList(response, "messages", "sequence", "state", "publishedAt", "qos", "topic", "payload");
             if (!json) {
                 System.out.println(
-                        answer.getJsonArray("messages").size() + " of " + answer.getInteger("total") + " messages");
+                        response.getJsonArray("messages").size() + " of " + response.getInteger("total") + " messages");
             }
             return status;
         }
@@ -231,18 +231,18 @@ final class ClientCommands {
 
     /** Implements {@code covey kick}. */
     @Command(name = "kick", description = "Closes a client's connection. The client may connect again.")
-    static final class Kick extends OperatorCommand {
+    static final class KickCommand extends OperatorCommand {
         @Parameters(paramLabel = "CLIENT-ID", description = "the exact client id")
         String clientId = "";
 
         @Option(
                 names = {"--delete", "--end"},
                 description = "also delete the session, including its subscriptions and queue")
-        boolean end;
+        boolean deleteSession;
 
         @Override
         public Integer call() throws InterruptedException {
-            return act(this, clientId, action(end ? "end" : "disconnect"));
+            return act(this, clientId, action(deleteSession ? "end" : "disconnect"));
         }
     }
 
@@ -251,14 +251,14 @@ final class ClientCommands {
     }
 
     private static int act(OperatorCommand command, String clientId, JsonObject action) throws InterruptedException {
-        JsonObject answer = command.node.client().ask("POST", path(clientId) + "/actions", action);
+        JsonObject response = command.node.client().send("POST", path(clientId) + "/actions", action);
         if (command.json) {
-            System.out.println(answer.encodePrettily());
+            System.out.println(response.encodePrettily());
         }
-        for (Object failed : answer.getJsonArray("failed")) {
+        for (Object failed : response.getJsonArray("failed")) {
             System.err.println("covey: " + ((JsonObject) failed).getString("error"));
         }
-        int status = OperatorCommand.tellMissing(answer);
-        return answer.getJsonArray("failed").isEmpty() ? status : OperatorCommand.INCOMPLETE;
+        int status = OperatorCommand.reportMissing(response);
+        return response.getJsonArray("failed").isEmpty() ? status : OperatorCommand.INCOMPLETE;
     }
 }

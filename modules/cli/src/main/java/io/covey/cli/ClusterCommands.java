@@ -18,7 +18,7 @@ final class ClusterCommands {
 
     /** Implements {@code covey top}. */
     @Command(name = "top", description = "Shows the nodes and their load, refreshing until interrupted.")
-    static final class Top extends OperatorCommand {
+    static final class TopCommand extends OperatorCommand {
         private static final String CLEAR = "\033[H\033[2J";
 
         @Option(names = "--once", description = "print once and exit")
@@ -35,12 +35,12 @@ final class ClusterCommands {
         public Integer call() throws InterruptedException {
             ManagementClient client = node.client();
             while (true) {
-                JsonObject answer = client.ask("GET", "/api/v1/nodes");
+                JsonObject response = client.send("GET", "/api/v1/nodes");
                 if (!once && !json && System.console() != null) {
                     System.out.print(CLEAR);
                 }
                 int status = printList(
-                        answer,
+                        response,
                         "nodes",
                         "name",
                         "state",
@@ -67,7 +67,7 @@ final class ClusterCommands {
             name = "rejections",
             aliases = "refusals",
             description = "Lists refused connections and protocol errors with their reasons, newest first.")
-    static final class Refusals extends OperatorCommand {
+    static final class RejectionsCommand extends OperatorCommand {
         @Parameters(arity = "0..1", paramLabel = "CLIENT-ID", description = "only client ids that contain this text")
         @Nullable
         String clientId;
@@ -88,7 +88,7 @@ final class ClusterCommands {
             String path = with(with("/api/v1/refusals", "clientId", clientId), "user", user);
             path = with(with(path, "address", address), "limit", limit);
             return printList(
-                    node.client().ask("GET", path),
+                    node.client().send("GET", path),
                     "refusals",
                     "at",
                     "clientId",
@@ -107,7 +107,7 @@ final class ClusterCommands {
                 "Shows the effective settings of a node, or overrides settings on all nodes until they restart.",
                 "Example: covey configuration mqtt.connections=5000"
             })
-    static final class Settings extends OperatorCommand {
+    static final class ConfigurationCommand extends OperatorCommand {
         @Parameters(
                 arity = "0..*",
                 paramLabel = "KEY[=VALUE]",
@@ -136,28 +136,28 @@ final class ClusterCommands {
         }
 
         private int show() throws InterruptedException {
-            JsonObject answer = node.client().ask("GET", CONFIGURATION);
-            JsonArray wanted = new JsonArray(answer.getJsonArray("settings").stream()
+            JsonObject response = node.client().send("GET", CONFIGURATION);
+            JsonArray wanted = new JsonArray(response.getJsonArray("settings").stream()
                     .filter(setting -> keys.isEmpty()
                             || keys.stream().anyMatch(((JsonObject) setting).getString("key")::startsWith))
                     .toList());
-            return printList(answer.put("settings", wanted), "settings", "key", "value", "source");
+            return printList(response.put("settings", wanted), "settings", "key", "value", "source");
         }
     }
 
     /** Changes settings on all nodes. Returns the exit status. */
     private static int change(OperatorCommand command, JsonObject changes) throws InterruptedException {
-        JsonObject answer = command.node.client().ask("PATCH", CONFIGURATION, changes);
+        JsonObject response = command.node.client().send("PATCH", CONFIGURATION, changes);
         if (command.json) {
-            System.out.println(answer.encodePrettily());
+            System.out.println(response.encodePrettily());
         }
-        return reportSkippedNodes(answer);
+        return reportSkippedNodes(response);
     }
 
     /** Prints the nodes that have not applied a change. Returns the exit status. */
-    private static int reportSkippedNodes(JsonObject answer) {
-        JsonArray failed = answer.getJsonArray("failed");
-        JsonArray missing = answer.getJsonObject("missing").getJsonArray("nodes");
+    private static int reportSkippedNodes(JsonObject response) {
+        JsonArray failed = response.getJsonArray("failed");
+        JsonArray missing = response.getJsonObject("missing").getJsonArray("nodes");
         for (Object each : failed) {
             JsonObject node = (JsonObject) each;
             System.err.println("covey: " + node.getString("node") + ": " + node.getString("error"));
@@ -181,13 +181,13 @@ final class ClusterCommands {
 
         @Override
         public Integer call() throws InterruptedException {
-            JsonObject answer = node.client().ask("POST", with("/api/v1/reload", "local", local));
+            JsonObject response = node.client().send("POST", with("/api/v1/reload", "local", local));
             if (json) {
-                System.out.println(answer.encodePrettily());
+                System.out.println(response.encodePrettily());
             } else {
-                answer.getJsonArray("reloaded").forEach(each -> print((JsonObject) each));
+                response.getJsonArray("reloaded").forEach(each -> print((JsonObject) each));
             }
-            return reportSkippedNodes(answer);
+            return reportSkippedNodes(response);
         }
 
         private static void print(JsonObject reloaded) {
@@ -201,7 +201,7 @@ final class ClusterCommands {
 
     /** Implements {@code covey log-level}. */
     @Command(name = "log-level", description = "Shows the log level, or overrides it on all nodes until they restart.")
-    static final class LogLevel extends OperatorCommand {
+    static final class LogLevelCommand extends OperatorCommand {
         @Parameters(arity = "0..1", paramLabel = "LEVEL", description = "error, warn, info, debug or trace")
         @Nullable
         String level;
@@ -211,8 +211,8 @@ final class ClusterCommands {
             if (level != null) {
                 return change(this, new JsonObject().put("log.level", level));
             }
-            JsonObject answer = node.client().ask("GET", CONFIGURATION);
-            answer.getJsonArray("settings").stream()
+            JsonObject response = node.client().send("GET", CONFIGURATION);
+            response.getJsonArray("settings").stream()
                     .map(JsonObject.class::cast)
                     .filter(setting -> setting.getString("key").equals("log.level"))
                     .forEach(setting -> System.out.println(setting.getString("value")));
@@ -227,7 +227,7 @@ final class ClusterCommands {
                 "Streams a live trace of messages and connections from all nodes.",
                 "Example: covey trace --client device1"
             })
-    static final class Trace extends OperatorCommand {
+    static final class TraceCommand extends OperatorCommand {
         @Option(names = "--client", paramLabel = "CLIENT-ID", description = "only this client, as sender or receiver")
         @Nullable
         String client;
@@ -247,7 +247,7 @@ final class ClusterCommands {
         public Integer call() throws InterruptedException {
             String path = with(with("/api/v1/trace", "client", client), "topic", topic);
             path = with(with(path, "address", address), "seconds", seconds);
-            node.client().follow(path, (event, data) -> {
+            node.client().streamEvents(path, (event, data) -> {
                 if (json) {
                     System.out.println(data.encode());
                 } else if (data.containsKey("step")) {

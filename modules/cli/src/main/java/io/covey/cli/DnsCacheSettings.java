@@ -10,16 +10,16 @@ import java.security.Security;
  * properties.
  */
 final class DnsCacheSettings {
-    private static final String KNOWN_SECONDS = "5";
-    private static final String UNKNOWN_SECONDS = "0";
+    private static final String POSITIVE_TTL_SECONDS = "5";
+    private static final String NEGATIVE_TTL_SECONDS = "0";
 
     private DnsCacheSettings() {}
 
     /** Sets the cache TTLs, unless they were given as JVM options. Call it before the first DNS lookup. */
-    static void keepFresh() {
-        Security.setProperty("networkaddress.cache.ttl", System.getProperty("sun.net.inetaddr.ttl", KNOWN_SECONDS));
+    static void apply() {
+        Security.setProperty("networkaddress.cache.ttl", System.getProperty("sun.net.inetaddr.ttl", POSITIVE_TTL_SECONDS));
         Security.setProperty(
                 "networkaddress.cache.negative.ttl",
-                System.getProperty("sun.net.inetaddr.negative.ttl", UNKNOWN_SECONDS));
+                System.getProperty("sun.net.inetaddr.negative.ttl", NEGATIVE_TTL_SECONDS));
     }
 }

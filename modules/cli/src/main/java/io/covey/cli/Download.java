@@ -40,7 +40,7 @@ final class Download extends InputStream {
         try {
             HttpURLConnection connection =
                     (HttpURLConnection) URI.create(url).toURL().openConnection();
-            connection.setConnectTimeout((int) ManagementClient.ANSWER_TIME.toMillis());
+            connection.setConnectTimeout((int) ManagementClient.TIMEOUT.toMillis());
             connection.setReadTimeout((int) idleTimeout.toMillis());
             connection.setInstanceFollowRedirects(false); // a redirect must not receive the credentials
             connection.setRequestProperty("Accept", "*/*");
@@ -61,9 +61,9 @@ final class Download extends InputStream {
         try {
             int status = connection.getResponseCode();
             if (status != HttpURLConnection.HTTP_OK) {
-                String answer = status < 0 ? "something other than HTTP" : "status " + status + error(connection);
+                String response = status < 0 ? "something other than HTTP" : "status " + status + error(connection);
                 connection.disconnect();
-                throw new ConfigurationException(connection.getURL() + " responded with " + answer);
+                throw new ConfigurationException(connection.getURL() + " responded with " + response);
             }
             return new Download(connection, connection.getInputStream());
         } catch (IOException failure) {

@@ -34,9 +34,9 @@ final class DrainCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         ManagementClient client = node.client();
-        JsonObject progress = client.ask("POST", PATH + "?deadline=" + deadlineSeconds);
+        JsonObject progress = client.send("POST", PATH + "?deadline=" + deadlineSeconds);
         long limit = System.nanoTime()
-                + TimeUnit.SECONDS.toNanos(deadlineSeconds + ManagementClient.ANSWER_TIME.toSeconds());
+                + TimeUnit.SECONDS.toNanos(deadlineSeconds + ManagementClient.TIMEOUT.toSeconds());
         while (true) {
             show(progress);
             String state = progress.getString("state", "");
@@ -47,7 +47,7 @@ final class DrainCommand implements Callable<Integer> {
                 return NOT_DRAINED;
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-            progress = client.ask("GET", PATH);
+            progress = client.send("GET", PATH);
         }
     }
 

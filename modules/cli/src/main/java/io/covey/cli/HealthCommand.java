@@ -22,10 +22,10 @@ import picocli.CommandLine.Spec;
  */
 @Command(name = "health", description = "Checks the health of a running node. Exit status 0: healthy; 1: not healthy.")
 final class HealthCommand implements Callable<Integer> {
-    private static final int PATIENCE_MILLIS = 4_000;
+    private static final int TIMEOUT_MILLIS = 4_000;
 
     /** The health endpoints of the management port. */
-    enum Question {
+    enum Endpoint {
         LIVE,
         STARTED,
         READY
@@ -41,7 +41,7 @@ final class HealthCommand implements Callable<Integer> {
             defaultValue = "ready",
             paramLabel = "live|started|ready",
             description = "the health endpoint (default: ready)")
-    Question question = Question.READY;
+    Endpoint endpoint = Endpoint.READY;
 
     @CommandLine.Mixin
     ManagementAddress node = new ManagementAddress();
@@ -50,27 +50,27 @@ final class HealthCommand implements Callable<Integer> {
     public Integer call() {
         String base = node.base();
         try {
-            return ask(base + "/health/" + question.name().toLowerCase(Locale.ROOT));
+            return query(base + "/health/" + endpoint.name().toLowerCase(Locale.ROOT));
         } catch (IOException failure) {
             StorageCommands.out(spec).println("no response from " + base + ": " + failure);
             return 1;
         }
     }
 
-    private int ask(String url) throws IOException {
+    private int query(String url) throws IOException {
         HttpURLConnection connection =
                 (HttpURLConnection) URI.create(url).toURL().openConnection();
         SSLContext trust = connection instanceof HttpsURLConnection ? node.trust() : null;
         if (trust != null) {
             ((HttpsURLConnection) connection).setSSLSocketFactory(trust.getSocketFactory());
         }
-        connection.setConnectTimeout(PATIENCE_MILLIS);
-        connection.setReadTimeout(PATIENCE_MILLIS);
-        boolean well = connection.getResponseCode() == HttpURLConnection.HTTP_OK;
-        try (InputStream body = well ? connection.getInputStream() : connection.getErrorStream()) {
-            String answer = body == null ? "" : new String(body.readAllBytes(), StandardCharsets.UTF_8);
-            StorageCommands.out(spec).println(answer.strip());
+        connection.setConnectTimeout(TIMEOUT_MILLIS);
+        connection.setReadTimeout(TIMEOUT_MILLIS);
+        boolean healthy = connection.getResponseCode() == HttpURLConnection.HTTP_OK;
+        try (InputStream body = healthy ? connection.getInputStream() : connection.getErrorStream()) {
+            String response = body == null ? "" : new String(body.readAllBytes(), StandardCharsets.UTF_8);
+            StorageCommands.out(spec).println(response.strip());
         }
-        return well ? 0 : 1;
+        return healthy ? 0 : 1;
     }
 }

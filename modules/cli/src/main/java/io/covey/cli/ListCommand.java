@@ -18,10 +18,10 @@ abstract class ListCommand extends OperatorCommand {
      * the other parameters.
      */
     int printPage(String path, String list, String... columns) throws InterruptedException {
-        JsonObject answer = node.client().ask("GET", with(with(path, "after", after), "limit", limit));
-        int status = printList(answer, list, columns);
-        if (!json && answer.getString("next") != null) {
-            System.out.println("next page: --after '" + printable(answer.getString("next")) + "'");
+        JsonObject response = node.client().send("GET", with(with(path, "after", after), "limit", limit));
+        int status = printList(response, list, columns);
+        if (!json && response.getString("next") != null) {
+            System.out.println("next page: --after '" + printable(response.getString("next")) + "'");
         }
         return status;
     }

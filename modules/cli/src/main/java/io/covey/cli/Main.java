@@ -32,29 +32,29 @@ import picocli.CommandLine.Option;
 public final class Main {
     private static final int OPERATOR_ERROR = 2;
     private static final int COMMON_PARALLELISM_MIN = 4;
-    private static final int CHANGED_LETTERS_MAX = 2;
+    private static final int EDIT_DISTANCE_MAX = 2;
 
     private static final List<Class<?>> COMMANDS = List.of(
-            Start.class,
-            Check.class,
+            StartCommand.class,
+            CheckCommand.class,
             HealthCommand.class,
             DrainCommand.class,
             SessionsCommand.class,
-            ClientCommands.Clients.class,
-            ClientCommands.Client.class,
-            ClientCommands.Explain.class,
-            ClientCommands.Queue.class,
-            ClientCommands.Kick.class,
-            ClusterCommands.Top.class,
-            ClusterCommands.Refusals.class,
-            ClusterCommands.Settings.class,
-            ClusterCommands.LogLevel.class,
+            ClientCommands.ClientsCommand.class,
+            ClientCommands.ClientCommand.class,
+            ClientCommands.ExplainCommand.class,
+            ClientCommands.QueueCommand.class,
+            ClientCommands.KickCommand.class,
+            ClusterCommands.TopCommand.class,
+            ClusterCommands.RejectionsCommand.class,
+            ClusterCommands.ConfigurationCommand.class,
+            ClusterCommands.LogLevelCommand.class,
             ClusterCommands.ReloadCommand.class,
-            ClusterCommands.Trace.class,
-            TopicCommands.Subscriptions.class,
-            TopicCommands.Retained.class,
-            TopicCommands.Publish.class,
-            TopicCommands.Subscribe.class,
+            ClusterCommands.TraceCommand.class,
+            TopicCommands.SubscriptionsCommand.class,
+            TopicCommands.RetainedCommand.class,
+            TopicCommands.PublishCommand.class,
+            TopicCommands.SubscribeCommand.class,
             PasswordCommand.class,
             AccessCommand.class,
             StorageCommands.DoctorCommand.class,
@@ -73,7 +73,7 @@ public final class Main {
             System.setProperty(
                     "java.util.concurrent.ForkJoinPool.common.parallelism", Integer.toString(COMMON_PARALLELISM_MIN));
         }
-        DnsCacheSettings.keepFresh();
+        DnsCacheSettings.apply();
         int status = commandLine(args).execute(args);
         if (status != 0) {
             System.exit(status);
@@ -107,17 +107,17 @@ public final class Main {
         commandLine.getSubcommands().values().stream().distinct().forEach(Main::withHelp);
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
         commandLine.setExecutionExceptionHandler((exception, command, parsed) -> {
-            String mistake = operatorsMistake(exception);
-            if (mistake == null) {
+            String error = usageError(exception);
+            if (error == null) {
                 throw exception;
             }
-            command.getErr().println("covey: " + mistake);
+            command.getErr().println("covey: " + error);
             return OPERATOR_ERROR;
         });
-        commandLine.setParameterExceptionHandler((mistake, arguments) -> {
-            CommandLine command = mistake.getCommandLine();
+        commandLine.setParameterExceptionHandler((error, arguments) -> {
+            CommandLine command = error.getCommandLine();
             String name = command.getCommandSpec().qualifiedName();
-            command.getErr().println("covey: " + typingError(mistake) + "; see " + name + " --help");
+            command.getErr().println("covey: " + typingError(error) + "; see " + name + " --help");
             return OPERATOR_ERROR;
         });
         return commandLine;
@@ -127,25 +127,25 @@ public final class Main {
         command.getCommandSpec().mixinStandardHelpOptions(true).version("covey " + BuildInfo.running());
     }
 
-    private static String typingError(CommandLine.ParameterException mistake) {
-        if (!(mistake instanceof CommandLine.UnmatchedArgumentException unmatched)) {
-            return firstLine(mistake.getMessage());
+    private static String typingError(CommandLine.ParameterException error) {
+        if (!(error instanceof CommandLine.UnmatchedArgumentException unmatched)) {
+            return firstLine(error.getMessage());
         }
-        CommandLine command = mistake.getCommandLine();
+        CommandLine command = error.getCommandLine();
         if (command.getParent() == null && !unmatched.isUnknownOption()) {
             String typed = unmatched.getUnmatched().get(0);
-            String near = Spelling.nearest(typed, command.getSubcommands().keySet(), CHANGED_LETTERS_MAX);
+            String near = Spelling.nearest(typed, command.getSubcommands().keySet(), EDIT_DISTANCE_MAX);
             return "unknown command '" + typed + "'" + (near.isEmpty() ? "" : "; did you mean " + near + "?");
         }
         List<String> near = unmatched.getSuggestions();
-        return firstLine(mistake.getMessage()) + (near.isEmpty() ? "" : "; did you mean " + near.get(0) + "?");
+        return firstLine(error.getMessage()) + (near.isEmpty() ? "" : "; did you mean " + near.get(0) + "?");
     }
 
     private static String firstLine(@Nullable String message) {
         return String.valueOf(message).lines().findFirst().orElse("");
     }
 
-    private static @Nullable String operatorsMistake(Throwable failure) {
+    private static @Nullable String usageError(Throwable failure) {
         Throwable cause = failure;
         while ((cause instanceof ExecutionException || cause instanceof CompletionException)
                 && cause.getCause() != null) {
@@ -196,7 +196,7 @@ public final class Main {
 
     /** Implements {@code covey start}. */
     @Command(name = "start", description = "Runs one node in the foreground until SIGTERM.")
-    static final class Start implements Runnable {
+    static final class StartCommand implements Runnable {
         @CommandLine.Mixin
         ConfigurationOptions options = new ConfigurationOptions();
 
@@ -216,7 +216,7 @@ public final class Main {
                     Main.class); // not static, because the other commands start faster without initializing logging
             configuration.warnings().forEach(log::warn);
             ServerProcess process = new ServerProcess(configuration);
-            log.info("{}", options.source().told());
+            log.info("{}", options.source().description());
             if (printConfiguration) {
                 System.out.print(configuration.describe());
             }
@@ -235,7 +235,7 @@ public final class Main {
 
     /** Implements {@code covey check}. */
     @Command(name = "check", description = "Validates the configuration and prints the effective values.")
-    static final class Check implements Runnable {
+    static final class CheckCommand implements Runnable {
         @CommandLine.Spec
         CommandLine.Model.@Nullable CommandSpec spec;
 
@@ -248,7 +248,7 @@ public final class Main {
             ServerProcess.check(configuration);
             CommandLine command = StorageCommands.commandLine(spec);
             configuration.warnings().forEach(warning -> command.getErr().println("covey: " + warning));
-            command.getOut().println("# " + options.source().told());
+            command.getOut().println("# " + options.source().description());
             command.getOut().print(configuration.describe());
             command.getOut().flush();
         }

@@ -43,7 +43,7 @@ final class ManagementAddress {
             paramLabel = "FILE",
             description = "CA certificates, as PEM, that verify an https URL (default: the JVM's trust store)")
     @Nullable
-    Path authorities;
+    Path caFile;
 
     @Mixin
     Main.ConfigurationOptions options = new Main.ConfigurationOptions();
@@ -94,8 +94,8 @@ final class ManagementAddress {
     /** Returns the TLS context for an https URL, or null for the JVM's default. */
     @Nullable
     SSLContext trust() {
-        if (authorities != null) {
-            return ManagementTrust.trusting(authorities);
+        if (caFile != null) {
+            return ManagementTrust.trusting(caFile);
         }
         ServerCertificate own = given == null ? ManagementEndpoint.certificate(options.load()) : null;
         return own == null ? null : ManagementTrust.trusting(own);
@@ -107,7 +107,7 @@ final class ManagementAddress {
             if (SCHEMES.contains(String.valueOf(uri.getScheme())) && uri.getRawAuthority() != null) {
                 return given;
             }
-        } catch (URISyntaxException mistake) {
+        } catch (URISyntaxException error) {
             // Reported below, like URLs with other schemes.
         }
         throw new ConfigurationException("--management: '" + given + "' is not allowed; expected http://host:port");

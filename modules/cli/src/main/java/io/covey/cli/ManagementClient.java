@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ManagementClient {
     /** The connect and response timeout. */
-    static final Duration ANSWER_TIME = Duration.ofSeconds(5);
+    static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private static final int ACCEPTED = 202;
 
@@ -39,16 +39,16 @@ final class ManagementClient {
     ManagementClient(String address, @Nullable String authorization, @Nullable SSLContext trust) {
         this.address = address;
         this.authorization = authorization;
-        HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(ANSWER_TIME);
+        HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(TIMEOUT);
         this.client = (trust == null ? builder : builder.sslContext(trust)).build();
     }
 
-    JsonObject ask(String method, String path) throws InterruptedException {
-        return ask(method, path, null);
+    JsonObject send(String method, String path) throws InterruptedException {
+        return send(method, path, null);
     }
 
     /** Sends a request and returns the JSON response. The body may be null. */
-    JsonObject ask(String method, String path, @Nullable JsonObject body) throws InterruptedException {
+    JsonObject send(String method, String path, @Nullable JsonObject body) throws InterruptedException {
         try {
             HttpRequest request = request(path)
                     .method(
@@ -56,7 +56,7 @@ final class ManagementClient {
                             body == null
                                     ? HttpRequest.BodyPublishers.noBody()
                                     : HttpRequest.BodyPublishers.ofString(body.encode()))
-                    .timeout(ANSWER_TIME)
+                    .timeout(TIMEOUT)
                     .build();
             HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
             return read(response.statusCode(), response.body());
@@ -86,7 +86,7 @@ final class ManagementClient {
      *
      * @param each receives the name of each event (empty if it has none) and its data
      */
-    void follow(String path, BiConsumer<String, JsonObject> each) throws InterruptedException {
+    void streamEvents(String path, BiConsumer<String, JsonObject> each) throws InterruptedException {
         try {
             HttpResponse<Stream<String>> response =
                     client.send(request(path).build(), HttpResponse.BodyHandlers.ofLines());

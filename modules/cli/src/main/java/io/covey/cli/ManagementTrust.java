@@ -38,12 +38,12 @@ final class ManagementTrust {
         if (chain == null) {
             throw new ConfigurationException(CERTIFICATE + ": unsupported key type; expected EC or RSA");
         }
-        return context(new OnlyOne(chain[0]));
+        return context(new PinnedTrustManager(chain[0]));
     }
 
     /** Trusts the CA certificates in a file. */
-    static SSLContext trusting(Path authorities) {
-        try (InputStream in = Files.newInputStream(authorities)) {
+    static SSLContext trusting(Path caFile) {
+        try (InputStream in = Files.newInputStream(caFile)) {
             KeyStore trusted = KeyStore.getInstance("PKCS12");
             trusted.load(null, null);
             for (Certificate authority : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
@@ -53,7 +53,7 @@ final class ManagementTrust {
             managers.init(trusted);
             return context(managers.getTrustManagers());
         } catch (IOException | GeneralSecurityException e) {
-            throw new ConfigurationException("--ca-file: '" + authorities + "' cannot be used: " + e.getMessage());
+            throw new ConfigurationException("--ca-file: '" + caFile + "' cannot be used: " + e.getMessage());
         }
     }
 
@@ -68,10 +68,10 @@ final class ManagementTrust {
     }
 
     /** A trust manager that accepts a single pinned certificate. */
-    private static final class OnlyOne extends X509ExtendedTrustManager {
+    private static final class PinnedTrustManager extends X509ExtendedTrustManager {
         private final X509Certificate trusted;
 
-        OnlyOne(X509Certificate trusted) {
+        PinnedTrustManager(X509Certificate trusted) {
             this.trusted = trusted;
         }
 

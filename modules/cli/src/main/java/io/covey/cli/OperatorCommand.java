@@ -43,18 +43,18 @@ abstract class OperatorCommand implements Callable<Integer> {
      * @param columns the fields to print; their names become the column headers
      * @return the exit status
      */
-    int printList(JsonObject answer, String list, String... columns) {
+    int printList(JsonObject response, String list, String... columns) {
         if (json) {
-            System.out.println(answer.encodePrettily());
+            System.out.println(response.encodePrettily());
         } else {
-            table(answer.getJsonArray(list), columns).forEach(System.out::println);
+            table(response.getJsonArray(list), columns).forEach(System.out::println);
         }
-        return tellMissing(answer);
+        return reportMissing(response);
     }
 
     /** Prints which nodes and partitions are missing from a response. Returns the exit status. */
-    static int tellMissing(JsonObject answer) {
-        JsonObject missing = answer.getJsonObject("missing", new JsonObject());
+    static int reportMissing(JsonObject response) {
+        JsonObject missing = response.getJsonObject("missing", new JsonObject());
         List<String> parts = new ArrayList<>();
         missing.getJsonArray("nodes", new JsonArray()).forEach(each -> parts.add("node " + each));
         if (missing.getInteger("partitions", 0) > 0) {

@@ -24,7 +24,7 @@ final class PasswordCommand implements Runnable {
     private static final int LINE_BYTES_MAX = 1 << 16;
 
     /** The Unicode replacement character, which Java substitutes for bytes that it cannot decode. */
-    private static final char LOST_LETTER = '\uFFFD';
+    private static final char REPLACEMENT_CHARACTER = '\uFFFD';
 
     @Parameters(index = "0", paramLabel = "FILE", description = "the password file; created if it does not exist")
     Path file = Path.of("");
@@ -55,14 +55,14 @@ final class PasswordCommand implements Runnable {
                 }
                 return scram ? users.withScram(user, password) : users.with(user, password);
             });
-        } catch (PasswordFileException mistake) {
-            throw new ConfigurationException(String.valueOf(mistake.getMessage()));
+        } catch (PasswordFileException error) {
+            throw new ConfigurationException(String.valueOf(error.getMessage()));
         }
     }
 
     private byte[] password() {
         String password = fromStandardInput ? firstLine() : typed();
-        if (password.indexOf(LOST_LETTER) >= 0) {
+        if (password.indexOf(REPLACEMENT_CHARACTER) >= 0) {
             throw new ConfigurationException(
                     "the password contains characters that cannot be decoded, because the terminal does not"
                             + " use UTF-8; nothing was changed");

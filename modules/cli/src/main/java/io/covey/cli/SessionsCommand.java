@@ -49,7 +49,7 @@ final class SessionsCommand implements Callable<Integer> {
             paramLabel = "TIME",
             description = "only sessions that have been offline for at least this long, such as 90s, 15m, 12h, 30d")
     @Nullable
-    String absent;
+    String offline;
 
     @Option(
             names = "--order",
@@ -66,14 +66,14 @@ final class SessionsCommand implements Callable<Integer> {
     @Option(
             names = {"--delete", "--end"},
             description = "delete the selected offline sessions, including their subscriptions and queues")
-    boolean end;
+    boolean delete;
 
     @CommandLine.Mixin
     ManagementAddress node = new ManagementAddress();
 
     @Override
     public Integer call() throws InterruptedException {
-        if (end && clientIds == null && absent == null) {
+        if (delete && clientIds == null && offline == null) {
             throw new ConfigurationException(
                     "--delete requires a client id, --offline or both; '*' selects all sessions");
         }
@@ -81,20 +81,20 @@ final class SessionsCommand implements Callable<Integer> {
         if (clientIds != null) {
             query.append("&match=").append(URLEncoder.encode(clientIds, StandardCharsets.UTF_8));
         }
-        if (absent != null) {
-            query.append("&absentSeconds=").append(seconds(absent));
+        if (offline != null) {
+            query.append("&absentSeconds=").append(seconds(offline));
         }
         ManagementClient client = node.client();
-        JsonObject answer = end
-                ? client.ask("DELETE", PATH + "?" + query)
-                : client.ask(
+        JsonObject response = delete
+                ? client.send("DELETE", PATH + "?" + query)
+                : client.send(
                         "GET",
                         PATH + "?limit=" + max + "&order=" + (order == Order.QUEUE ? "queue" : "absent") + query);
-        int missing = answer.getInteger("partitionsMissing");
-        if (end) {
-            System.out.println(answer.getInteger("ended") + " sessions deleted");
+        int missing = response.getInteger("partitionsMissing");
+        if (delete) {
+            System.out.println(response.getInteger("ended") + " sessions deleted");
         } else {
-            print(answer.getJsonArray("sessions"), answer.getInteger("selected"));
+            print(response.getJsonArray("sessions"), response.getInteger("selected"));
         }
         if (missing > 0) {
             System.err.println("covey: " + missing + " partitions timed out; retry the command");

@@ -36,7 +36,7 @@ final class StorageCommands {
         public Integer call() {
             StorageCheck doctor = StorageCheck.examine(data);
             doctor.lines().forEach(out(spec)::println);
-            return doctor.isSound() ? 0 : 1;
+            return doctor.isIntact() ? 0 : 1;
         }
     }
 
@@ -86,7 +86,7 @@ final class StorageCommands {
         }
 
         private BackupContents readDirectories() {
-            if (node.given != null || node.credentials != null || node.authorities != null) {
+            if (node.given != null || node.credentials != null || node.caFile != null) {
                 throw new ConfigurationException("--data reads stopped nodes and cannot be combined with --management,"
                         + " --credentials or --ca-file");
             }

@@ -16,7 +16,7 @@ final class TopicCommands {
 
     /** Implements {@code covey subscriptions}. */
     @Command(name = "subscriptions", description = "Lists the subscriptions that match a topic.")
-    static final class Subscriptions extends OperatorCommand {
+    static final class SubscriptionsCommand extends OperatorCommand {
         @Parameters(paramLabel = "TOPIC", description = "the topic name")
         String topic = "";
 
@@ -27,7 +27,7 @@ final class TopicCommands {
         public Integer call() throws InterruptedException {
             String path = with(with("/api/v1/subscriptions", "topic", topic), "limit", limit);
             return printList(
-                    node.client().ask("GET", path), "receivers", "clientId", "state", "qos", "share", "filter");
+                    node.client().send("GET", path), "receivers", "clientId", "state", "qos", "share", "filter");
         }
     }
 
@@ -38,7 +38,7 @@ final class TopicCommands {
                 "Lists retained messages, or deletes them.",
                 "Example: covey retained 'sensors/#' --delete --dry-run"
             })
-    static final class Retained extends ListCommand {
+    static final class RetainedCommand extends ListCommand {
         @Parameters(arity = "0..1", paramLabel = "FILTER", description = "the topic filter (default: ${DEFAULT-VALUE})")
         String filter = "#";
 
@@ -72,28 +72,28 @@ final class TopicCommands {
             ManagementClient client = node.client();
             int selected = 0;
             int deleted = 0;
-            JsonObject answer;
+            JsonObject response;
             do { // each request deletes a limited number of messages
-                answer = client.ask("DELETE", with(path, "dryRun", dryRun));
-                selected += answer.getInteger("selected");
-                deleted += answer.getInteger("deleted");
-            } while (!dryRun && answer.getBoolean("more") && answer.getInteger("deleted") > 0);
+                response = client.send("DELETE", with(path, "dryRun", dryRun));
+                selected += response.getInteger("selected");
+                deleted += response.getInteger("deleted");
+            } while (!dryRun && response.getBoolean("more") && response.getInteger("deleted") > 0);
             if (json) {
                 System.out.println(
-                        answer.put("selected", selected).put("deleted", deleted).encodePrettily());
+                        response.put("selected", selected).put("deleted", deleted).encodePrettily());
             } else {
-                answer.getJsonArray("topics").forEach(topic -> System.out.println(printable(topic.toString())));
+                response.getJsonArray("topics").forEach(topic -> System.out.println(printable(topic.toString())));
                 System.out.println(
                         dryRun
-                                ? selected + (answer.getBoolean("more") ? " or more" : "") + " would be deleted"
+                                ? selected + (response.getBoolean("more") ? " or more" : "") + " would be deleted"
                                 : deleted + " deleted");
             }
-            if (!dryRun && answer.getInteger("deleted") < answer.getInteger("selected")) {
+            if (!dryRun && response.getInteger("deleted") < response.getInteger("selected")) {
                 System.err.println("covey: the broker rejected some deletions; retry the command");
-                tellMissing(answer);
+                reportMissing(response);
                 return INCOMPLETE;
             }
-            return tellMissing(answer);
+            return reportMissing(response);
         }
     }
 
@@ -102,7 +102,7 @@ final class TopicCommands {
             name = "publish",
             description =
                     "Publishes a message through a running node. Without MESSAGE, standard input is the" + " payload.")
-    static final class Publish extends OperatorCommand {
+    static final class PublishCommand extends OperatorCommand {
         @Parameters(index = "0", paramLabel = "TOPIC", description = "the topic name")
         String topic = "";
 
@@ -125,10 +125,10 @@ final class TopicCommands {
             } else {
                 body.put("payload", message);
             }
-            JsonObject answer = node.client().ask("POST", "/api/v1/publish", body);
+            JsonObject response = node.client().send("POST", "/api/v1/publish", body);
             if (json) {
-                System.out.println(answer.encodePrettily());
-            } else if (Boolean.FALSE.equals(answer.getValue("receivers"))) {
+                System.out.println(response.encodePrettily());
+            } else if (Boolean.FALSE.equals(response.getValue("receivers"))) {
                 System.out.println("published; no matching subscribers");
             }
             return 0;
@@ -145,7 +145,7 @@ final class TopicCommands {
 
     /** Implements {@code covey subscribe}. */
     @Command(name = "subscribe", description = "Subscribes to a topic filter and prints the messages as they arrive.")
-    static final class Subscribe extends OperatorCommand {
+    static final class SubscribeCommand extends OperatorCommand {
         @Parameters(paramLabel = "FILTER", description = "the topic filter")
         String filter = "";
 
@@ -157,7 +157,7 @@ final class TopicCommands {
         @Override
         public Integer call() throws InterruptedException {
             String path = with(with("/api/v1/subscribe", "filter", filter), "seconds", seconds);
-            node.client().follow(path, (event, data) -> {
+            node.client().streamEvents(path, (event, data) -> {
                 if (event.equals("lost")) {
                     System.err.println("covey: " + data.getInteger("messages")
                             + " messages were dropped, because they arrived too fast");

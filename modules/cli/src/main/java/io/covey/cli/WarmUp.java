@@ -30,7 +30,7 @@ final class WarmUp {
     private static final ProtocolVersion VERSION = ProtocolVersion.V3_1_1;
     private static final int MESSAGES = 100;
     private static final int BUFFER_BYTES = 1 << 14;
-    private static final int PATIENCE_MILLIS = 10_000;
+    private static final int TIMEOUT_MILLIS = 10_000;
 
     private final int receivers;
     private final int publishers;
@@ -48,9 +48,9 @@ final class WarmUp {
     void run(long millis) throws IOException {
         long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
         for (int i = 0; until - System.nanoTime() > 0; i++) {
-            boolean turned = i % 4 < 2; // swap roles, so that each node serves both
-            try (Visitor receiver = new Visitor(turned ? publishers : receivers);
-                    Visitor publisher = new Visitor(turned ? receivers : publishers)) {
+            boolean swapped = i % 4 < 2; // swap roles, so that each node serves both
+            try (BlockingClient receiver = new BlockingClient(swapped ? publishers : receivers);
+                    BlockingClient publisher = new BlockingClient(swapped ? receivers : publishers)) {
                 String topic = "rehearsal-" + i % 100;
                 receiver.connect(topic, i % 2 == 0);
                 receiver.subscribe(topic);
@@ -64,14 +64,14 @@ final class WarmUp {
     }
 
     /** A minimal blocking MQTT client. */
-    private static final class Visitor implements AutoCloseable {
+    private static final class BlockingClient implements AutoCloseable {
         private final Socket socket;
         private final ServerPacketDecoder decoder = new ServerPacketDecoder(VERSION, BUFFER_BYTES);
         private final ByteBuffer received = ByteBuffer.allocate(BUFFER_BYTES).flip();
 
-        Visitor(int port) throws IOException {
+        BlockingClient(int port) throws IOException {
             socket = new Socket(InetAddress.getLoopbackAddress(), port);
-            socket.setSoTimeout(PATIENCE_MILLIS);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
             socket.setTcpNoDelay(true);
         }
 

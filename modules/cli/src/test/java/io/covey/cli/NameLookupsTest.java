@@ -11,7 +11,7 @@ class NameLookupsTest {
         String known = Security.getProperty("networkaddress.cache.ttl");
         String unknown = Security.getProperty("networkaddress.cache.negative.ttl");
         try {
-            DnsCacheSettings.keepFresh();
+            DnsCacheSettings.apply();
 
             assertThat(Security.getProperty("networkaddress.cache.negative.ttl"))
                     .isEqualTo("0");

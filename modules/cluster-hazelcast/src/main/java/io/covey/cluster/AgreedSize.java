@@ -42,67 +42,67 @@ final class AgreedSize {
     private final ClusterSettings settings;
     private final ClusterStorage storage;
     private final Executor thread;
-    private final IntConsumer told;
+    private final IntConsumer listener;
 
     /** The number of nodes at the last poll. */
     private volatile int present;
 
-    private int largerLooks;
+    private int largerPolls;
 
     private boolean mayChange;
     private boolean changing;
-    private Size known = Size.UNKNOWN;
+    private VersionedSize known = VersionedSize.UNKNOWN;
 
     /**
      * A versioned cluster size.
      *
      * @param change the number of size changes since the cluster was created
      */
-    record Size(int change, int nodes) {
-        static final Size UNKNOWN = new Size(0, 0);
+    record VersionedSize(int change, int nodes) {
+        static final VersionedSize UNKNOWN = new VersionedSize(0, 0);
 
         private static final int NODES_BITS = 16;
 
-        static Size of(long encoded) {
-            return new Size((int) (encoded >>> NODES_BITS), (int) (encoded & (1 << NODES_BITS) - 1));
+        static VersionedSize of(long encoded) {
+            return new VersionedSize((int) (encoded >>> NODES_BITS), (int) (encoded & (1 << NODES_BITS) - 1));
         }
 
         long encoded() {
             return (long) change << NODES_BITS | nodes;
         }
 
-        Size next(int nodesThen) {
-            return new Size(change + 1, nodesThen);
+        VersionedSize next(int nodesThen) {
+            return new VersionedSize(change + 1, nodesThen);
         }
 
-        boolean isNewerThan(Size other) {
+        boolean isNewerThan(VersionedSize other) {
             return change > other.change;
         }
     }
 
     /**
      * @param thread the cluster thread
-     * @param told receives each new size
+     * @param listener receives each new size
      */
     AgreedSize(
             HazelcastInstance hazelcast,
             ClusterSettings settings,
             ClusterStorage storage,
             Executor thread,
-            IntConsumer told) {
+            IntConsumer listener) {
         this.hazelcast = hazelcast;
         this.registry = hazelcast.getMap(HazelcastConfiguration.CLUSTER);
         this.settings = settings;
         this.storage = storage;
         this.thread = thread;
-        this.told = told;
+        this.listener = listener;
     }
 
     /** Returns the newest size recorded on any disk, or the expected size if there is none. */
     static int newest(Collection<ReplicaInventory> disks, int expected) {
-        Size newest = Size.UNKNOWN;
+        VersionedSize newest = VersionedSize.UNKNOWN;
         for (ReplicaInventory disk : disks) {
-            Size size = Size.of(disk.agreed());
+            VersionedSize size = VersionedSize.of(disk.agreed());
             boolean more = size.change == newest.change && size.nodes > newest.nodes;
             newest = more || size.isNewerThan(newest) ? size : newest;
         }
@@ -111,7 +111,7 @@ final class AgreedSize {
 
     /** Returns the size in the cluster map, or the expected size if there is none. */
     static int of(IMap<String, Object> registry, int expected) {
-        return registry.get(KEY) instanceof Long encoded ? Size.of(encoded).nodes : expected;
+        return registry.get(KEY) instanceof Long encoded ? VersionedSize.of(encoded).nodes : expected;
     }
 
     /** Returns the agreed size, or 0 if this node does not know it yet. */
@@ -125,31 +125,31 @@ final class AgreedSize {
      * @param nodes the number of nodes present
      * @param leads whether this member is the oldest of a formed cluster
      */
-    void look(int nodes, boolean leads) {
+    void poll(int nodes, boolean leads) {
         present = nodes;
         mayChange = leads;
-        var unused = registry.getAsync(KEY).whenCompleteAsync((value, failure) -> answered(value, failure), thread);
+        var unused = registry.getAsync(KEY).whenCompleteAsync((value, failure) -> onResponse(value, failure), thread);
     }
 
-    private void answered(@Nullable Object value, @Nullable Throwable failure) {
+    private void onResponse(@Nullable Object value, @Nullable Throwable failure) {
         if (failure != null) {
             return; // the next poll retries
         }
         if (value instanceof Long encoded) {
-            Size now = Size.of(encoded);
+            VersionedSize now = VersionedSize.of(encoded);
             // A smaller size takes effect only after the drained node has left.
             if (now.isNewerThan(known) && (now.nodes >= present || known.nodes == 0 || now.nodes > known.nodes)) {
                 LOG.info("cluster size agreed; nodes={}", now.nodes);
                 known = now;
-                told.accept(now.nodes);
+                listener.accept(now.nodes);
             }
-            note();
-            largerLooks = present > now.nodes ? largerLooks + 1 : 0;
-            if (mayChange && largerLooks >= LARGER_LOOKS_MIN) {
+            persist();
+            largerPolls = present > now.nodes ? largerPolls + 1 : 0;
+            if (mayChange && largerPolls >= LARGER_LOOKS_MIN) {
                 change(encoded, now.next(now.nodes + 1));
             }
         } else if (mayChange) {
-            Size stored = Size.of(storage.agreed());
+            VersionedSize stored = VersionedSize.of(storage.agreed());
             int expected =
                     RecoveryOverride.of(hazelcast.getCluster().getMembers()).members() > 0
                             ? present
@@ -159,20 +159,20 @@ final class AgreedSize {
     }
 
     /** Records the size on disk. If the write fails, a later poll retries it. */
-    private void note() {
+    private void persist() {
         try {
             if (known.nodes > 0) {
                 // Nodes that joined recently are not in the agreed size yet. If they outnumber the backups, they may
                 // hold all replicas of a partition, so a recovery must wait for them too.
                 int holders = Math.max(known.nodes, present - settings.buckets().backupsRequired());
-                storage.recordAgreed(new Size(known.change, holders).encoded());
+                storage.recordAgreed(new VersionedSize(known.change, holders).encoded());
             }
-        } catch (StorageException notNow) {
-            LOG.debug("cannot persist the cluster size yet; retrying", notNow);
+        } catch (StorageException transientFailure) {
+            LOG.debug("cannot persist the cluster size yet; retrying", transientFailure);
         }
     }
 
-    private void change(@Nullable Long before, Size next) {
+    private void change(@Nullable Long before, VersionedSize next) {
         if (changing) {
             return;
         }
@@ -211,7 +211,7 @@ final class AgreedSize {
                 continue;
             }
             // The size may not include nodes that joined recently.
-            Size smaller = Size.of(encoded).next(Math.max(1, Math.max(Size.of(encoded).nodes, present) - 1));
+            VersionedSize smaller = VersionedSize.of(encoded).next(Math.max(1, Math.max(VersionedSize.of(encoded).nodes, present) - 1));
             // Write the timestamp first, so that a concurrent drain either waits or reads the new size.
             boolean mine = last == null
                     ? registry.putIfAbsent(SHRUNK_AT, now) == null

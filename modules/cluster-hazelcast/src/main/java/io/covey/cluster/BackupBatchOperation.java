@@ -45,21 +45,21 @@ final class BackupBatchOperation extends MemberOperation {
     @Override
     protected void begin() {
         long held = 0;
-        PartitionHost host = PartitionHost.of(here());
-        PartitionLocator places = host.places();
+        PartitionHost host = PartitionHost.of(localMember());
+        PartitionLocator locator = host.locator();
         for (int i = 0; i < parts.size(); i++) {
-            if (places != null && replicate(parts.get(i), host, places)) {
+            if (locator != null && replicate(parts.get(i), host, locator)) {
                 held |= 1L << i;
             }
         }
-        answer(held != 0 && host.flush() ? held : 0L);
+        respond(held != 0 && host.flush() ? held : 0L);
     }
 
-    private boolean replicate(Part part, PartitionHost host, PartitionLocator places) {
-        if (!places.isBackupHere(part.partition) || !places.member().isSameThread(part.partition, getPartitionId())) {
+    private boolean replicate(Part part, PartitionHost host, PartitionLocator locator) {
+        if (!locator.isBackupHere(part.partition) || !locator.member().isSameThread(part.partition, getPartitionId())) {
             return false;
         }
-        BucketHolder holder = places.holder(part.partition);
+        BucketHolder holder = locator.holder(part.partition);
         return holds(host, part.partition, holder, part.batch, part.step);
     }
 
@@ -93,7 +93,7 @@ final class BackupBatchOperation extends MemberOperation {
             holder.discard();
             return false;
         }
-        if (!holds || !host.note(partition, bucket, step, batch)) {
+        if (!holds || !host.appendToLog(partition, bucket, step, batch)) {
             return false;
         }
         host.load().replicated(partition, bucket);

@@ -43,7 +43,7 @@ sealed interface BatchResponse {
         if (outcome instanceof BatchOutcome.Applied applied) {
             return new Applied(applied.result());
         }
-        return new Refused(((BatchOutcome.Refused) outcome).refusal());
+        return new Refused(((BatchOutcome.Rejected) outcome).rejection());
     }
 
     default void write(ByteWriter out) {

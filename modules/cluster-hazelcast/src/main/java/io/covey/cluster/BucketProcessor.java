@@ -23,12 +23,12 @@ abstract class BucketProcessor<R>
     }
 
     /** Returns the member on which this entry processor runs. */
-    final HazelcastInstance here() {
-        return given(hazelcast);
+    final HazelcastInstance localMember() {
+        return requireInjected(hazelcast);
     }
 
     final PartitionHost host() {
-        return PartitionHost.of(here());
+        return PartitionHost.of(localMember());
     }
 
     @Override
@@ -41,7 +41,7 @@ abstract class BucketProcessor<R>
         return classId;
     }
 
-    static <T> T given(@Nullable T value) {
+    static <T> T requireInjected(@Nullable T value) {
         if (value == null) {
             throw new IllegalStateException("entry processor used before Hazelcast injected its instance");
         }

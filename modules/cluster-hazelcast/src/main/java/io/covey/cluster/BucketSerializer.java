@@ -81,6 +81,6 @@ final class BucketSerializer implements StreamSerializer<BucketHolder> {
     }
 
     static BucketVersion readVersion(ObjectDataInput in) throws IOException {
-        return BucketVersion.read(new ByteReader(BucketProcessor.given(in.readByteArray())));
+        return BucketVersion.read(new ByteReader(BucketProcessor.requireInjected(in.readByteArray())));
     }
 }

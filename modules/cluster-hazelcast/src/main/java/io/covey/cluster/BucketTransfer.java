@@ -32,7 +32,7 @@ final class BucketTransfer {
 
     private final BucketLimits limits;
     private final long inlineBytesMax;
-    private final Members members;
+    private final PayloadSource members;
 
     /** Arrays are compared by identity. */
     private final Map<byte[], String> digests = Collections.synchronizedMap(new WeakHashMap<>());
@@ -41,7 +41,7 @@ final class BucketTransfer {
     private final Map<String, SoftReference<byte[]>> offered = new ConcurrentHashMap<>();
 
     /** What a transfer needs from the cluster. */
-    interface Members {
+    interface PayloadSource {
         /** Returns the name by which other members {@link #fetch} from this one. */
         String self();
 
@@ -53,7 +53,7 @@ final class BucketTransfer {
     }
 
     /** @param inlineBytesMax a bucket with up to this many bytes of large payloads contains them */
-    BucketTransfer(BucketLimits limits, long inlineBytesMax, Members members) {
+    BucketTransfer(BucketLimits limits, long inlineBytesMax, PayloadSource members) {
         this.limits = limits;
         this.inlineBytesMax = inlineBytesMax;
         this.members = members;

@@ -12,10 +12,10 @@ import io.covey.control.NodeLink;
 import io.covey.control.NodeMessage;
 import io.covey.control.SteadyClock;
 import io.covey.grid.ClusterSecret;
-import io.covey.grid.GridTime;
-import io.covey.grid.GuardedMember;
+import io.covey.grid.HazelcastClock;
+import io.covey.grid.SecureMemberFactory;
 import io.covey.grid.RefusedMembers;
-import io.covey.local.BucketLoad;
+import io.covey.local.BucketMemoryTracker;
 import io.covey.local.HaltSwitch;
 import io.covey.local.ProcessClock;
 import io.covey.routing.ShardAddress;
@@ -53,7 +53,7 @@ import org.slf4j.LoggerFactory;
  * on</td></tr>
  * <tr><td>{@link #begin}</td><td>starts a new incarnation. The member stays in the cluster and keeps its buckets: if
  * members left when their lease expired, a brief network outage could remove all replicas</td></tr>
- * <tr><td>{@link #handOver}</td><td>migrates the buckets to other members while the node serves the remaining
+ * <tr><td>{@link #drain}</td><td>migrates the buckets to other members while the node serves the remaining
  * ones</td></tr>
  * <tr><td>{@link #stop}</td><td>migrates what is left and leaves the cluster</td></tr></table>
  *
@@ -65,7 +65,7 @@ public final class ClusterNode {
     private static final int NAMES_SECONDS_MAX = 5;
 
     private static final long VERTX_STOP_SECONDS_MAX = 5;
-    private static final long REPLICA_LOOK_MILLIS = 1_000;
+    private static final long REPLICA_POLL_MILLIS = 1_000;
     private static final int EVENT_BUS_CONNECT_MILLIS_MAX = 2_000;
     private static final String MERGED = "rejoined the cluster after a split brain";
 
@@ -74,7 +74,7 @@ public final class ClusterNode {
     static {
         // With the wall clock, Hazelcast would treat heartbeats as stale after a clock step, and the oldest member
         // would change the cluster time.
-        GridTime.install(ProcessClock.time()::millis);
+        HazelcastClock.install(ProcessClock.time()::millis);
     }
 
     private final ClusterSettings settings;
@@ -87,11 +87,11 @@ public final class ClusterNode {
     private final HazelcastMembership membership;
     private final Formation formation;
     private final StaleFileCleaner staleFileCleaner;
-    private final LostPartitionRecovery lostBuckets;
+    private final LostPartitionRecovery recovery;
     private final ReplicaCheck replicas;
     private final PeriodicTask replicaWatch;
     private final DataMemberPromotion promotion;
-    private final PartitionDrain handOver;
+    private final PartitionDrain drain;
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "covey-cluster"));
     private volatile @Nullable Vertx vertx;
@@ -103,9 +103,9 @@ public final class ClusterNode {
      * Whether a merge finished while no listener was attached. This and the next two fields belong to the cluster
      * thread.
      */
-    private boolean mergedUnheard;
+    private boolean mergePending;
 
-    private @Nullable ClusterListener told;
+    private @Nullable ClusterListener attachedListener;
     /** Whether the listener has been notified that its node may start. */
     private boolean begun;
 
@@ -113,7 +113,7 @@ public final class ClusterNode {
             ClusterSettings settings,
             long incarnation,
             ClusterStorage storage,
-            BucketLoad load,
+            BucketMemoryTracker load,
             HaltSwitch haltSwitch) {
         this.settings = settings;
         this.secret = secret(settings);
@@ -136,21 +136,21 @@ public final class ClusterNode {
                 nodeId,
                 earlier -> onThread(() -> formed(earlier)),
                 foreign -> haltSwitch.halt(String.valueOf(foreign.getMessage()), foreign));
-        lostBuckets = new LostPartitionRecovery(
+        recovery = new LostPartitionRecovery(
                 buckets,
                 membership,
                 settings,
                 storage,
                 nodeId,
                 gone -> onThread(() -> membership.earlier(gone)),
-                () -> onThread(this::mayBegin),
+                () -> onThread(this::startIfRecovered),
                 formation::mayStay);
-        staleFileCleaner = new StaleFileCleaner(buckets, host, lostBuckets::counts);
+        staleFileCleaner = new StaleFileCleaner(buckets, host, recovery::counts);
         replicas = new ReplicaCheck(buckets, host);
-        replicaWatch = new PeriodicTask("covey-replicas", REPLICA_LOOK_MILLIS, replicas::lookAtOwned);
+        replicaWatch = new PeriodicTask("covey-replicas", REPLICA_POLL_MILLIS, replicas::checkOwned);
         promotion = new DataMemberPromotion(
-                hazelcast, () -> host.mayOwn(hazelcast) || lostBuckets.brings(), formation::renew);
-        handOver = new PartitionDrain(
+                hazelcast, () -> host.mayOwn(hazelcast) || recovery.hasNewerReplicas(), formation::renew);
+        drain = new PartitionDrain(
                 hazelcast, nodeId, replicas, promotion, settings.buckets().backupCount());
         hazelcast.getLifecycleService().addLifecycleListener(this::lifecycle);
     }
@@ -169,7 +169,7 @@ public final class ClusterNode {
     public static ClusterNode start(
             ClusterSettings settings,
             long incarnation,
-            BucketLoad load,
+            BucketMemoryTracker load,
             VertxOptions options,
             UnaryOperator<VertxBuilder> extras,
             HaltSwitch haltSwitch) {
@@ -185,14 +185,14 @@ public final class ClusterNode {
             ClusterSettings settings,
             long incarnation,
             ClusterStorage storage,
-            BucketLoad load,
+            BucketMemoryTracker load,
             VertxOptions options,
             UnaryOperator<VertxBuilder> extras,
             HaltSwitch haltSwitch) {
         ClusterNode node = new ClusterNode(settings, incarnation, storage, load, haltSwitch);
         try {
             ClusterWideSettings.of(settings).check(node.hazelcast);
-            node.promotion.whereNotFormed(node.formation::checkDirectory);
+            node.promotion.runIfNotFormed(node.formation::checkDirectory);
             node.startVertx(options, extras);
         } catch (RuntimeException failure) {
             node.terminate();
@@ -244,7 +244,7 @@ public final class ClusterNode {
 
     private HazelcastInstance join(Config config) {
         try {
-            return GuardedMember.start(config, secret, refusedMembers);
+            return SecureMemberFactory.start(config, secret, refusedMembers);
         } catch (RuntimeException failure) {
             thread.shutdownNow();
             throw new IllegalStateException(
@@ -301,16 +301,16 @@ public final class ClusterNode {
                 .setTrustOptions(new PfxOptions().setValue(tls.authorities()).setPassword(tls.password()));
     }
 
-    private static <T> T within(long secondsMax, CompletableFuture<T> future, String complaint) {
+    private static <T> T within(long secondsMax, CompletableFuture<T> future, String errorMessage) {
         try {
             return future.get(secondsMax, TimeUnit.SECONDS);
         } catch (ExecutionException failure) {
-            throw new IllegalStateException(complaint + ": " + failure.getMessage(), failure);
+            throw new IllegalStateException(errorMessage + ": " + failure.getMessage(), failure);
         } catch (TimeoutException timeout) {
-            throw new IllegalStateException(complaint + " within " + secondsMax + " s", timeout);
+            throw new IllegalStateException(errorMessage + " within " + secondsMax + " s", timeout);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException(complaint + ": interrupted", interrupted);
+            throw new IllegalStateException(errorMessage + ": interrupted", interrupted);
         }
     }
 
@@ -366,14 +366,14 @@ public final class ClusterNode {
         host.setBucketTerm(bucketTerm);
         listener = attached;
         onThread(() -> {
-            told = attached;
+            attachedListener = attached;
             begun = false;
             membership.attach(attached);
-            if (mergedUnheard) {
-                mergedUnheard = false;
+            if (mergePending) {
+                mergePending = false;
                 attached.restart(MERGED);
             } else {
-                mayBegin();
+                startIfRecovered();
             }
         });
     }
@@ -390,17 +390,17 @@ public final class ClusterNode {
         host.begin(incarnation);
         host.clock().release(); // the next incarnation has not read the time yet
         onThread(() -> {
-            told = null;
+            attachedListener = null;
             membership.detach();
         });
         try {
-            formation.takeTime();
+            formation.adoptTime();
             membership.announce(incarnation);
         } catch (RuntimeException failure) {
             throw new IllegalStateException(
                     "cannot register the node's new incarnation with the cluster: " + failure, failure);
         }
-        membership.lookSoon();
+        membership.schedulePoll();
     }
 
     /**
@@ -434,7 +434,7 @@ public final class ClusterNode {
         promotion.stop();
         staleFileCleaner.stop();
         replicaWatch.stop();
-        lostBuckets.stop();
+        recovery.stop();
     }
 
     /** Leaves the cluster immediately, without migrating buckets. The process keeps running. */
@@ -451,14 +451,14 @@ public final class ClusterNode {
      *
      * @throws InterruptedException when interrupted
      */
-    public void leftForGood() throws InterruptedException {
-        membership.leftForGood();
-        lostBuckets.leftForGood();
+    public void recordDrained() throws InterruptedException {
+        membership.recordDrained();
+        recovery.recordDrained();
     }
 
     /** Returns the drain that migrates this member's buckets while the node keeps serving. */
-    public PartitionDrain handOver() {
-        return handOver;
+    public PartitionDrain drain() {
+        return drain;
     }
 
     /**
@@ -483,7 +483,7 @@ public final class ClusterNode {
      */
     public String waitsFor() {
         String forming = formation.status();
-        return forming.isEmpty() ? lostBuckets.status() : forming;
+        return forming.isEmpty() ? recovery.status() : forming;
     }
 
     /**
@@ -491,7 +491,7 @@ public final class ClusterNode {
      * recovered replicas know it. Thread-safe.
      */
     public int lostPartitions() {
-        return lostBuckets.lost();
+        return recovery.lost();
     }
 
     /** Returns the number of partitions that this member owns. Thread-safe. */
@@ -547,24 +547,24 @@ public final class ClusterNode {
         }
         replicaWatch.start();
         staleFileCleaner.start();
-        lostBuckets.start();
+        recovery.start();
     }
 
     /**
      * Starts the incarnation once the owners have all replicas that this member recovered. From then on it votes on
      * leases.
      */
-    private void mayBegin() {
-        if (told != null && !begun && lostBuckets.counts()) {
+    private void startIfRecovered() {
+        if (attachedListener != null && !begun && recovery.counts()) {
             begun = true;
-            told.formed();
+            attachedListener.formed();
         }
     }
 
     private void received(ShardAddress target, NodeMessage message) {
         ClusterListener attached = listener;
         // During a merge the node must not respond, because its vote would count on the side that it is joining.
-        if (attached != null && lostBuckets.counts()) {
+        if (attached != null && recovery.counts()) {
             attached.message(target, message);
         }
     }
@@ -574,12 +574,12 @@ public final class ClusterNode {
         if (state == LifecycleState.MERGING) {
             // This node must not change any bucket until its next incarnation has a lease.
             host.setBucketTerm(PartitionHost.NO_BUCKET_TERM);
-            lostBuckets.merging();
+            recovery.merging();
         } else if (state == LifecycleState.MERGED) {
-            lostBuckets.merged();
+            recovery.merged();
             onThread(this::merged);
         } else if (state == LifecycleState.SHUTDOWN && !stopping) {
-            tell(attached -> attached.ended("the Hazelcast member shut down unexpectedly"));
+            notifyListener(attached -> attached.ended("the Hazelcast member shut down unexpectedly"));
         }
     }
 
@@ -587,19 +587,19 @@ public final class ClusterNode {
         try {
             ClusterWideSettings.of(settings).check(hazelcast);
         } catch (IllegalStateException different) {
-            tell(attached -> attached.ended(String.valueOf(different.getMessage())));
+            notifyListener(attached -> attached.ended(String.valueOf(different.getMessage())));
             return;
         }
         // The other side does not know the incarnation that this node announced during the split, so it needs a new
         // one. The listener is read once; attach() notifies one that arrives later.
         ClusterListener attached = listener;
-        mergedUnheard = attached == null;
+        mergePending = attached == null;
         if (attached != null) {
             attached.restart(MERGED);
         }
     }
 
-    private void tell(Consumer<ClusterListener> what) {
+    private void notifyListener(Consumer<ClusterListener> what) {
         ClusterListener attached = listener;
         if (attached != null) {
             what.accept(attached);

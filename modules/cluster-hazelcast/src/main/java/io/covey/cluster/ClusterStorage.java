@@ -19,7 +19,7 @@ public final class ClusterStorage {
     private final @Nullable StorageDirectory directory;
     private final @Nullable DiskJournal disk;
     private final boolean synced;
-    private final RecoveryOverride allowance;
+    private final RecoveryOverride recoveryOverride;
     private volatile List<RecoveredReplica> copies;
     /** Whether an in-memory member was drained. */
     private volatile boolean leftInMemory;
@@ -43,7 +43,7 @@ public final class ClusterStorage {
         this.disk = journal;
         this.copies = List.copyOf(copies);
         this.synced = durability == Durability.FSYNC;
-        this.allowance = new RecoveryOverride(recoveryMembers, salvage);
+        this.recoveryOverride = new RecoveryOverride(recoveryMembers, salvage);
     }
 
     private ClusterStorage(int recoveryMembers, boolean salvage) {
@@ -51,7 +51,7 @@ public final class ClusterStorage {
         disk = null;
         copies = List.of();
         synced = false;
-        this.allowance = new RecoveryOverride(recoveryMembers, salvage);
+        this.recoveryOverride = new RecoveryOverride(recoveryMembers, salvage);
     }
 
     /** Returns in-memory storage that accepts no data loss in a recovery. */
@@ -80,8 +80,8 @@ public final class ClusterStorage {
     }
 
     /** Returns the recovery overrides that are configured on this member. */
-    RecoveryOverride allowance() {
-        return allowance;
+    RecoveryOverride recoveryOverride() {
+        return recoveryOverride;
     }
 
     /**
@@ -160,9 +160,9 @@ public final class ClusterStorage {
     /** Releases the recovered replicas of all other partitions, which the cluster already has. */
     void releaseExcept(Set<Integer> missing) {
         List<RecoveredReplica> known = copies;
-        if (known.stream().noneMatch(copy -> missing.contains(copy.partition()) && isThere(copy))) {
+        if (known.stream().noneMatch(copy -> missing.contains(copy.partition()) && isPresent(copy))) {
             copies = List.of();
-        } else if (known.stream().anyMatch(copy -> !missing.contains(copy.partition()) && isThere(copy))) {
+        } else if (known.stream().anyMatch(copy -> !missing.contains(copy.partition()) && isPresent(copy))) {
             copies = known.stream()
                     .map(copy -> missing.contains(copy.partition())
                             ? copy
@@ -171,7 +171,7 @@ public final class ClusterStorage {
         }
     }
 
-    private static boolean isThere(RecoveredReplica copy) {
+    private static boolean isPresent(RecoveredReplica copy) {
         return copy.bucket() != null || copy.damage() != null;
     }
 
@@ -188,7 +188,7 @@ public final class ClusterStorage {
      */
     boolean keep(int partition, Bucket restored) {
         List<RecoveredReplica> known = copies;
-        Bucket mine = known.isEmpty() || !known.get(partition).isSound()
+        Bucket mine = known.isEmpty() || !known.get(partition).isIntact()
                 ? null
                 : known.get(partition).bucket();
         if (disk != null
@@ -198,7 +198,7 @@ public final class ClusterStorage {
             disk.adopt(partition, restored);
             return true;
         }
-        return journal().writeWhole(partition, restored) && journal().flush();
+        return journal().writeSnapshot(partition, restored) && journal().flush();
     }
 
     /** Returns whether this member's files may hold data of a partition. Runs on the partition thread. */

@@ -25,7 +25,7 @@ final class CompareReplicasProcessor extends BucketProcessor<Integer> {
 
     private BucketVersion copy;
     private boolean forBackup;
-    private transient boolean there;
+    private transient boolean present;
 
     /** For deserialization. */
     CompareReplicasProcessor() {
@@ -49,7 +49,7 @@ final class CompareReplicasProcessor extends BucketProcessor<Integer> {
         if (forBackup && state != THERE) {
             throw new ReplicaDivergedException("a backup replica is older than a replica recovered by another node");
         }
-        there = state == THERE;
+        present = state == THERE;
         return state;
     }
 
@@ -59,12 +59,12 @@ final class CompareReplicasProcessor extends BucketProcessor<Integer> {
             return bucket.version().compareTo(copy) < 0 ? BEHIND : THERE;
         }
         PartitionHost host = host();
-        return host.comesBack(holder) ? THERE : ABSENT;
+        return host.isRecoverableFromDisk(holder) ? THERE : ABSENT;
     }
 
     @Override
     public @Nullable EntryProcessor<Integer, BucketHolder, Integer> getBackupProcessor() {
-        return there && !copy.equals(BucketVersion.ZERO) ? new CompareReplicasProcessor(copy, true) : null;
+        return present && !copy.equals(BucketVersion.ZERO) ? new CompareReplicasProcessor(copy, true) : null;
     }
 
     @Override

@@ -51,7 +51,7 @@ final class DataMemberPromotion implements Runnable {
      * @param checkDirectory runs first, since a data member overwrites the files of its partitions
      * @throws IllegalStateException on timeout, or if the directory must not join this cluster
      */
-    void whereNotFormed(Runnable checkDirectory) {
+    void runIfNotFormed(Runnable checkDirectory) {
         RuntimeException last = null;
         try {
             for (long tries = 0; tries < TimeUnit.SECONDS.toMillis(DECISION_SECONDS_MAX) / PAUSE_MILLIS; tries++) {
@@ -65,8 +65,8 @@ final class DataMemberPromotion implements Runnable {
                     return;
                 } catch (HazelcastInstanceNotActiveException | Formation.ForeignDirectoryException ended) {
                     throw ended;
-                } catch (HazelcastException | IllegalStateException notNow) {
-                    last = notNow;
+                } catch (HazelcastException | IllegalStateException transientFailure) {
+                    last = transientFailure;
                     Thread.sleep(PAUSE_MILLIS);
                 }
             }
@@ -112,8 +112,8 @@ final class DataMemberPromotion implements Runnable {
             }
         } catch (HazelcastInstanceNotActiveException ended) {
             throw ended;
-        } catch (HazelcastException | IllegalStateException notNow) {
-            LOG.info("this node cannot accept partitions yet, retrying; reason={}", notNow.getMessage());
+        } catch (HazelcastException | IllegalStateException transientFailure) {
+            LOG.info("this node cannot accept partitions yet, retrying; reason={}", transientFailure.getMessage());
         }
     }
 

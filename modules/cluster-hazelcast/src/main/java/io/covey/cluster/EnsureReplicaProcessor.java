@@ -51,7 +51,7 @@ final class EnsureReplicaProcessor extends BucketProcessor<Boolean> {
     @Override
     public Boolean process(Map.Entry<Integer, BucketHolder> entry) {
         PartitionHost host = host();
-        kept = (forBackup || host.replicasPresent(here(), partition))
+        kept = (forBackup || host.replicasPresent(localMember(), partition))
                 && (copy == null ? isOnDisk(entry.getValue(), host.storage()) : take(entry, copy, host));
         if (forBackup && !kept) {
             throw new ReplicaDivergedException("a backup replica of partition " + partition + " is not on disk yet");

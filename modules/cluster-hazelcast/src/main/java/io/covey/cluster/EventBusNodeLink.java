@@ -80,7 +80,7 @@ final class EventBusNodeLink implements NodeLink {
                     .clusterSerializableChecker(className -> false)
                     .consumer(EventBusCluster.address(NAME, nodeId), message -> receive(nodeId, message));
             consumer.completion().onComplete(done -> ready.accept(done.cause()));
-            vertx.setPeriodic(HELLO_MILLIS, timer -> attend());
+            vertx.setPeriodic(HELLO_MILLIS, timer -> checkPeers());
         });
     }
 
@@ -163,7 +163,7 @@ final class EventBusNodeLink implements NodeLink {
     }
 
     /** Removes departed peers, sends a heartbeat frame to the others, and logs those that are silent. */
-    private void attend() {
+    private void checkPeers() {
         Map<Long, String> members = membership.nodeIds();
         peers.keySet().removeIf(node -> !members.containsKey(node));
         for (long node : members.keySet()) {
@@ -230,7 +230,7 @@ final class EventBusNodeLink implements NodeLink {
             long payloadBytes = taken.payloadBytes();
             int length = frame.length();
             try {
-                if (seals.areUsed()) {
+                if (seals.isEnabled()) {
                     producer.deliveryOptions(seals.sealed(nodeId, frame.getBytes()));
                 }
                 producer.write(frame).onComplete(done -> written(length, payloadBytes));

@@ -27,7 +27,7 @@ final class FailureDetector {
     private final ScheduledExecutorService thread;
     private final ProcessExitProbe ended;
     private final UnreachableMembers unreachable;
-    private final List<Runnable> looks;
+    private final List<Runnable> polls;
     private long alertNanos = System.nanoTime() - ALERT_NANOS;
     private @Nullable ScheduledFuture<?> next;
 
@@ -41,13 +41,13 @@ final class FailureDetector {
         this.thread = thread;
         this.ended = new ProcessExitProbe(processEnded);
         this.unreachable = new UnreachableMembers(hazelcast, timing);
-        this.looks = List.of(new LeaderFailover(hazelcast)::look, unreachable::look, ended::look);
+        this.polls = List.of(new LeaderFailover(hazelcast)::poll, unreachable::poll, ended::poll);
     }
 
     /** @param unlessStopped runs a task on the cluster thread, unless that has stopped */
     void start(Executor unlessStopped) {
-        GridMember.of(hazelcast).whenDisconnected(() -> unlessStopped.execute(this::alert));
-        unlessStopped.execute(this::look);
+        GridMember.of(hazelcast).onDisconnect(() -> unlessStopped.execute(this::alert));
+        unlessStopped.execute(this::poll);
     }
 
     /** Starts checking whether the process of a departed member has exited. */
@@ -66,16 +66,16 @@ final class FailureDetector {
 
     private void alert() {
         alertNanos = System.nanoTime();
-        look();
+        poll();
     }
 
-    private void look() {
+    private void poll() {
         if (next != null) {
             next.cancel(false);
         }
-        looks.forEach(HazelcastMembership::untilNextTime);
-        boolean isAlert = unreachable.isAsked() || System.nanoTime() - alertNanos < ALERT_NANOS;
+        polls.forEach(HazelcastMembership::runLoggingFailure);
+        boolean isAlert = unreachable.isProbePending() || System.nanoTime() - alertNanos < ALERT_NANOS;
         long pauseMillis = isAlert ? ALERT_PAUSE_MILLIS : PAUSE_MILLIS;
-        HazelcastMembership.untilNextTime(() -> next = thread.schedule(this::look, pauseMillis, TimeUnit.MILLISECONDS));
+        HazelcastMembership.runLoggingFailure(() -> next = thread.schedule(this::poll, pauseMillis, TimeUnit.MILLISECONDS));
     }
 }

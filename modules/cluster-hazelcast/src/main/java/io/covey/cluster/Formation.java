@@ -48,7 +48,7 @@ final class Formation implements Runnable {
     private static final String INVENTORY_PREFIX = "formation/inventory/";
     private static final String DONE_PREFIX = "formation/done/";
     private static final long PAUSE_MILLIS = 200;
-    private static final long TOLD_AHEAD_MILLIS_MIN = 1_000;
+    private static final long LOGGED_AHEAD_MILLIS_MIN = 1_000;
     private static final long REPORT_MILLIS = 10_000;
     private static final Logger LOG = LoggerFactory.getLogger(Formation.class);
 
@@ -62,7 +62,7 @@ final class Formation implements Runnable {
     private final IMap<String, Object> marks;
     private final PartitionHost host;
     private final ReplicaInventories inventories;
-    private boolean told;
+    private boolean inventoryPublished;
     private byte @Nullable [] done;
     private long reportedNanos = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(REPORT_MILLIS);
     private long changedNanos;
@@ -148,26 +148,26 @@ final class Formation implements Runnable {
                 join();
                 return true;
             }
-            tellWhatTheDiskHolds();
+            publishInventory();
             if (storage.isRestored()) {
                 RecoveryPlan.formation(inventories.all()); // before this member takes part in any plan
             }
             if (mark != null) {
-                takePart();
+                executePlan();
             }
             if (mayForm() && lead(mark)) {
                 marks.set(MARK, FORMED);
                 join();
                 return true;
             }
-            tellWhoIsWaitedFor();
+            logWaitReason();
             return false;
         } catch (HazelcastInstanceNotActiveException ended) {
             throw ended;
         } catch (ForeignDirectoryException foreign) {
             reject(foreign);
             return false;
-        } catch (RecoveryPlan.NotYet waiting) {
+        } catch (RecoveryPlan.NotReadyException waiting) {
             report(waiting);
             return false;
         } catch (RuntimeException failure) {
@@ -177,15 +177,15 @@ final class Formation implements Runnable {
     }
 
     /** Logs the status after a delay, since members that start together find each other within seconds. */
-    private void tellWhoIsWaitedFor() {
-        String what = whoIsWaitedFor();
+    private void logWaitReason() {
+        String what = waitReason();
         status = what;
         if (System.nanoTime() - begunNanos >= TimeUnit.MILLISECONDS.toNanos(REPORT_MILLIS)) {
             report(what);
         }
     }
 
-    private String whoIsWaitedFor() {
+    private String waitReason() {
         Set<Member> members = hazelcast.getCluster().getMembers();
         int copies = settings.buckets().backupsRequired() + 1;
         if (members.size() < settings.formationQuorum()) {
@@ -205,7 +205,7 @@ final class Formation implements Runnable {
     }
 
     /** Logs a routine step only once it has stalled, so that its line does not delay one that needs the operator. */
-    private void report(RecoveryPlan.NotYet waiting) {
+    private void report(RecoveryPlan.NotReadyException waiting) {
         String what = String.valueOf(waiting.getMessage());
         long now = System.nanoTime();
         if (!what.equals(status)) {
@@ -287,7 +287,7 @@ final class Formation implements Runnable {
             adopt(formation);
         }
         storage.recordLeft(false);
-        takeTime();
+        adoptTime();
         List<Long> earlier =
                 marks.get(PLAN) instanceof byte[] plan ? RecoveryPlan.read(plan).earlier() : List.of();
         status = "";
@@ -298,21 +298,21 @@ final class Formation implements Runnable {
      * Sets this node's clock to the cluster time. Must be called before the node serves, also after a split-brain
      * merge. Blocks.
      */
-    void takeTime() {
+    void adoptTime() {
         if (marks.get(TIME_AHEAD) instanceof Long millis) { // members of the first release write none
             host.setTimeAhead(millis);
         }
     }
 
-    private void tellWhatTheDiskHolds() {
-        if (!told) {
-            inventories.tell(nodeId, ReplicaInventory.of(storage, storage.copies(), buckets.partitionCount()));
-            told = true;
+    private void publishInventory() {
+        if (!inventoryPublished) {
+            inventories.publish(nodeId, ReplicaInventory.of(storage, storage.copies(), buckets.partitionCount()));
+            inventoryPublished = true;
         }
     }
 
     /** Does this member's part of the oldest member's plan, and marks it as done. */
-    private void takePart() {
+    private void executePlan() {
         if (marks.get(PLAN) instanceof byte[] plan) {
             if (!Arrays.equals(plan, done) && restore(RecoveryPlan.read(plan))) {
                 marks.set(DONE_PREFIX + nodeId, plan);
@@ -352,7 +352,7 @@ final class Formation implements Runnable {
     }
 
     /** Runs the next step as the oldest member. Returns whether all buckets exist. */
-    private boolean lead(@Nullable Object mark) throws RecoveryPlan.NotYet {
+    private boolean lead(@Nullable Object mark) throws RecoveryPlan.NotReadyException {
         if (mark == null && isAnyUsed()) {
             LOG.error(
                     "the cluster formation marker is lost although partitions hold data; not creating empty"
@@ -364,25 +364,25 @@ final class Formation implements Runnable {
         return isNew ? form(mark, disks) : recover(mark, disks);
     }
 
-    private boolean form(@Nullable Object mark, Map<String, ReplicaInventory> disks) throws RecoveryPlan.NotYet {
+    private boolean form(@Nullable Object mark, Map<String, ReplicaInventory> disks) throws RecoveryPlan.NotReadyException {
         if (mark == null) {
             LOG.info("new cluster formed; members={} partitions={}", disks.size(), buckets.partitionCount());
             marks.set(ID, UUID.randomUUID().toString());
-            tellTime(disks.values());
+            publishTime(disks.values());
             marks.set(MARK, FORMING);
-            takePart();
+            executePlan();
         }
         byte[] noted = String.valueOf(marks.get(ID)).getBytes(StandardCharsets.UTF_8);
-        return areDone(disks, noted) == disks.size() && areAllThere(partition -> true);
+        return areDone(disks, noted) == disks.size() && areAllPresent(partition -> true);
     }
 
-    private boolean recover(@Nullable Object mark, Map<String, ReplicaInventory> disks) throws RecoveryPlan.NotYet {
-        RecoveryOverride allowance = RecoveryOverride.of(hazelcast.getCluster().getMembers());
+    private boolean recover(@Nullable Object mark, Map<String, ReplicaInventory> disks) throws RecoveryPlan.NotReadyException {
+        RecoveryOverride recoveryOverride = RecoveryOverride.of(hazelcast.getCluster().getMembers());
         RecoveryPlan.Rules rules = new RecoveryPlan.Rules(
                 AgreedSize.newest(disks.values(), settings.members().expected()),
-                allowance.members(),
+                recoveryOverride.members(),
                 settings.buckets().backupsRequired(),
-                allowance.salvage());
+                recoveryOverride.salvage());
         RecoveryPlan plan = RecoveryPlan.of(disks, buckets.partitionCount(), rules);
         byte[] bytes = plan.toBytes();
         if (!(marks.get(PLAN) instanceof byte[] before) || !Arrays.equals(before, bytes)) {
@@ -395,19 +395,19 @@ final class Formation implements Runnable {
             } else {
                 marks.set(ID, plan.formation());
             }
-            tellTime(disks.values());
+            publishTime(disks.values());
             marks.set(PLAN, bytes);
         }
         if (!RECOVERING.equals(mark)) {
             marks.set(MARK, RECOVERING);
         }
-        takePart();
+        executePlan();
         int ready = areDone(disks, bytes);
         if (ready < disks.size()) {
-            throw RecoveryPlan.NotYet.routine(
+            throw RecoveryPlan.NotReadyException.routine(
                     "recovery: " + ready + " of " + disks.size() + " nodes have restored their replicas from disk");
         }
-        return areAllThere(partition -> plan.sources().get(partition).isEmpty());
+        return areAllPresent(partition -> plan.sources().get(partition).isEmpty());
     }
 
     /**
@@ -415,11 +415,11 @@ final class Formation implements Runnable {
      * expire new messages too soon. This is an offset because Hazelcast's own time must not jump: all heartbeats would
      * look stale, and members would expel each other.
      */
-    private void tellTime(Collection<ReplicaInventory> disks) {
+    private void publishTime(Collection<ReplicaInventory> disks) {
         long storedMillis =
                 disks.stream().mapToLong(ReplicaInventory::timeMillis).max().orElse(0);
         long aheadMillis = Math.max(0, storedMillis - hazelcast.getCluster().getClusterTime());
-        if (aheadMillis >= TOLD_AHEAD_MILLIS_MIN) {
+        if (aheadMillis >= LOGGED_AHEAD_MILLIS_MIN) {
             LOG.warn(
                     "the oldest node's clock is behind the stored data, cluster time resumes from the stored"
                             + " time; behindSeconds={}",
@@ -437,7 +437,7 @@ final class Formation implements Runnable {
     }
 
     /** Returns whether every partition has its bucket. Creates an empty one for each partition that may start empty. */
-    private boolean areAllThere(IntPredicate mayBeginEmpty) {
+    private boolean areAllPresent(IntPredicate mayBeginEmpty) {
         for (int partition = 0; partition < buckets.partitionCount(); partition++) {
             if (state(partition, mayBeginEmpty.test(partition)) == FormationProcessor.ABSENT) {
                 return false; // its backups are not assigned yet

@@ -41,7 +41,7 @@ final class FormationProcessor extends BucketProcessor<Integer> {
 
     @Override
     public Integer process(Map.Entry<Integer, BucketHolder> entry) {
-        HazelcastInstance here = here();
+        HazelcastInstance here = localMember();
         PartitionHost host = host();
         if (create && state(entry.getValue(), host) == ABSENT && host.replicasPresent(here, partition)) {
             entry.setValue(new BucketHolder(new Bucket(host.limits())));
@@ -54,7 +54,7 @@ final class FormationProcessor extends BucketProcessor<Integer> {
     private static int state(@Nullable BucketHolder holder, PartitionHost host) {
         Bucket bucket = holder == null ? null : holder.bucket();
         if (bucket == null) {
-            return host.comesBack(holder) ? USED : ABSENT;
+            return host.isRecoverableFromDisk(holder) ? USED : ABSENT;
         }
         return bucket.version().equals(BucketVersion.ZERO) ? EMPTY : USED;
     }

@@ -38,7 +38,7 @@ final class FrameAuthenticator {
         this.secret = secret;
     }
 
-    boolean areUsed() {
+    boolean isEnabled() {
         return secret != null;
     }
 
@@ -85,7 +85,7 @@ final class FrameAuthenticator {
         byte[] number = new byte[Long.BYTES];
         byte[] mac = new byte[ClusterSecret.MAC_BYTES];
         seal.get(number).get(mac);
-        boolean isProved = secret.provedBy(mac, PURPOSE, number, bytes(nodeId), frame) != null;
+        boolean isProved = secret.verify(mac, PURPOSE, number, bytes(nodeId), frame) != null;
         return isProved ? ByteBuffer.wrap(number).getLong() : BROKEN;
     }
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Sends one shard's batches to the bucket owners. Confined to the shard's event loop, to which Hazelcast's threads pass
  * the responses.
  *
- * <p>Batches of one loop iteration for the same partition thread of a member share one message ({@link Bundle}). The
+ * <p>Batches of one loop iteration for the same partition thread of a member share one message ({@link ThreadQueue}). The
  * lane retries a batch that was not confirmed.
  */
 final class HazelcastBucketGateway implements BucketGateway {
@@ -36,7 +36,7 @@ final class HazelcastBucketGateway implements BucketGateway {
 
     private final HazelcastBuckets buckets;
     private final EventLoop loop;
-    private final long patienceMicros;
+    private final long timeoutMicros;
     private final @Nullable Attempt[] inFlight;
 
     /** Per partition: the sequence number of the latest batch. */
@@ -49,13 +49,13 @@ final class HazelcastBucketGateway implements BucketGateway {
     private final long[] unconfirmedSinceMicros;
 
     /** Per partition: whether the current batch is sent alone, because a shared message got no response. */
-    private final boolean[] goesAlone;
+    private final boolean[] sentAlone;
 
-    private final Map<PartitionLocator.Place, Bundle> bundles = new HashMap<>();
+    private final Map<PartitionLocator.ThreadLocation, ThreadQueue> bundles = new HashMap<>();
     /** Bundles that are waiting for a response. */
-    private final Set<Bundle> awaited = new HashSet<>();
+    private final Set<ThreadQueue> awaited = new HashSet<>();
     /** The number of messages in flight, including abandoned ones. */
-    private final AtomicInteger underWay = new AtomicInteger();
+    private final AtomicInteger inFlightCount = new AtomicInteger();
 
     private boolean watching;
 
@@ -70,13 +70,13 @@ final class HazelcastBucketGateway implements BucketGateway {
     private static final class Attempt {
         private final int partition;
         private final Batch batch;
-        private final Answer answer;
+        private final BatchCallback answer;
         private final List<byte[]> largePayloads;
 
         /** The size of the response if the owner has reported it as oversized, otherwise 0. */
         private long answerBytes;
 
-        Attempt(int partition, Batch batch, Answer answer) {
+        Attempt(int partition, Batch batch, BatchCallback answer) {
             this.partition = partition;
             this.batch = batch;
             this.answer = answer;
@@ -89,28 +89,28 @@ final class HazelcastBucketGateway implements BucketGateway {
     }
 
     /** The batches for one partition thread of a member. While some are in flight, the others wait. */
-    private static final class Bundle {
-        private final PartitionLocator.Place place;
+    private static final class ThreadQueue {
+        private final PartitionLocator.ThreadLocation place;
         private final List<Attempt> waiting = new ArrayList<>();
         private @Nullable List<Attempt> sent;
         private long deadlineMicros;
         private boolean sendComes;
         private boolean pollComes;
 
-        Bundle(PartitionLocator.Place place) {
+        ThreadQueue(PartitionLocator.ThreadLocation place) {
             this.place = place;
         }
     }
 
-    /** @param patienceMillis the response timeout, after which batches are retried */
-    HazelcastBucketGateway(HazelcastBuckets buckets, EventLoop loop, int patienceMillis) {
+    /** @param timeoutMillis the response timeout, after which batches are retried */
+    HazelcastBucketGateway(HazelcastBuckets buckets, EventLoop loop, int timeoutMillis) {
         this.buckets = buckets;
         this.loop = loop;
-        this.patienceMicros = patienceMillis * 1_000L;
+        this.timeoutMicros = timeoutMillis * 1_000L;
         this.inFlight = new Attempt[buckets.partitionCount()];
         this.sequences = new long[buckets.partitionCount()];
         this.unconfirmedSinceMicros = new long[buckets.partitionCount()];
-        this.goesAlone = new boolean[buckets.partitionCount()];
+        this.sentAlone = new boolean[buckets.partitionCount()];
     }
 
     @Override
@@ -124,8 +124,8 @@ final class HazelcastBucketGateway implements BucketGateway {
     }
 
     @Override
-    public boolean isBeyondLimits(int partition) {
-        return buckets.load().isBeyondLimits(partition);
+    public boolean exceedsLimits(int partition) {
+        return buckets.load().exceedsLimits(partition);
     }
 
     @Override
@@ -134,16 +134,16 @@ final class HazelcastBucketGateway implements BucketGateway {
     }
 
     @Override
-    public void submit(int partition, Batch batch, Answer answer) {
+    public void submit(int partition, Batch batch, BatchCallback answer) {
         Attempt attempt = new Attempt(partition, batch, answer);
         attempt.largePayloads.forEach(PayloadPool::register);
         inFlight[partition] = attempt;
         if (sequences[partition] != batch.sequence()) {
             sequences[partition] = batch.sequence();
             unconfirmedSinceMicros[partition] = 0;
-            goesAlone[partition] = false;
+            sentAlone[partition] = false;
         }
-        PartitionLocator.Place place = buckets.owner(partition);
+        PartitionLocator.ThreadLocation place = buckets.owner(partition);
         if (place == null) {
             loop.submit(() -> {
                 if (inFlight[partition] == attempt) {
@@ -152,12 +152,12 @@ final class HazelcastBucketGateway implements BucketGateway {
             });
             return;
         }
-        Bundle bundle = goesAlone[partition] ? new Bundle(place) : bundles.computeIfAbsent(place, Bundle::new);
+        ThreadQueue bundle = sentAlone[partition] ? new ThreadQueue(place) : bundles.computeIfAbsent(place, ThreadQueue::new);
         bundle.waiting.add(attempt);
         sendAtEndOfTurn(bundle);
     }
 
-    private void sendAtEndOfTurn(Bundle bundle) {
+    private void sendAtEndOfTurn(ThreadQueue bundle) {
         if (bundle.sent == null && !bundle.sendComes && !bundle.waiting.isEmpty()) {
             bundle.sendComes = true;
             loop.atEndOfTurn(() -> {
@@ -167,7 +167,7 @@ final class HazelcastBucketGateway implements BucketGateway {
         }
     }
 
-    private void send(Bundle bundle) {
+    private void send(ThreadQueue bundle) {
         if (bundle.sent != null || bundle.waiting.isEmpty()) {
             return;
         }
@@ -182,17 +182,17 @@ final class HazelcastBucketGateway implements BucketGateway {
                 attempt -> parts.add(new OwnerBatchOperation.Part(attempt.partition, new EncodedBatch(attempt.batch))));
         bundle.sent = sent;
         bundle.deadlineMicros =
-                loop.monotonicMicros() + patienceMicros + (transfer == null ? 0 : transfer.extraTimeoutMicros());
+                loop.monotonicMicros() + timeoutMicros + (transfer == null ? 0 : transfer.extraTimeoutMicros());
         awaited.add(bundle);
         watch();
-        underWay.incrementAndGet();
+        inFlightCount.incrementAndGet();
         try {
             var unused = buckets.send(bundle.place, parts, transfer)
                     .whenCompleteAsync(
-                            (value, failure) -> arrived(transfer, () -> answered(bundle, sent, value, failure)),
+                            (value, failure) -> arrived(transfer, () -> onResponse(bundle, sent, value, failure)),
                             Runnable::run);
         } catch (RuntimeException refusedHere) {
-            arrived(transfer, () -> answered(bundle, sent, null, refusedHere));
+            arrived(transfer, () -> onResponse(bundle, sent, null, refusedHere));
         }
     }
 
@@ -206,7 +206,7 @@ final class HazelcastBucketGateway implements BucketGateway {
     }
 
     /** Removes the batches for the next message from those that wait. Large batches stay if the transfer has no capacity for them. */
-    private List<Attempt> take(Bundle bundle, @Nullable LargeTransfer transfer) {
+    private List<Attempt> take(ThreadQueue bundle, @Nullable LargeTransfer transfer) {
         if (transfer == null) {
             List<Attempt> next =
                     bundle.waiting.subList(0, Math.min(OwnerBatchOperation.BATCHES_MAX, bundle.waiting.size()));
@@ -226,7 +226,7 @@ final class HazelcastBucketGateway implements BucketGateway {
         return taken;
     }
 
-    private void pollBudget(Bundle bundle) {
+    private void pollBudget(ThreadQueue bundle) {
         if (!bundle.pollComes) {
             bundle.pollComes = true;
             loop.schedule(BUDGET_POLL_MICROS, () -> {
@@ -245,12 +245,12 @@ final class HazelcastBucketGateway implements BucketGateway {
                             transfer.release(); // on the loop, so that queued responses still count
                             answer.run();
                         });
-        if (underWay.decrementAndGet() == 0) {
-            loop.endRest();
+        if (inFlightCount.decrementAndGet() == 0) {
+            loop.wakeUp();
         }
     }
 
-    private void answered(Bundle bundle, List<Attempt> sent, @Nullable Object value, @Nullable Throwable failure) {
+    private void onResponse(ThreadQueue bundle, List<Attempt> sent, @Nullable Object value, @Nullable Throwable failure) {
         if (bundle.sent != sent) {
             return; // already abandoned
         }
@@ -270,7 +270,7 @@ final class HazelcastBucketGateway implements BucketGateway {
             } else {
                 // One stalled backup delays the response to all batches of a message, so they are retried separately.
                 // If only the first partition was migrating, the other batches may share a message again.
-                goesAlone[attempt.partition] |= i == 0 || !(failure instanceof RetryableException);
+                sentAlone[attempt.partition] |= i == 0 || !(failure instanceof RetryableException);
                 unknown(attempt, failure == null ? "unanswered" : cause(failure));
             }
         }
@@ -281,17 +281,17 @@ final class HazelcastBucketGateway implements BucketGateway {
     private void watch() {
         if (!watching) {
             watching = true;
-            loop.schedule(patienceMicros / 2, this::giveUpLate);
+            loop.schedule(timeoutMicros / 2, this::abandonTimedOut);
         }
     }
 
-    private void giveUpLate() {
+    private void abandonTimedOut() {
         watching = false;
         long now = loop.monotonicMicros();
-        for (Bundle bundle : new ArrayList<>(awaited)) {
+        for (ThreadQueue bundle : new ArrayList<>(awaited)) {
             List<Attempt> sent = bundle.sent;
             if (sent != null && now >= bundle.deadlineMicros) {
-                answered(bundle, sent, null, null);
+                onResponse(bundle, sent, null, null);
             } else if (sent != null) {
                 watch();
             }
@@ -302,7 +302,7 @@ final class HazelcastBucketGateway implements BucketGateway {
      * Abandons all batches in flight, so that lanes retry them. Late responses are ignored, and buckets deduplicate
      * retries. Thread-safe.
      */
-    void giveUp() {
+    void abandon() {
         loop.submit(() -> {
             bundles.values().forEach(bundle -> bundle.waiting.clear());
             bundles.clear();
@@ -316,26 +316,26 @@ final class HazelcastBucketGateway implements BucketGateway {
         });
     }
 
-    private void completed(Attempt attempt, BatchResponse answered) {
-        if (answered instanceof BatchResponse.Applied applied) {
+    private void completed(Attempt attempt, BatchResponse onResponse) {
+        if (onResponse instanceof BatchResponse.Applied applied) {
             if (buckets.isSynced()) {
                 unsynced.add(new Unsynced(attempt, applied.result()));
                 sync();
             } else {
                 confirmed(attempt, applied.result());
             }
-        } else if (answered instanceof BatchResponse.Refused refused) {
+        } else if (onResponse instanceof BatchResponse.Refused refused) {
             inFlight[attempt.partition] = null;
             attempt.answer.refused(refused.refusal());
-        } else if (answered instanceof BatchResponse.Missing) {
+        } else if (onResponse instanceof BatchResponse.Missing) {
             unknown(attempt, "bucket missing");
         } else {
-            compareWhereLate(attempt.partition);
+            compareIfOverdue(attempt.partition);
             unknown(attempt, "unconfirmed");
         }
     }
 
-    private void compareWhereLate(int partition) {
+    private void compareIfOverdue(int partition) {
         long now = loop.monotonicMicros();
         if (unconfirmedSinceMicros[partition] == 0) {
             unconfirmedSinceMicros[partition] = now;

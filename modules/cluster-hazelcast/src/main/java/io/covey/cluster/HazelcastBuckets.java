@@ -9,7 +9,7 @@ import io.covey.bucket.Bucket;
 import io.covey.control.EventLoop;
 import io.covey.grid.GridMember;
 import io.covey.grid.PartitionEntries;
-import io.covey.local.BucketLoad;
+import io.covey.local.BucketMemoryTracker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,29 +25,29 @@ final class HazelcastBuckets {
     private final GridMember member;
     private final IMap<Integer, BucketHolder> map;
     private final PartitionEntries entries;
-    private final PartitionLocator places;
-    private final int patienceMillis;
+    private final PartitionLocator locator;
+    private final int timeoutMillis;
     private final boolean synced;
     private final LargeTransfer.Budget transfers =
             new LargeTransfer.Budget(Runtime.getRuntime().maxMemory() / 32);
     private final List<HazelcastBucketGateway> gateways = new CopyOnWriteArrayList<>();
 
     /**
-     * @param patienceMillis the timeout for responses to batches
+     * @param timeoutMillis the timeout for responses to batches
      * @param synced whether a response waits until all replicas have synced
      */
-    HazelcastBuckets(HazelcastInstance hazelcast, int partitionCount, int patienceMillis, boolean synced) {
-        this.patienceMillis = patienceMillis;
+    HazelcastBuckets(HazelcastInstance hazelcast, int partitionCount, int timeoutMillis, boolean synced) {
+        this.timeoutMillis = timeoutMillis;
         this.synced = synced;
         map = hazelcast.getMap(HazelcastConfiguration.BUCKETS);
         member = GridMember.of(hazelcast);
         entries = new PartitionEntries(hazelcast, HazelcastConfiguration.BUCKETS, partitionCount);
-        places = new PartitionLocator(member, entries);
-        PartitionHost.of(hazelcast).places(places);
+        locator = new PartitionLocator(member, entries);
+        PartitionHost.of(hazelcast).locator(locator);
     }
 
     HazelcastBucketGateway gateway(EventLoop loop) {
-        HazelcastBucketGateway gateway = new HazelcastBucketGateway(this, loop, patienceMillis);
+        HazelcastBucketGateway gateway = new HazelcastBucketGateway(this, loop, timeoutMillis);
         gateways.add(gateway);
         return gateway;
     }
@@ -59,8 +59,8 @@ final class HazelcastBuckets {
 
     /** Abandons all batches in flight, since they may be waiting for the departed member. Lanes retry them. */
     void memberLeft() {
-        places.memberLeft();
-        new ArrayList<>(gateways).forEach(HazelcastBucketGateway::giveUp);
+        locator.memberLeft();
+        new ArrayList<>(gateways).forEach(HazelcastBucketGateway::abandon);
     }
 
     /** Returns whether this member owns the partition. */
@@ -78,7 +78,7 @@ final class HazelcastBuckets {
     }
 
     /** Returns the size statistics of this member's buckets. */
-    BucketLoad load() {
+    BucketMemoryTracker load() {
         return PartitionHost.of(member()).load();
     }
 
@@ -155,14 +155,14 @@ final class HazelcastBuckets {
     CompletableFuture<Void> sync() {
         List<CompletableFuture<Object>> answers = new ArrayList<>();
         for (Member each : member().getCluster().getMembers()) {
-            answers.add(member.ask(each.getAddress(), new SyncOperation()));
+            answers.add(member.invoke(each.getAddress(), new SyncOperation()));
         }
         return CompletableFuture.allOf(answers.toArray(new CompletableFuture<?>[0]));
     }
 
     /** Returns the location of a partition's owner, or null if it has none. */
-    PartitionLocator.@Nullable Place owner(int partition) {
-        return places.replica(partition, 0);
+    PartitionLocator.@Nullable ThreadLocation owner(int partition) {
+        return locator.replica(partition, 0);
     }
 
     /** Creates an empty transfer of large payloads. */
@@ -172,12 +172,12 @@ final class HazelcastBuckets {
 
     /** Sends batches to one member, without retry. Decode the result with {@link #readAll}. */
     CompletableFuture<Object> send(
-            PartitionLocator.Place place, List<OwnerBatchOperation.Part> batches, @Nullable LargeTransfer transfer) {
-        return member.askOnce(
+            PartitionLocator.ThreadLocation place, List<OwnerBatchOperation.Part> batches, @Nullable LargeTransfer transfer) {
+        return member.invokeOnce(
                 place.address(),
                 transfer == null
                         ? new OwnerBatchOperation(batches)
-                        : new OwnerBatchOperation(batches, /* backReferences= */ true, transfer.expectsLargeAnswer()));
+                        : new OwnerBatchOperation(batches, /* backReferences= */ true, transfer.expectsLargeResponse()));
     }
 
     BatchResponse[] readAll(Object answer) {

@@ -240,7 +240,7 @@ final class HazelcastConfiguration {
     }
 
     private void member(long incarnation, String nodeId, PartitionHost host) {
-        host.storage().allowance().tell(config.getMemberAttributeConfig());
+        host.storage().recoveryOverride().publish(config.getMemberAttributeConfig());
         config.getMemberAttributeConfig()
                 .setAttribute(NODE_ID, nodeId)
                 .setAttribute(PARTITION_THREADS, Integer.toString(ownPartitionThreads()))

@@ -15,7 +15,7 @@ import com.hazelcast.partition.Partition;
 import com.hazelcast.partition.ReplicaMigrationEvent;
 import io.covey.control.MembershipView;
 import io.covey.grid.GridMember;
-import io.covey.local.Incarnations;
+import io.covey.local.MembershipTracker;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * <p>A member attribute holds a node's first incarnation. Later ones are in the cluster map.
  */
 final class HazelcastMembership implements MembershipListener, MigrationListener {
-    private static final long LOOK_MILLIS = 500;
+    private static final long POLL_MILLIS = 500;
 
     /** Every this many polls, the cluster map is read in case one of its events was lost. */
     private static final int LOOKS_PER_QUESTION = 10;
@@ -58,11 +58,11 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
     private final String nodeId;
     private final ScheduledExecutorService thread;
     private final Runnable memberLeft;
-    private final MigrationBroadcast news;
-    private final FailureDetector absences;
+    private final MigrationBroadcast migrations;
+    private final FailureDetector failureDetector;
     private final AgreedSize size;
-    private final Incarnations incarnations = new Incarnations();
-    private final AtomicBoolean lookWaits = new AtomicBoolean();
+    private final MembershipTracker incarnations = new MembershipTracker();
+    private final AtomicBoolean pollPending = new AtomicBoolean();
 
     /** The latest known incarnation of each node. */
     private final Map<String, Long> newest = new HashMap<>();
@@ -78,7 +78,7 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
     private volatile boolean fullHere;
 
     private boolean formed;
-    private int looks;
+    private int polls;
     private int[] owned = {};
     private @Nullable MembershipView view;
     /** The number of the latest view in which a member departed. */
@@ -100,8 +100,8 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
         this.nodeId = nodeId;
         this.thread = thread;
         this.memberLeft = memberLeft;
-        this.news = new MigrationBroadcast(hazelcast, host);
-        this.absences = new FailureDetector(hazelcast, settings.timing(), thread, this::processEnded);
+        this.migrations = new MigrationBroadcast(hazelcast, host);
+        this.failureDetector = new FailureDetector(hazelcast, settings.timing(), thread, this::processEnded);
         this.size = new AgreedSize(hazelcast, settings, host.storage(), thread, nodes -> {
             if (listener != null) {
                 listener.agreedSize(nodes);
@@ -115,13 +115,13 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
         hazelcast.getPartitionService().addMigrationListener(this);
         registry.addEntryListener((EntryAddedListener<String, Object>) this::registered, true);
         registry.addEntryListener((EntryUpdatedListener<String, Object>) this::registered, true);
-        var unused = thread.scheduleWithFixedDelay(this::lookAndAsk, 0, LOOK_MILLIS, TimeUnit.MILLISECONDS);
-        absences.start(this::executeUnlessStopped);
+        var unused = thread.scheduleWithFixedDelay(this::pollAndQuery, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        failureDetector.start(this::executeUnlessStopped);
     }
 
     /** Sends the listener the current state, then every change. Runs on the cluster thread. */
     void attach(ClusterListener next) {
-        look();
+        poll();
         listener = next;
         MembershipView known = view;
         if (known != null) {
@@ -137,8 +137,8 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
     /** Detaches the listener of an incarnation that is over. Runs on the cluster thread. */
     void detach() {
         listener = null;
-        incarnations.forgive();
-        look();
+        incarnations.allowRejoin();
+        poll();
     }
 
     /**
@@ -147,7 +147,7 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
      */
     void earlier(List<Long> gone) {
         incarnations.addDeparted(gone);
-        look();
+        poll();
     }
 
     /** Publishes whether this node's disk is full. Thread-safe. */
@@ -162,7 +162,7 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
     }
 
     /** Removes this drained node from the agreed cluster size. Blocks. */
-    void leftForGood() throws InterruptedException {
+    void recordDrained() throws InterruptedException {
         announce(NONE);
         size.shrink();
     }
@@ -193,11 +193,11 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
     }
 
     /** Schedules a poll of members and partitions. Concurrent calls are coalesced. Thread-safe. */
-    void lookSoon() {
-        if (lookWaits.compareAndSet(false, true)) {
+    void schedulePoll() {
+        if (pollPending.compareAndSet(false, true)) {
             executeUnlessStopped(() -> {
-                lookWaits.set(false);
-                look();
+                pollPending.set(false);
+                poll();
             });
         }
     }
@@ -210,31 +210,31 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
         }
     }
 
-    private void lookAndAsk() {
-        untilNextTime(news::goOn);
-        boolean asks = looks++ % LOOKS_PER_QUESTION == 0;
+    private void pollAndQuery() {
+        runLoggingFailure(migrations::resumeMigrations);
+        boolean asks = polls++ % LOOKS_PER_QUESTION == 0;
         if (asks) {
-            untilNextTime(this::askWhoIsFull);
+            runLoggingFailure(this::queryStorageFull);
         }
         asked.removeIf(id -> asks || !newest.containsKey(id));
-        look();
+        poll();
         if (asks || view == null || view.nodes().size() != size.nodes()) {
-            untilNextTime(this::askForSize);
+            runLoggingFailure(this::querySize);
         }
     }
 
-    private void askForSize() {
+    private void querySize() {
         MembershipView now = view;
         if (now != null) {
             boolean oldest = !now.nodes().isEmpty() && now.nodes().get(0) == host.incarnation();
-            size.look(now.nodes().size(), formed && oldest);
+            size.poll(now.nodes().size(), formed && oldest);
         }
     }
 
     /** Runs a poll and logs its failure, since an exception would cancel the timer. */
-    static void untilNextTime(Runnable look) {
+    static void runLoggingFailure(Runnable poll) {
         try {
-            look.run();
+            poll.run();
         } catch (HazelcastInstanceNotActiveException | RejectedExecutionException stopped) {
             LOG.debug("membership check skipped: the node or its event loops have stopped");
         } catch (RuntimeException failure) {
@@ -242,55 +242,55 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
         }
     }
 
-    private void askWhoIsFull() {
+    private void queryStorageFull() {
         Set<String> present = new HashSet<>();
         for (Member member : hazelcast.getCluster().getMembers()) {
             String id = String.valueOf(member.getAttribute(HazelcastConfiguration.NODE_ID));
             present.add(id);
             var unused = registry.getAsync(FULL_PREFIX + id)
-                    .whenCompleteAsync((value, failure) -> toldFull(id, value, failure), thread);
+                    .whenCompleteAsync((value, failure) -> onStorageFullFlag(id, value, failure), thread);
         }
         if (full.retainAll(present)) {
-            tellFull();
+            publishStorageFull();
         }
     }
 
-    private void toldFull(String id, @Nullable Object value, @Nullable Throwable failure) {
+    private void onStorageFullFlag(String id, @Nullable Object value, @Nullable Throwable failure) {
         if (failure != null) {
             LOG.debug("cannot read a node's disk-full flag, retrying; nodeId={}", id, failure);
             return;
         }
-        boolean told = Boolean.TRUE.equals(value);
+        boolean reported = Boolean.TRUE.equals(value);
         boolean here = fullHere;
-        if (id.equals(nodeId) && told != here) {
+        if (id.equals(nodeId) && reported != here) {
             // After a merge, the cluster map may hold an older value than this node published during the split.
             announceFull(here);
             isFull(id, here);
         } else {
-            isFull(id, told);
+            isFull(id, reported);
         }
     }
 
     private void isFull(String id, boolean now) {
         if (now ? full.add(id) : full.remove(id)) {
-            tellFull();
+            publishStorageFull();
         }
     }
 
-    private void tellFull() {
+    private void publishStorageFull() {
         if (listener != null) {
             listener.storageFull(!full.isEmpty());
         }
     }
 
-    private void look() {
-        untilNextTime(() -> {
-            lookAtMembers();
-            lookAtPartitions();
+    private void poll() {
+        runLoggingFailure(() -> {
+            pollMembers();
+            pollPartitions();
         });
     }
 
-    private void lookAtMembers() {
+    private void pollMembers() {
         List<Long> present = new ArrayList<>();
         List<UUID> listed = new ArrayList<>();
         Map<Long, String> ids = new HashMap<>();
@@ -311,14 +311,14 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
     private void changed(List<Long> present, Map<Long, String> ids, int listVersion, List<UUID> listed) {
         int featureLevel =
                 HazelcastConfiguration.featureLevel(hazelcast.getCluster().getMembers());
-        serving.entrySet().removeIf(each -> !present.contains(each.getKey()) && !absences.mayServe(each.getValue()));
+        serving.entrySet().removeIf(each -> !present.contains(each.getKey()) && !failureDetector.mayServe(each.getValue()));
         incarnations.mayServe(serving.keySet());
         MembershipView next = incarnations.update(present, featureLevel);
         if (view != null && !present.containsAll(view.nodes())) {
             departure = next.number();
         }
         long[] sorted = present.stream().mapToLong(Long::longValue).sorted().toArray();
-        host.setMembers(new PartitionHost.Members(sorted, departure, listVersion, List.copyOf(listed)));
+        host.setMembers(new PartitionHost.MemberSnapshot(sorted, departure, listVersion, List.copyOf(listed)));
         if (view != null && view.number() == next.number()) {
             return;
         }
@@ -339,12 +339,12 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
     private @Nullable Long incarnationOf(String id, Member member) {
         if (asked.add(id)) {
             var unused = registry.getAsync(KEY_PREFIX + id)
-                    .whenCompleteAsync((value, failure) -> answered(id, member, value, failure), thread);
+                    .whenCompleteAsync((value, failure) -> onResponse(id, member, value, failure), thread);
         }
         return newest.get(id);
     }
 
-    private void answered(String id, Member member, @Nullable Object value, @Nullable Throwable failure) {
+    private void onResponse(String id, Member member, @Nullable Object value, @Nullable Throwable failure) {
         if (failure != null) {
             LOG.debug("cannot read a node's incarnation, retrying; nodeId={}", id, failure);
             return;
@@ -354,7 +354,7 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
                 : Long.parseLong(member.getAttribute(HazelcastConfiguration.INCARNATION));
         Long before = newest.put(id, incarnation);
         if (before == null || before != incarnation) {
-            look();
+            poll();
         }
     }
 
@@ -362,14 +362,14 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
         if (event.getKey().startsWith(KEY_PREFIX) && event.getValue() instanceof Long incarnation) {
             thread.execute(() -> {
                 newest.put(event.getKey().substring(KEY_PREFIX.length()), incarnation);
-                look();
+                poll();
             });
         } else if (event.getKey().startsWith(FULL_PREFIX) && event.getValue() instanceof Boolean now) {
-            thread.execute(() -> toldFull(event.getKey().substring(FULL_PREFIX.length()), now, null));
+            thread.execute(() -> onStorageFullFlag(event.getKey().substring(FULL_PREFIX.length()), now, null));
         }
     }
 
-    private void lookAtPartitions() {
+    private void pollPartitions() {
         int[] now = hazelcast.getPartitionService().getPartitions().stream()
                 .filter(HazelcastMembership::isOwnedHere)
                 .mapToInt(Partition::getPartitionId)
@@ -395,7 +395,7 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
                 "node joined the cluster; node={} address={}",
                 MemberNames.of(event.getMember()),
                 event.getMember().getAddress());
-        lookSoon();
+        schedulePoll();
     }
 
     @Override
@@ -405,21 +405,21 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
                 MemberNames.of(event.getMember()),
                 event.getMember().getAddress());
         memberLeft.run();
-        news.memberLeft();
-        lookSoon();
-        executeUnlessStopped(() -> untilNextTime(() -> askWhetherEnded(event.getMember())));
+        migrations.memberLeft();
+        schedulePoll();
+        executeUnlessStopped(() -> runLoggingFailure(() -> probeDeparted(event.getMember())));
     }
 
-    private void askWhetherEnded(Member member) {
+    private void probeDeparted(Member member) {
         Long incarnation = newest.get(String.valueOf(member.getAttribute(HazelcastConfiguration.NODE_ID)));
         if (incarnation != null && incarnation != NONE) {
-            absences.left(member, incarnation);
+            failureDetector.left(member, incarnation);
         }
     }
 
     private void processEnded(long incarnation) {
         if (serving.remove(incarnation) != null) {
-            look();
+            poll();
         }
         MembershipView known = view;
         if (listener != null && known != null && !known.nodes().contains(incarnation)) {
@@ -434,17 +434,17 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
 
     @Override
     public void migrationFinished(MigrationState state) {
-        lookSoon();
+        schedulePoll();
     }
 
     @Override
     public void replicaMigrationCompleted(ReplicaMigrationEvent event) {
-        lookSoon();
-        news.moved(event);
+        schedulePoll();
+        migrations.moved(event);
     }
 
     @Override
     public void replicaMigrationFailed(ReplicaMigrationEvent event) {
-        lookSoon();
+        schedulePoll();
     }
 }

@@ -18,9 +18,9 @@ final class HostLiveness {
     static final int PAUSE_MILLIS_MAX = 500;
 
     /** The action to take after a poll. */
-    enum Step {
+    enum Action {
         NOTHING,
-        /** Start a probe, and pass its result to later calls of {@link #look}. */
+        /** Start a probe, and pass its result to later calls of {@link #poll}. */
         ASK,
         /** Cancel the probe. */
         FORGET,
@@ -34,14 +34,14 @@ final class HostLiveness {
     private final long silentNanosMin;
     private final long silentNanosMax;
     private final long leaseNanos;
-    private long lookedNanos;
+    private long polledNanos;
     private long heardNanos;
     private long readMillis;
 
     private boolean asking;
-    private long askedNanos;
-    private long nextQuestionNanos;
-    private boolean hasAnswered;
+    private long probedNanos;
+    private long nextProbeNanos;
+    private boolean hasResponded;
 
     /**
      * @param timing provides the heartbeat interval and lease duration. Leases are renewed over separate connections,
@@ -53,9 +53,9 @@ final class HostLiveness {
         silentNanosMax =
                 Math.max(silentNanosMin, nanos(timing.leaseMillis() - BEFORE_LEASE_ENDS_MILLIS - ANSWER_MILLIS));
         leaseNanos = nanos(timing.leaseMillis() + heartbeatMillis);
-        lookedNanos = nowNanos;
+        polledNanos = nowNanos;
         heardNanos = nowNanos;
-        nextQuestionNanos = nowNanos;
+        nextProbeNanos = nowNanos;
     }
 
     private static long nanos(int millis) {
@@ -68,7 +68,7 @@ final class HostLiveness {
     }
 
     /** Returns whether a probe is pending. */
-    boolean isAsking() {
+    boolean isProbing() {
         return asking;
     }
 
@@ -77,7 +77,7 @@ final class HostLiveness {
      * isolated, and its lease has not expired.
      */
     boolean mayServe(long nowNanos) {
-        return lookedNanos - heardNanos >= silentNanosMin && nowNanos - heardNanos <= leaseNanos;
+        return polledNanos - heardNanos >= silentNanosMin && nowNanos - heardNanos <= leaseNanos;
     }
 
     /**
@@ -88,51 +88,51 @@ final class HostLiveness {
      * @param inMajority whether this member hears from a majority, including itself. If not, it may be the isolated
      *     one, and waits until the other member's lease has expired, like its own
      */
-    Step look(long nowNanos, long newReadMillis, TcpProbe.Answer answer, boolean inMajority) {
-        boolean stoodStill = nowNanos - lookedNanos > nanos(PAUSE_MILLIS_MAX);
-        lookedNanos = nowNanos;
+    Action poll(long nowNanos, long newReadMillis, TcpProbe.ProbeResult answer, boolean inMajority) {
+        boolean stoodStill = nowNanos - polledNanos > nanos(PAUSE_MILLIS_MAX);
+        polledNanos = nowNanos;
         if (stoodStill || newReadMillis != readMillis || newReadMillis == GridMember.NOT_CONNECTED) {
             readMillis = newReadMillis;
             heardNanos = nowNanos;
-            if (asking && (stoodStill || hasAnswered)) {
+            if (asking && (stoodStill || hasResponded)) {
                 return forget();
             }
         }
-        return asking ? judge(nowNanos, answer, inMajority) : perhapsAsk(nowNanos);
+        return asking ? evaluate(nowNanos, answer, inMajority) : probeIfDue(nowNanos);
     }
 
-    private Step judge(long nowNanos, TcpProbe.Answer answer, boolean inMajority) {
-        if (answer == TcpProbe.Answer.THERE || answer == TcpProbe.Answer.REFUSED) {
-            hasAnswered = true;
+    private Action evaluate(long nowNanos, TcpProbe.ProbeResult answer, boolean inMajority) {
+        if (answer == TcpProbe.ProbeResult.THERE || answer == TcpProbe.ProbeResult.REFUSED) {
+            hasResponded = true;
             heardNanos = nowNanos;
             return forget();
         }
-        if (answer == TcpProbe.Answer.NOT_ASKED) {
+        if (answer == TcpProbe.ProbeResult.NOT_ASKED) {
             heardNanos = nowNanos;
-        } else if (nowNanos - askedNanos <= nanos(ANSWER_MILLIS)) {
-            return Step.NOTHING;
-        } else if (hasAnswered && !inMajority && nowNanos - heardNanos <= leaseNanos) {
-            return Step.NOTHING;
-        } else if (hasAnswered) {
+        } else if (nowNanos - probedNanos <= nanos(ANSWER_MILLIS)) {
+            return Action.NOTHING;
+        } else if (hasResponded && !inMajority && nowNanos - heardNanos <= leaseNanos) {
+            return Action.NOTHING;
+        } else if (hasResponded) {
             asking = false;
-            return Step.GIVE_UP;
+            return Action.GIVE_UP;
         }
-        nextQuestionNanos = nowNanos + nanos(NEXT_QUESTION_MILLIS);
+        nextProbeNanos = nowNanos + nanos(NEXT_QUESTION_MILLIS);
         return forget();
     }
 
-    private Step forget() {
+    private Action forget() {
         asking = false;
-        return Step.FORGET;
+        return Action.FORGET;
     }
 
-    private Step perhapsAsk(long nowNanos) {
-        boolean asks = hasAnswered ? isSilent(nowNanos) : nowNanos - nextQuestionNanos >= 0;
+    private Action probeIfDue(long nowNanos) {
+        boolean asks = hasResponded ? isSilent(nowNanos) : nowNanos - nextProbeNanos >= 0;
         if (!asks) {
-            return Step.NOTHING;
+            return Action.NOTHING;
         }
         asking = true;
-        askedNanos = nowNanos;
-        return Step.ASK;
+        probedNanos = nowNanos;
+        return Action.ASK;
     }
 }

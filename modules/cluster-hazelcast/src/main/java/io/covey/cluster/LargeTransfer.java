@@ -17,7 +17,7 @@ final class LargeTransfer {
 
     private final Budget budget;
     private final PayloadCounts payloads = new PayloadCounts();
-    private long answerBytes;
+    private long responseBytes;
     private long reserved;
 
     /** The bytes that the transfers of a node may have in flight. The transfer that exceeds them is the last one admitted. Thread-safe. */
@@ -47,24 +47,24 @@ final class LargeTransfer {
     boolean tryAdd(List<byte[]> carried, long expectedBytes) {
         carried.forEach(payloads::add);
         // The owner sends one large result, and further ones only if they add no payload.
-        long answer = Math.max(answerBytes, expectedBytes);
+        long answer = Math.max(responseBytes, expectedBytes);
         long needed = answer + payloads.distinctBytes();
         if (needed > reserved && (reserved > 0 && needed > BYTES_MAX || !budget.tryReserve(needed - reserved))) {
             carried.forEach(payloads::remove);
             return false;
         }
         reserved = needed;
-        answerBytes = answer;
+        responseBytes = answer;
         return true;
     }
 
-    boolean expectsLargeAnswer() {
-        return answerBytes > 0;
+    boolean expectsLargeResponse() {
+        return responseBytes > 0;
     }
 
     /** Returns the extra timeout for the response. Each batch's payloads are written to the log, shared or not. */
     long extraTimeoutMicros() {
-        return (payloads.totalBytes() + answerBytes) / BYTES_PER_MICRO;
+        return (payloads.totalBytes() + responseBytes) / BYTES_PER_MICRO;
     }
 
     /** Returns the reserved bytes to the budget. To be called once, when Hazelcast has completed the request. */

@@ -23,11 +23,11 @@ final class LeaderFailover {
     }
 
     /** Call periodically. Has an effect only while this member is claiming leadership. */
-    void look() {
+    void poll() {
         try {
-            GridMember.of(hazelcast).giveUpMissed();
-        } catch (RuntimeException notNow) {
-            LOG.debug("cannot cancel requests to failed nodes; leader failover may be delayed", notNow);
+            GridMember.of(hazelcast).cancelClaimsToSuspects();
+        } catch (RuntimeException transientFailure) {
+            LOG.debug("cannot cancel requests to failed nodes; leader failover may be delayed", transientFailure);
         }
     }
 }

@@ -53,7 +53,7 @@ final class LostPartitionRecovery {
 
     private static final long HURRY_NANOS = TimeUnit.SECONDS.toNanos(30);
     /** A warning is logged only after the owners have failed to adopt newer replicas for this long. */
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long REPORT_DELAY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long REPORT_MILLIS = 30_000;
     private static final String COMPARING =
@@ -70,15 +70,15 @@ final class LostPartitionRecovery {
     private final IMap<String, Object> marks;
     private final ReplicaInventories inventories;
     private final PeriodicTask loop = new PeriodicTask("covey-lost-buckets", this::periodMillis, this::runOnce);
-    private final RecoveredReplicas brought;
+    private final RecoveredReplicas recovered;
     private final Runnable counting;
     private final BooleanSupplier sameFormation;
     /** The number of split-brain merges that this member has started. */
     private final AtomicInteger merges = new AtomicInteger();
 
     private volatile boolean merging;
-    private volatile long memberCameNanos = System.nanoTime();
-    private volatile long memberWentNanos = System.nanoTime();
+    private volatile long memberJoinedNanos = System.nanoTime();
+    private volatile long memberLeftNanos = System.nanoTime();
     /** The value of {@link #merges} when the owners last had all of this member's recovered replicas. */
     private volatile int broughtAfter = -1;
 
@@ -86,8 +86,8 @@ final class LostPartitionRecovery {
     private long behindNanos;
     private volatile String status = COMPARING;
 
-    private @Nullable ReplicaInventory told;
-    private @Nullable UUID toldAs;
+    private @Nullable ReplicaInventory publishedInventory;
+    private @Nullable UUID publishedAs;
     private long reportedNanos = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(REPORT_MILLIS);
     private volatile int lost;
 
@@ -106,7 +106,7 @@ final class LostPartitionRecovery {
             Runnable counting,
             BooleanSupplier sameFormation) {
         this.sameFormation = sameFormation;
-        this.brought = new RecoveredReplicas(buckets, storage);
+        this.recovered = new RecoveredReplicas(buckets, storage);
         this.counting = counting;
         this.hazelcast = buckets.member();
         this.buckets = buckets;
@@ -123,28 +123,28 @@ final class LostPartitionRecovery {
     /** Starts the recovery thread. Call when the cluster is formed. */
     void start() {
         int merge = merges.get();
-        if (!merging && brought.isEmpty()) {
+        if (!merging && recovered.isEmpty()) {
             countsAfter(merge);
         }
         hazelcast.getCluster().addMembershipListener(new MembershipAdapter() {
             @Override
             public void memberAdded(MembershipEvent event) {
-                memberCame();
+                memberJoined();
             }
 
             @Override
             public void memberRemoved(MembershipEvent event) {
-                memberWentNanos = System.nanoTime();
+                memberLeftNanos = System.nanoTime();
                 loop.soon();
             }
         });
-        memberCame();
+        memberJoined();
         loop.start();
     }
 
     /** Polls more often for a while, since the new member may have a missing bucket. */
-    private void memberCame() {
-        memberCameNanos = System.nanoTime();
+    private void memberJoined() {
+        memberJoinedNanos = System.nanoTime();
         loop.soon();
     }
 
@@ -153,12 +153,12 @@ final class LostPartitionRecovery {
             return SOON_MILLIS;
         }
         long now = System.nanoTime();
-        boolean settled = lost == 0 && now - memberCameNanos > SETTLED_NANOS && now - memberWentNanos > SETTLED_NANOS;
+        boolean settled = lost == 0 && now - memberJoinedNanos > SETTLED_NANOS && now - memberLeftNanos > SETTLED_NANOS;
         return settled ? SETTLED_PERIOD_MILLIS : PERIOD_MILLIS;
     }
 
     private boolean isHurried() {
-        return !counts() || lost > 0 && System.nanoTime() - memberCameNanos < HURRY_NANOS;
+        return !counts() || lost > 0 && System.nanoTime() - memberJoinedNanos < HURRY_NANOS;
     }
 
     void stop() {
@@ -170,14 +170,14 @@ final class LostPartitionRecovery {
         merging = true;
         merges.incrementAndGet();
         status = "rejoining the cluster after a split brain";
-        brought.take();
+        recovered.take();
     }
 
     /** Records that this member has joined the other side of the split brain. */
     void merged() {
         status = COMPARING;
         merging = false;
-        memberCame();
+        memberJoined();
     }
 
     /**
@@ -189,7 +189,7 @@ final class LostPartitionRecovery {
     }
 
     /** Returns whether this member is waiting for owners and backups to adopt its newer replicas. Thread-safe. */
-    boolean brings() {
+    boolean hasNewerReplicas() {
         return behind && !counts();
     }
 
@@ -199,7 +199,7 @@ final class LostPartitionRecovery {
     }
 
     /** Records that this node was drained, so that recoveries no longer wait for its disk. Blocks. */
-    void leftForGood() {
+    void recordDrained() {
         if (!storage.node().isEmpty()) {
             marks.delete(NAME_PREFIX + storage.node());
         }
@@ -220,26 +220,26 @@ final class LostPartitionRecovery {
         }
         UUID self = hazelcast.getCluster().getLocalMember().getUuid();
         boolean leads = leads();
-        tellDeparted();
-        if (!leads && counts() && self.equals(toldAs) && brought.isEmpty()) {
+        reportDeparted();
+        if (!leads && counts() && self.equals(publishedAs) && recovered.isEmpty()) {
             lost = 0;
             return;
         }
-        RecoveredReplicas.Found found = brought.look();
+        RecoveredReplicas.ComparisonResult found = recovered.poll();
         if (merging || merges.get() != merge) {
             return; // the responses came from the abandoned side of the split
         }
         lost = found.missing().size();
         Set<Integer> needed = new TreeSet<>(found.missing());
         needed.addAll(found.behind());
-        brought.releaseExcept(needed);
+        recovered.releaseExcept(needed);
         if (found.behind().isEmpty()) {
             behind = false;
             countsAfter(merge);
         } else {
             waitsFor(found.behind());
         }
-        tell(self);
+        publishInventory(self);
         if (found.missing().isEmpty()) {
             return;
         }
@@ -266,14 +266,14 @@ final class LostPartitionRecovery {
         status = "recovery: this node has newer replicas of " + behind.size() + " of " + buckets.partitionCount()
                 + " partitions than the cluster, and does not count toward the quorum until they are replicated: "
                 + behind;
-        if (System.nanoTime() - behindNanos >= PATIENCE_NANOS && isReportDue()) {
+        if (System.nanoTime() - behindNanos >= REPORT_DELAY_NANOS && isReportDue()) {
             LOG.warn("{}", status);
         }
     }
 
     /** Reports the incarnations that recovered buckets refer to and that are no longer members. */
-    private void tellDeparted() {
-        Set<Long> met = brought.met();
+    private void reportDeparted() {
+        Set<Long> met = recovered.incarnations();
         Set<Long> present = membership.nodeIds().keySet();
         if (!met.isEmpty() && present.size() >= serving()) {
             departed.accept(met.stream().filter(node -> !present.contains(node)).toList());
@@ -293,20 +293,20 @@ final class LostPartitionRecovery {
      * Publishes this member's inventory, even if it is empty. The key is the member UUID, which changes with each join,
      * because an inventory from one side of a split brain is not valid on the other.
      */
-    private void tell(UUID self) {
-        ReplicaInventory now = ReplicaInventory.of(storage, brought.all(), buckets.partitionCount());
-        if (!self.equals(toldAs) || !now.equals(told)) {
+    private void publishInventory(UUID self) {
+        ReplicaInventory now = ReplicaInventory.of(storage, recovered.all(), buckets.partitionCount());
+        if (!self.equals(publishedAs) || !now.equals(publishedInventory)) {
             if (storage.hasLeft()) {
-                leftForGood();
+                recordDrained();
             } else if (!storage.node().isEmpty()) {
                 marks.set(NAME_PREFIX + storage.node(), nodeId);
             }
-            inventories.tell(self.toString(), now);
-            if (toldAs != null && !self.equals(toldAs)) {
-                inventories.forget(toldAs.toString());
+            inventories.publish(self.toString(), now);
+            if (publishedAs != null && !self.equals(publishedAs)) {
+                inventories.forget(publishedAs.toString());
             }
-            told = now;
-            toldAs = self;
+            publishedInventory = now;
+            publishedAs = self;
         }
     }
 
@@ -323,11 +323,11 @@ final class LostPartitionRecovery {
             for (int partition : missing) {
                 try {
                     sources[partition] = source(counted, partition, rules);
-                } catch (RecoveryPlan.NotYet notYet) {
+                } catch (RecoveryPlan.NotReadyException notYet) {
                     waiting.add(String.valueOf(notYet.getMessage()));
                 }
             }
-        } catch (RecoveryPlan.NotYet notYet) {
+        } catch (RecoveryPlan.NotReadyException notYet) {
             waiting.add(String.valueOf(notYet.getMessage()));
         }
         marks.set(PLAN, new RecoveryPlan("", List.of(sources), List.of()).toBytes());
@@ -337,11 +337,11 @@ final class LostPartitionRecovery {
     }
 
     private String source(Map<String, ReplicaInventory> inventories, int partition, RecoveryPlan.Rules rules)
-            throws RecoveryPlan.NotYet {
+            throws RecoveryPlan.NotReadyException {
         String source = RecoveryPlan.source(inventories, partition, rules);
         if (source.isEmpty()) {
             if (!rules.salvage()) {
-                throw new RecoveryPlan.NotYet("no running node has a replica of partition " + partition
+                throw new RecoveryPlan.NotReadyException("no running node has a replica of partition " + partition
                         + "; storage.recovery=salvage recreates it empty");
             }
             LOG.error(
@@ -357,20 +357,20 @@ final class LostPartitionRecovery {
         int known = (int) marks.keySet().stream()
                 .filter(key -> key.startsWith(NAME_PREFIX))
                 .count();
-        RecoveryOverride allowance = RecoveryOverride.of(hazelcast.getCluster().getMembers());
+        RecoveryOverride recoveryOverride = RecoveryOverride.of(hazelcast.getCluster().getMembers());
         return new RecoveryPlan.Rules(
                 Math.max(AgreedSize.of(marks, settings.members().expected()), known),
-                allowance.members(),
+                recoveryOverride.members(),
                 settings.buckets().backupsRequired(),
-                allowance.salvage());
+                recoveryOverride.salvage());
     }
 
-    private static void requireEnough(int here, int drained, RecoveryPlan.Rules rules) throws RecoveryPlan.NotYet {
+    private static void requireEnough(int here, int drained, RecoveryPlan.Rules rules) throws RecoveryPlan.NotReadyException {
         int needed = rules.recoveryMembers() > 0
                 ? rules.membersNeeded()
                 : Math.max(1, rules.expectedMembers() - rules.backupsRequired());
         if (here < needed) {
-            throw new RecoveryPlan.NotYet(here + " of " + needed
+            throw new RecoveryPlan.NotReadyException(here + " of " + needed
                     + " nodes required for recovery are present" + RecoveryPlan.drained(drained)
                     + RecoveryPlan.remedy(here, rules));
         }
@@ -408,15 +408,15 @@ final class LostPartitionRecovery {
         if (membership.nodeIds().size() < serving()) {
             return; // some incarnations are still unknown, so departed nodes cannot be identified yet
         }
-        String self = String.valueOf(toldAs);
-        for (RecoveredReplica copy : brought.all()) {
+        String self = String.valueOf(publishedAs);
+        for (RecoveredReplica copy : recovered.all()) {
             int partition = copy.partition();
             if (copy.bucket() != null
                     && missing.contains(partition)
                     && self.equals(plan.sources().get(partition))) {
-                brought.bring(copy, "recovered a lost partition from this node's replica");
+                recovered.sendToOwner(copy, "recovered a lost partition from this node's replica");
             }
         }
-        tellDeparted();
+        reportDeparted();
     }
 }

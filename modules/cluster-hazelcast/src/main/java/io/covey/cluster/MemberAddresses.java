@@ -115,9 +115,9 @@ final class MemberAddresses extends AbstractDiscoveryStrategy {
                 }
                 Thread.sleep(LOOKUP_PAUSE_MILLIS);
             }
-        } catch (InterruptedException told) {
+        } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while resolving the host names in cluster.members", told);
+            throw new IllegalStateException("interrupted while resolving the host names in cluster.members", interrupted);
         }
     }
 

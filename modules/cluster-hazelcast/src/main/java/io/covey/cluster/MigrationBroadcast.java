@@ -33,7 +33,7 @@ final class MigrationBroadcast {
     MigrationBroadcast(HazelcastInstance hazelcast, PartitionHost host) {
         this.hazelcast = hazelcast;
         this.pace = new MigrationThrottle(() -> host.areAllReplicasPresent(hazelcast));
-        GridMember.of(hazelcast).watchMoves(pace);
+        GridMember.of(hazelcast).setMigrationListener(pace);
     }
 
     /** Publishes the partition table after a migration. */
@@ -44,7 +44,7 @@ final class MigrationBroadcast {
                 event.getReplicaIndex(),
                 event.getElapsedTime());
         try {
-            GridMember.of(hazelcast).tellPartitions();
+            GridMember.of(hazelcast).publishPartitionTable();
         } catch (HazelcastInstanceNotActiveException stopped) {
             LOG.debug("migration event ignored: the node is stopping");
         }
@@ -54,14 +54,14 @@ final class MigrationBroadcast {
     void memberLeft() {
         memberLeftNanos = System.nanoTime();
         pace.memberLeft();
-        goOn();
+        resumeMigrations();
     }
 
     /** Resumes paused migrations on the oldest member if a member left recently. Call periodically, from any thread. */
-    void goOn() {
+    void resumeMigrations() {
         if (System.nanoTime() - memberLeftNanos > UNPAUSED_NANOS) {
             return;
         }
-        GridMember.of(hazelcast).resumeMoves();
+        GridMember.of(hazelcast).resumeMigrations();
     }
 }

@@ -1,6 +1,6 @@
 package io.covey.cluster;
 
-import io.covey.grid.ReplicaMoveListener;
+import io.covey.grid.ReplicaMigrationListener;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
  * concurrently, and all other migrations run one at a time. Runs on Hazelcast's threads; the pausing thread is the one
  * that coordinates migrations and backup promotion.
  */
-final class MigrationThrottle implements ReplicaMoveListener {
+final class MigrationThrottle implements ReplicaMigrationListener {
     /** Migrations that took less than this in total cause no pause. */
     private static final long WORK_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -34,7 +34,7 @@ final class MigrationThrottle implements ReplicaMoveListener {
     // Guarded by this object.
     private long begunNanos;
     private long workNanos;
-    private int underWay;
+    private int inFlightCount;
     private long memberLeftNanos = System.nanoTime() - REPAIR_NANOS_MAX;
 
     /** @param areAllServed whether every partition has all its replicas; must be thread-safe */
@@ -43,19 +43,19 @@ final class MigrationThrottle implements ReplicaMoveListener {
     }
 
     @Override
-    public void begins() {
+    public void beforeMigration() {
         awaitOthers();
-        rest(restNanos());
+        pause(pauseNanos());
         begin(System.nanoTime());
     }
 
     @Override
-    public void ended() {
-        ended(System.nanoTime());
+    public void afterMigration() {
+        afterMigration(System.nanoTime());
     }
 
     /** Returns how long to pause before the next migration. */
-    synchronized long restNanos() {
+    synchronized long pauseNanos() {
         if (workNanos < WORK_NANOS_MIN || !areAllServed.getAsBoolean()) {
             return 0;
         }
@@ -66,19 +66,19 @@ final class MigrationThrottle implements ReplicaMoveListener {
 
     synchronized void begin(long nowNanos) {
         begunNanos = nowNanos;
-        underWay++;
+        inFlightCount++;
     }
 
-    synchronized void ended(long nowNanos) {
+    synchronized void afterMigration(long nowNanos) {
         workNanos += nowNanos - begunNanos;
-        underWay = Math.max(0, underWay - 1);
+        inFlightCount = Math.max(0, inFlightCount - 1);
         notifyAll();
     }
 
     private synchronized void awaitOthers() {
-        await(MOVE_NANOS_MAX, () -> underWay > 0 && !isRepairing());
+        await(MOVE_NANOS_MAX, () -> inFlightCount > 0 && !isRepairing());
         if (!isRepairing()) {
-            underWay = 0;
+            inFlightCount = 0;
         }
     }
 
@@ -86,7 +86,7 @@ final class MigrationThrottle implements ReplicaMoveListener {
         return System.nanoTime() - memberLeftNanos < REPAIR_NANOS_MAX && !areAllServed.getAsBoolean();
     }
 
-    private synchronized void rest(long nanos) {
+    private synchronized void pause(long nanos) {
         await(nanos, areAllServed);
     }
 

@@ -56,42 +56,42 @@ final class OwnerBatchOperation extends MemberOperation {
 
     @Override
     protected void begin() {
-        PartitionHost host = PartitionHost.of(here());
-        PartitionLocator places = host.places();
-        if (places == null) {
+        PartitionHost host = PartitionHost.of(localMember());
+        PartitionLocator locator = host.locator();
+        if (locator == null) {
             throw new RetryableHazelcastException("this member is not ready");
         }
-        Replication replication = new Replication(this, host, places, parts.size(), largeAnswer);
+        Replication replication = new Replication(this, host, locator, parts.size(), largeAnswer);
         for (int i = 0; i < parts.size(); i++) {
             Part part = parts.get(i);
-            if (!places.isServedHere(part.partition)
-                    || !places.member().isSameThread(part.partition, getPartitionId())) {
-                replication.answered(i, new BatchResponse.Unconfirmed());
+            if (!locator.isServedHere(part.partition)
+                    || !locator.member().isSameThread(part.partition, getPartitionId())) {
+                replication.onResponse(i, new BatchResponse.Unconfirmed());
             } else {
-                apply(i, part, host, places, replication);
+                apply(i, part, host, locator, replication);
             }
         }
         replication.begin();
     }
 
-    private void apply(int index, Part part, PartitionHost host, PartitionLocator places, Replication replication) {
-        BucketHolder holder = places.holder(part.partition);
+    private void apply(int index, Part part, PartitionHost host, PartitionLocator locator, Replication replication) {
+        BucketHolder holder = locator.holder(part.partition);
         Bucket bucket = holder == null ? null : holder.bucket();
         if (bucket == null) {
             host.missing(part.partition, holder);
-            replication.answered(index, new BatchResponse.Missing());
+            replication.onResponse(index, new BatchResponse.Missing());
             return;
         }
-        int assignmentVersion = host.assignmentVersion(here(), part.partition);
-        BatchOutcome outcome = host.apply(here(), part.partition, bucket, part.batch);
+        int assignmentVersion = host.assignmentVersion(localMember(), part.partition);
+        BatchOutcome outcome = host.apply(localMember(), part.partition, bucket, part.batch);
         if (outcome instanceof BatchOutcome.Applied applied) {
-            if (!host.note(part.partition, bucket, applied.step(), part.batch)) {
-                replication.answered(index, new BatchResponse.Unconfirmed());
+            if (!host.appendToLog(part.partition, bucket, applied.step(), part.batch)) {
+                replication.onResponse(index, new BatchResponse.Unconfirmed());
                 return;
             }
             replication.applied(index, part, applied, assignmentVersion);
         } else {
-            replication.answered(index, BatchResponse.of(outcome));
+            replication.onResponse(index, BatchResponse.of(outcome));
         }
     }
 

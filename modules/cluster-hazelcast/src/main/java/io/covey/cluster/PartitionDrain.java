@@ -78,20 +78,20 @@ public final class PartitionDrain {
      * Announces that this member is leaving, but only if enough others remain to take its partitions. Members that have
      * announced their own departure do not count. Blocks for up to half a minute.
      *
-     * @param heirsMin how many other members must remain
+     * @param remainingNodesMin how many other members must remain
      * @return why this member must not leave, or the empty string if it may
      * @throws InterruptedException when interrupted
      */
-    public String announce(int heirsMin) throws InterruptedException {
+    public String announce(int remainingNodesMin) throws InterruptedException {
         long limit = System.nanoTime() + ADMISSION_NANOS_MAX;
         HazelcastException last = null;
         do {
             try {
                 Object before = registry.get(ADMITTED);
                 Set<String> admitted = nodes(before);
-                int left = heirs(admitted);
-                if (left < heirsMin) {
-                    return "it would leave " + left + " nodes, and " + heirsMin
+                int left = remainingNodes(admitted);
+                if (left < remainingNodesMin) {
+                    return "it would leave " + left + " nodes, and " + remainingNodesMin
                             + " are needed (at least cluster.minimum-members, and cluster.backup-count + 1)";
                 }
                 if (admitted.contains(nodeId)) {
@@ -136,11 +136,11 @@ public final class PartitionDrain {
     }
 
     /** Returns the number of other data members that are not leaving. Blocks for up to two seconds per member. */
-    public int heirs() {
-        return heirs(nodes(answer(registry.getAsync(ADMITTED))));
+    public int remainingNodes() {
+        return remainingNodes(nodes(answer(registry.getAsync(ADMITTED))));
     }
 
-    private int heirs(Set<String> admitted) {
+    private int remainingNodes(Set<String> admitted) {
         return (int) others(false).filter(other -> isStaying(other, admitted)).count();
     }
 
@@ -215,8 +215,8 @@ public final class PartitionDrain {
                 hazelcast.getCluster().demoteLocalDataMember();
             } catch (HazelcastInstanceNotActiveException ended) {
                 throw ended;
-            } catch (RuntimeException notNow) {
-                return String.valueOf(notNow.getMessage());
+            } catch (RuntimeException transientFailure) {
+                return String.valueOf(transientFailure.getMessage());
             }
         }
         return "";

@@ -10,7 +10,7 @@ import io.covey.bucket.BucketLimits;
 import io.covey.bucket.ReplicationStep;
 import io.covey.control.SteadyClock;
 import io.covey.grid.GridMember;
-import io.covey.local.BucketLoad;
+import io.covey.local.BucketMemoryTracker;
 import io.covey.local.HaltSwitch;
 import io.covey.local.ProcessClock;
 import io.covey.storage.BucketJournal;
@@ -50,7 +50,7 @@ final class PartitionHost {
     private final int backupCount;
     private final int backupsRequired;
     private final BucketLimits limits;
-    private final BucketLoad load;
+    private final BucketMemoryTracker load;
     private final HaltSwitch haltSwitch;
     private final ClusterStorage storage;
     private final AtomicLongArray missingReportedAt;
@@ -60,13 +60,13 @@ final class PartitionHost {
     private volatile long aheadMillis;
     private volatile long incarnation;
     private volatile LongUnaryOperator bucketTerm = NO_BUCKET_TERM;
-    private volatile Members members = new Members(new long[0], 0, 0, List.of());
-    private volatile @Nullable PartitionLocator places;
+    private volatile MemberSnapshot members = new MemberSnapshot(new long[0], 0, 0, List.of());
+    private volatile @Nullable PartitionLocator locator;
 
     PartitionHost(
             ClusterSettings settings,
             long incarnation,
-            BucketLoad load,
+            BucketMemoryTracker load,
             HaltSwitch haltSwitch,
             ClusterStorage storage) {
         this.load = load;
@@ -91,14 +91,14 @@ final class PartitionHost {
         throw new IllegalStateException("this Hazelcast member was not started by a cluster node");
     }
 
-    void places(PartitionLocator known) {
-        places = known;
+    void locator(PartitionLocator known) {
+        locator = known;
     }
 
     /** Returns the partition locator, or null while the member is starting. */
     @Nullable
-    PartitionLocator places() {
-        return places;
+    PartitionLocator locator() {
+        return locator;
     }
 
     /** Records that this member has joined the cluster, so that the cluster time is known. */
@@ -166,7 +166,7 @@ final class PartitionHost {
      * called, so this method also checks Hazelcast's current member list.
      */
     private long term(HazelcastInstance hazelcast) {
-        Members known = members;
+        MemberSnapshot known = members;
         long term = bucketTerm.applyAsLong(known.departure);
         return known.areAllIn(here(hazelcast)) ? term : ApplyContext.NO_TERM;
     }
@@ -175,7 +175,7 @@ final class PartitionHost {
         return term(hazelcast) != ApplyContext.NO_TERM;
     }
 
-    void setMembers(Members known) {
+    void setMembers(MemberSnapshot known) {
         members = known;
     }
 
@@ -188,7 +188,7 @@ final class PartitionHost {
      * @param ids the UUIDs in Hazelcast's member list
      */
     @SuppressWarnings("ArrayRecordComponent") // it is read for each batch, and never changed
-    record Members(long[] incarnations, long departure, int listVersion, List<UUID> ids) {
+    record MemberSnapshot(long[] incarnations, long departure, int listVersion, List<UUID> ids) {
         boolean contain(long incarnation) {
             return Arrays.binarySearch(incarnations, incarnation) >= 0;
         }
@@ -199,16 +199,16 @@ final class PartitionHost {
     }
 
     /** Returns the context in which this member, as the owner, applies a batch now. */
-    private ApplyContext standing(HazelcastInstance hazelcast, int partition, Batch batch) {
-        Members present = members;
+    private ApplyContext applyContext(HazelcastInstance hazelcast, int partition, Batch batch) {
+        MemberSnapshot present = members;
         return new ApplyContext(
                 incarnation,
                 term(hazelcast),
                 replicasPresent(hazelcast, partition),
                 present::contain,
                 clock.millis(),
-                load.room(partition, batch),
-                load.watch());
+                load.pressure(partition, batch),
+                load.observer());
     }
 
     /** Returns the codec for whole buckets. */
@@ -216,15 +216,15 @@ final class PartitionHost {
         return transfer;
     }
 
-    BucketLoad load() {
+    BucketMemoryTracker load() {
         return load;
     }
 
-    /** Removes partitions from the {@link BucketLoad} that no longer have a replica here. */
+    /** Removes partitions from the {@link BucketMemoryTracker} that no longer have a replica here. */
     void forgetGone(HazelcastInstance hazelcast) {
         for (int partition = 0; partition < missingReportedAt.length(); partition++) {
             if (!isReplica(hazelcast, partition)) {
-                load.gone(partition);
+                load.removed(partition);
             }
         }
     }
@@ -233,10 +233,10 @@ final class PartitionHost {
     BatchOutcome apply(HazelcastInstance hazelcast, int partition, Bucket bucket, EncodedBatch carried) {
         Batch batch = carried.batch();
         if (!storage.isWritable(partition, bucket)) {
-            return new BatchOutcome.Refused(BatchRejection.DISK_UNWRITABLE);
+            return new BatchOutcome.Rejected(BatchRejection.DISK_UNWRITABLE);
         }
         try {
-            BatchOutcome outcome = bucket.apply(batch, standing(hazelcast, partition, batch));
+            BatchOutcome outcome = bucket.apply(batch, applyContext(hazelcast, partition, batch));
             load.applied(partition, bucket);
             if (outcome instanceof BatchOutcome.Applied applied) {
                 carried.at(applied.step().timeOf(batch));
@@ -286,7 +286,7 @@ final class PartitionHost {
      * Appends an applied batch to the journal. Returns whether the batch may be confirmed after {@link #flush}. Runs on
      * the partition thread.
      */
-    boolean note(int partition, Bucket bucket, ReplicationStep step, EncodedBatch batch) {
+    boolean appendToLog(int partition, Bucket bucket, ReplicationStep step, EncodedBatch batch) {
         BucketJournal journal = storage.journal();
         if (!journal.isEnabled()) {
             return true;
@@ -313,7 +313,7 @@ final class PartitionHost {
      * beyond the backup count, which hold no bucket.
      */
     boolean isReplica(HazelcastInstance hazelcast, int partition) {
-        int replica = here(hazelcast).replicaHere(partition);
+        int replica = here(hazelcast).localReplicaIndex(partition);
         return replica >= 0 && replica <= backupCount;
     }
 
@@ -321,7 +321,7 @@ final class PartitionHost {
      * Returns whether the owner may confirm a batch that it applied under this assignment: the node still holds its
      * lease, and the replicas are present and have not migrated [durable before ack, lease required to serve].
      */
-    boolean stillStands(HazelcastInstance hazelcast, int partition, int assignmentVersion) {
+    boolean isAssignmentCurrent(HazelcastInstance hazelcast, int partition, int assignmentVersion) {
         return mayOwn(hazelcast)
                 && replicasPresent(hazelcast, partition)
                 && assignmentVersion(hazelcast, partition) == assignmentVersion;
@@ -370,7 +370,7 @@ final class PartitionHost {
     }
 
     /** Returns whether this member discarded its bucket and would recover it from disk; see {@link #discarded}. */
-    boolean comesBack(@Nullable BucketHolder holder) {
+    boolean isRecoverableFromDisk(@Nullable BucketHolder holder) {
         return holder != null && holder.isDiscarded() && storage.journal().isEnabled();
     }
 

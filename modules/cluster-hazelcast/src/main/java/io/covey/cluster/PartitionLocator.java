@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the member and partition thread of each replica. Everything for the same {@link Place} can share one message.
+ * Finds the member and partition thread of each replica. Everything for the same {@link ThreadLocation} can share one message.
  * Thread-safe unless a method notes otherwise.
  */
 final class PartitionLocator {
@@ -19,7 +19,7 @@ final class PartitionLocator {
     private final Map<UUID, Integer> threads = new ConcurrentHashMap<>();
 
     /** A member, and one of its partition threads. */
-    record Place(Address address, int thread) {}
+    record ThreadLocation(Address address, int thread) {}
 
     PartitionLocator(GridMember member, PartitionEntries buckets) {
         this.member = member;
@@ -35,13 +35,13 @@ final class PartitionLocator {
      * Returns the location of a replica, where index 0 is the owner, or null if it is not assigned to a current member.
      */
     @Nullable
-    Place replica(int partition, int index) {
+    ThreadLocation replica(int partition, int index) {
         Member there = member.replica(partition, index);
         if (there == null) {
             return null;
         }
         int count = threads.computeIfAbsent(there.getUuid(), id -> HazelcastConfiguration.partitionThreads(there));
-        return new Place(there.getAddress(), partition % count);
+        return new ThreadLocation(there.getAddress(), partition % count);
     }
 
     /** Clears the cached thread counts after a member has left. */
@@ -51,12 +51,12 @@ final class PartitionLocator {
 
     /** Returns whether this member owns the partition and it is not migrating. */
     boolean isServedHere(int partition) {
-        return member.isOwner(partition) && !member.isMoving(partition);
+        return member.isOwner(partition) && !member.isMigrating(partition);
     }
 
     /** Returns whether this member is assigned a backup of the partition. */
     boolean isBackupHere(int partition) {
-        return member.replicaHere(partition) > 0;
+        return member.localReplicaIndex(partition) > 0;
     }
 
     /** Returns the partition's local entry, or null. Must run on the partition thread. */

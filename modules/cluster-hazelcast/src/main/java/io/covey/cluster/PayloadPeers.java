@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Fetches large payloads from other members. Thread-safe. */
-final class PayloadPeers implements BucketTransfer.Members {
+final class PayloadPeers implements BucketTransfer.PayloadSource {
     /** A partition's thread waits this long for one chunk. */
     private static final long CHUNK_SECONDS_MAX = 10;
 
@@ -35,7 +35,7 @@ final class PayloadPeers implements BucketTransfer.Members {
                 .orElseThrow(() ->
                         new HazelcastException("bucket migration failed: the sender left the cluster; member=" + name));
         try {
-            return (byte[]) here.toObject(here.askOnce(sender.getAddress(), new PayloadQuery(digest, offset))
+            return (byte[]) here.toObject(here.invokeOnce(sender.getAddress(), new PayloadQuery(digest, offset))
                     .get(CHUNK_SECONDS_MAX, TimeUnit.SECONDS));
         } catch (ExecutionException | TimeoutException failure) {
             throw new HazelcastException("a payload could not be fetched; member=" + name, failure);

@@ -28,7 +28,7 @@ final class PayloadQuery extends MemberQuery {
 
     @Override
     protected void begin() {
-        answer(PartitionHost.of(here()).transfer().chunk(digest, offset));
+        respond(PartitionHost.of(localMember()).transfer().chunk(digest, offset));
     }
 
     @Override

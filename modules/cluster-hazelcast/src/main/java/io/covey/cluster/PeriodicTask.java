@@ -71,8 +71,8 @@ final class PeriodicTask {
             task.run();
         } catch (HazelcastInstanceNotActiveException ended) {
             throw ended;
-        } catch (RuntimeException notNow) {
-            LOG.debug("periodic task failed, retrying; task={}", name, notNow);
+        } catch (RuntimeException transientFailure) {
+            LOG.debug("periodic task failed, retrying; task={}", name, transientFailure);
         }
     }
 }

@@ -23,9 +23,9 @@ final class ProcessExitProbe {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessExitProbe.class);
 
     private final LongConsumer ended;
-    private final Map<Long, Asked> asked = new HashMap<>();
+    private final Map<Long, PendingProbe> asked = new HashMap<>();
 
-    private record Asked(TcpProbe question, long atNanos) {}
+    private record PendingProbe(TcpProbe probe, long atNanos) {}
 
     /** @param ended receives each incarnation whose process has exited */
     ProcessExitProbe(LongConsumer ended) {
@@ -35,28 +35,28 @@ final class ProcessExitProbe {
     /** Starts a probe for a departed member. */
     void left(Member member, long incarnation) {
         try {
-            Asked before =
-                    asked.put(incarnation, new Asked(new TcpProbe(member.getSocketAddress()), System.nanoTime()));
+            PendingProbe before =
+                    asked.put(incarnation, new PendingProbe(new TcpProbe(member.getSocketAddress()), System.nanoTime()));
             if (before != null) {
-                before.question.close();
+                before.probe.close();
             }
         } catch (IOException | RuntimeException cannotAsk) {
             LOG.debug("cannot probe a departed node; node={}", MemberNames.of(member), cannotAsk);
         }
-        look();
+        poll();
     }
 
     /** Checks the pending probes. Call several times a second. */
-    void look() {
+    void poll() {
         asked.entrySet().removeIf(entry -> {
-            Asked one = entry.getValue();
-            TcpProbe.Answer answer = one.question.answer();
+            PendingProbe one = entry.getValue();
+            TcpProbe.ProbeResult answer = one.probe.answer();
             boolean inTime = System.nanoTime() - one.atNanos <= ANSWER_NANOS_MAX;
-            if (answer == TcpProbe.Answer.NONE && inTime) {
+            if (answer == TcpProbe.ProbeResult.NONE && inTime) {
                 return false;
             }
-            one.question.close();
-            if (answer == TcpProbe.Answer.REFUSED && inTime) {
+            one.probe.close();
+            if (answer == TcpProbe.ProbeResult.REFUSED && inTime) {
                 ended.accept(entry.getKey());
             }
             return true;

@@ -35,7 +35,7 @@ final class RecoveredReplicas {
     private final SplitBrainReplicas split = new SplitBrainReplicas();
 
     /** The incarnations that the restored buckets refer to. */
-    private final Set<Long> met = new TreeSet<>();
+    private final Set<Long> incarnations = new TreeSet<>();
 
     /**
      * The result of a comparison with the owners.
@@ -43,7 +43,7 @@ final class RecoveredReplicas {
      * @param missing partitions that have no bucket
      * @param behind partitions whose owner or backups are older than this member's replica
      */
-    record Found(Set<Integer> missing, Set<Integer> behind) {}
+    record ComparisonResult(Set<Integer> missing, Set<Integer> behind) {}
 
     RecoveredReplicas(HazelcastBuckets buckets, ClusterStorage storage) {
         this.buckets = buckets;
@@ -83,8 +83,8 @@ final class RecoveredReplicas {
     }
 
     /** Returns the incarnations referred to by the buckets that this member has sent to their owners. */
-    Set<Long> met() {
-        return met;
+    Set<Long> incarnations() {
+        return incarnations;
     }
 
     /** Releases the replicas of all other partitions, which the cluster already has. */
@@ -99,12 +99,12 @@ final class RecoveredReplicas {
      * @throws IllegalStateException if an owner does not respond; the caller retries
      * @throws InterruptedException when interrupted
      */
-    Found look() throws InterruptedException {
+    ComparisonResult poll() throws InterruptedException {
         List<RecoveredReplica> copies = all();
         Map<Integer, CompletableFuture<Integer>> asked = new TreeMap<>();
         for (int partition = 0; partition < buckets.partitionCount(); partition++) {
             RecoveredReplica copy = copies.isEmpty() ? null : copies.get(partition);
-            Bucket sound = copy != null && copy.isSound() ? copy.bucket() : null;
+            Bucket sound = copy != null && copy.isIntact() ? copy.bucket() : null;
             BucketVersion version = sound == null ? BucketVersion.ZERO : sound.version();
             asked.put(
                     partition,
@@ -112,14 +112,14 @@ final class RecoveredReplicas {
                             .submitToKey(buckets.key(partition), new CompareReplicasProcessor(version))
                             .toCompletableFuture());
         }
-        Found found = new Found(new TreeSet<>(), new TreeSet<>());
+        ComparisonResult found = new ComparisonResult(new TreeSet<>(), new TreeSet<>());
         for (Map.Entry<Integer, CompletableFuture<Integer>> each : asked.entrySet()) {
             int partition = each.getKey();
             int state = answer(partition, each.getValue());
             if (state == CompareReplicasProcessor.ABSENT) {
                 found.missing.add(partition);
             } else if (state == CompareReplicasProcessor.BEHIND
-                    && !bring(copies.get(partition), "recovered a partition from this node's newer replica")) {
+                    && !sendToOwner(copies.get(partition), "recovered a partition from this node's newer replica")) {
                 found.behind.add(partition);
             }
         }
@@ -141,18 +141,18 @@ final class RecoveredReplicas {
 
     /**
      * Sends a replica to the owner and backups, and returns whether they now have that version or a newer one.
-     * {@link #met} then includes the incarnations that it refers to.
+     * {@link #incarnations} then includes the incarnations that it refers to.
      *
-     * @param told the message to log
+     * @param logMessage the message to log
      */
-    boolean bring(RecoveredReplica copy, String told) {
-        Bucket bucket = BucketProcessor.given(copy.bucket());
+    boolean sendToOwner(RecoveredReplica copy, String logMessage) {
+        Bucket bucket = BucketProcessor.requireInjected(copy.bucket());
         if (!buckets.tryToRestore(copy.partition(), bucket)) {
             return false;
         }
-        LOG.info("{}; partition={} version={}", told, copy.partition(), bucket.version());
+        LOG.info("{}; partition={} version={}", logMessage, copy.partition(), bucket.version());
         for (long node : bucket.nodes()) {
-            met.add(node);
+            incarnations.add(node);
         }
         return true;
     }

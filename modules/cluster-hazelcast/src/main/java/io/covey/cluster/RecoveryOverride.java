@@ -16,7 +16,7 @@ record RecoveryOverride(int members, boolean salvage) {
     private static final String MEMBERS = "covey.recovery-members";
     private static final String SALVAGE = "covey.recovery-salvage";
 
-    void tell(MemberAttributeConfig attributes) {
+    void publish(MemberAttributeConfig attributes) {
         attributes.setAttribute(MEMBERS, Integer.toString(members)).setAttribute(SALVAGE, Boolean.toString(salvage));
     }
 

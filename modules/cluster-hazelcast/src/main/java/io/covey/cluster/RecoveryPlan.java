@@ -3,7 +3,7 @@ package io.covey.cluster;
 import io.covey.cluster.ReplicaInventory.Copy;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
-import io.covey.protocol.Lists;
+import io.covey.protocol.ListCodec;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,23 +22,23 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
     private static final int CAPACITY = 4096;
 
     /** No plan can be made yet. The message gives the operator the reason and the remedy. */
-    static final class NotYet extends Exception {
+    static final class NotReadyException extends Exception {
         private static final long serialVersionUID = 1L;
 
         private final boolean routine;
 
-        NotYet(String message) {
+        NotReadyException(String message) {
             this(message, false);
         }
 
-        private NotYet(String message, boolean routine) {
+        private NotReadyException(String message, boolean routine) {
             super(message);
             this.routine = routine;
         }
 
         /** Returns a wait that every recovery passes through, and that normally ends without the operator. */
-        static NotYet routine(String message) {
-            return new NotYet(message, true);
+        static NotReadyException routine(String message) {
+            return new NotReadyException(message, true);
         }
 
         boolean isRoutine() {
@@ -63,9 +63,9 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
     /**
      * Creates a plan from the inventories of the current members, oldest first.
      *
-     * @throws NotYet with the reason to wait
+     * @throws NotReadyException with the reason to wait
      */
-    static RecoveryPlan of(Map<String, ReplicaInventory> inventories, int partitions, Rules rules) throws NotYet {
+    static RecoveryPlan of(Map<String, ReplicaInventory> inventories, int partitions, Rules rules) throws NotReadyException {
         String formation = formation(inventories);
         Map<String, ReplicaInventory> counted = counted(inventories);
         int holders = holders(counted);
@@ -75,10 +75,10 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
             int here = tooFew ? counted.size() : holders;
             int empty = counted.size() - holders;
             if (formation.isEmpty() && counted.values().stream().anyMatch(ReplicaInventory::isRestored)) {
-                throw new NotYet("the restore waits for all members: " + here + " of " + rules.membersNeeded()
+                throw new NotReadyException("the restore waits for all members: " + here + " of " + rules.membersNeeded()
                         + " are present; start the others with empty directories");
             }
-            throw new NotYet("recovery waits for the members that hold the data: " + here + " of "
+            throw new NotReadyException("recovery waits for the members that hold the data: " + here + " of "
                     + rules.membersNeeded() + " are present" + (empty == 0 ? "" : ", " + empty + " with an empty disk")
                     + drained(inventories.size() - counted.size())
                     + remedy(holders, rules));
@@ -131,13 +131,13 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
     /**
      * Returns the formation that the disks belong to, or the empty string if none has one yet.
      *
-     * @throws NotYet if the disks have unrelated data. Versions of unrelated buckets cannot be compared, so choosing the
+     * @throws NotReadyException if the disks have unrelated data. Versions of unrelated buckets cannot be compared, so choosing the
      *     highest would discard data
      */
-    static String formation(Map<String, ReplicaInventory> inventories) throws NotYet {
+    static String formation(Map<String, ReplicaInventory> inventories) throws NotReadyException {
         for (ReplicaInventory disk : inventories.values()) {
             if (disk.isRestored() && inventories.values().stream().anyMatch(disk::differsFrom)) {
-                throw new NotYet("one member was restored from a backup, but another has different data; nothing was"
+                throw new NotReadyException("one member was restored from a backup, but another has different data; nothing was"
                         + " changed. To use the backup, stop all nodes, move the directories of the other nodes away and"
                         + " start the restored node first. To keep their data instead, start the restored node with an"
                         + " empty directory");
@@ -147,7 +147,7 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
         inventories.values().forEach(inventory -> formations.add(inventory.formation()));
         formations.remove("");
         if (formations.size() > 1) {
-            throw new NotYet("the members' directories belong to different formations of the cluster " + formations
+            throw new NotReadyException("the members' directories belong to different formations of the cluster " + formations
                     + ": stop the members whose data is not wanted and give them empty directories");
         }
         return formations.isEmpty() ? "" : formations.iterator().next();
@@ -157,9 +157,9 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
      * Returns the member with a partition's newest replica, or the empty string if there is none and the partition may
      * start empty.
      *
-     * @throws NotYet if the rules forbid using the available replicas
+     * @throws NotReadyException if the rules forbid using the available replicas
      */
-    static String source(Map<String, ReplicaInventory> inventories, int partition, Rules rules) throws NotYet {
+    static String source(Map<String, ReplicaInventory> inventories, int partition, Rules rules) throws NotReadyException {
         String best = best(inventories, partition, Copy.SOUND);
         String damaged = best(inventories, partition, Copy.DAMAGED);
         boolean certain = holders(inventories) >= rules.expectedMembers() - rules.backupsRequired();
@@ -168,18 +168,18 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
             return best;
         }
         if (!best.isEmpty()) {
-            throw new NotYet("the newest replica of partition " + partition
+            throw new NotReadyException("the newest replica of partition " + partition
                     + " is corrupt; storage.recovery=salvage recovers from an older, intact replica");
         }
         if (!damaged.isEmpty()) {
             if (!rules.salvage()) {
-                throw new NotYet("no intact replica of partition " + partition
+                throw new NotReadyException("no intact replica of partition " + partition
                         + " is left; storage.recovery=salvage recovers from a corrupt one");
             }
             return damaged;
         }
         if (!certain && !rules.salvage()) {
-            throw new NotYet("no replica of partition " + partition + " is on the disks of the running nodes;"
+            throw new NotReadyException("no replica of partition " + partition + " is on the disks of the running nodes;"
                     + " storage.recovery=salvage recreates it empty");
         }
         return "";
@@ -220,13 +220,13 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
     byte[] toBytes() {
         ByteWriter out = new ByteWriter(CAPACITY);
         out.string(formation);
-        Lists.write(sources, ByteWriter::string, out);
-        Lists.write(earlier, ByteWriter::i64, out);
+        ListCodec.write(sources, ByteWriter::string, out);
+        ListCodec.write(earlier, ByteWriter::i64, out);
         return out.toByteArray();
     }
 
     static RecoveryPlan read(byte[] bytes) {
         ByteReader in = new ByteReader(bytes);
-        return new RecoveryPlan(in.string(), Lists.read(in, ByteReader::string), Lists.read(in, ByteReader::i64));
+        return new RecoveryPlan(in.string(), ListCodec.read(in, ByteReader::string), ListCodec.read(in, ByteReader::i64));
     }
 }

@@ -16,7 +16,7 @@ import java.util.function.IntPredicate;
  * partition's replica assignment changes. Thread-safe.
  */
 final class ReplicaCheck {
-    private static final long PATIENCE_MILLIS = 2_000;
+    private static final long TIMEOUT_MILLIS = 2_000;
     private static final int NEVER = -1;
 
     private final HazelcastInstance hazelcast;
@@ -24,7 +24,7 @@ final class ReplicaCheck {
     private final PartitionHost host;
 
     /** Per partition: the assignment version under which all replicas last confirmed. */
-    private final AtomicIntegerArray followedUnder;
+    private final AtomicIntegerArray confirmedAssignments;
 
     /** Per partition: 1 if it has no bucket. */
     private final AtomicIntegerArray missing;
@@ -33,10 +33,10 @@ final class ReplicaCheck {
         this.hazelcast = buckets.member();
         this.buckets = buckets;
         this.host = host;
-        followedUnder = new AtomicIntegerArray(buckets.partitionCount());
+        confirmedAssignments = new AtomicIntegerArray(buckets.partitionCount());
         missing = new AtomicIntegerArray(buckets.partitionCount());
-        for (int partition = 0; partition < followedUnder.length(); partition++) {
-            followedUnder.set(partition, NEVER);
+        for (int partition = 0; partition < confirmedAssignments.length(); partition++) {
+            confirmedAssignments.set(partition, NEVER);
         }
     }
 
@@ -45,10 +45,10 @@ final class ReplicaCheck {
      */
     String behind() {
         try {
-            int behind = look(partition -> true);
+            int behind = poll(partition -> true);
             return behind == 0
                     ? ""
-                    : behind + " of " + followedUnder.length() + " partitions do not have their " + host.backupCount()
+                    : behind + " of " + confirmedAssignments.length() + " partitions do not have their " + host.backupCount()
                             + " backups yet";
         } catch (HazelcastInstanceNotActiveException ended) {
             return "the Hazelcast member has shut down";
@@ -63,16 +63,16 @@ final class ReplicaCheck {
      *
      * @throws InterruptedException when interrupted
      */
-    void lookAtOwned() throws InterruptedException {
-        look(buckets::isOwnedHere);
+    void checkOwned() throws InterruptedException {
+        poll(buckets::isOwnedHere);
     }
 
     /** Returns the number of owned partitions that may be under-replicated. Does not block. */
     int behindHere() {
         int behind = 0;
-        for (int partition = 0; partition < followedUnder.length(); partition++) {
+        for (int partition = 0; partition < confirmedAssignments.length(); partition++) {
             boolean known = missing.get(partition) == 0
-                    && followedUnder.get(partition) == host.assignmentVersion(hazelcast, partition);
+                    && confirmedAssignments.get(partition) == host.assignmentVersion(hazelcast, partition);
             behind += !known && buckets.isOwnedHere(partition) ? 1 : 0;
         }
         return behind;
@@ -81,30 +81,30 @@ final class ReplicaCheck {
     /** Returns the number of partitions with a replica on this member. */
     int heldHere() {
         int held = 0;
-        for (int partition = 0; partition < followedUnder.length(); partition++) {
+        for (int partition = 0; partition < confirmedAssignments.length(); partition++) {
             held += host.isReplica(hazelcast, partition) ? 1 : 0;
         }
         return held;
     }
 
     /** A pending check of a partition, and the assignment version when it started. */
-    private record Asked(int partition, int assignment, CompletionStage<Integer> answer) {}
+    private record PendingCheck(int partition, int assignment, CompletionStage<Integer> answer) {}
 
     /** Checks the selected partitions and returns how many are under-replicated. */
-    private synchronized int look(IntPredicate which) throws InterruptedException {
-        List<Asked> all = new ArrayList<>();
-        for (int partition = 0; partition < followedUnder.length(); partition++) {
+    private synchronized int poll(IntPredicate which) throws InterruptedException {
+        List<PendingCheck> all = new ArrayList<>();
+        for (int partition = 0; partition < confirmedAssignments.length(); partition++) {
             int assignment = host.assignmentVersion(hazelcast, partition);
-            if (which.test(partition) && (followedUnder.get(partition) != assignment || missing.get(partition) != 0)) {
-                all.add(new Asked(
+            if (which.test(partition) && (confirmedAssignments.get(partition) != assignment || missing.get(partition) != 0)) {
+                all.add(new PendingCheck(
                         partition,
                         assignment,
                         buckets.map().submitToKey(buckets.key(partition), new SyncReplicaProcessor(partition))));
             }
         }
-        long limit = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
+        long limit = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
         int behind = 0;
-        for (Asked asked : all) {
+        for (PendingCheck asked : all) {
             int answer = answer(asked.answer, limit);
             if (answer != SyncReplicaProcessor.UNASSIGNED
                     && host.assignmentVersion(hazelcast, asked.partition) == asked.assignment) {
@@ -112,7 +112,7 @@ final class ReplicaCheck {
                 // LostPartitionRecovery
                 // reports it.
                 missing.set(asked.partition, answer == SyncReplicaProcessor.MISSING ? 1 : 0);
-                followedUnder.set(asked.partition, asked.assignment);
+                confirmedAssignments.set(asked.partition, asked.assignment);
             } else {
                 behind++;
             }

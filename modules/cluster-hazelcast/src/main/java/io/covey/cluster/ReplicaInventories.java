@@ -27,7 +27,7 @@ final class ReplicaInventories {
     }
 
     /** Publishes the inventory of the member with this name. */
-    void tell(String ofName, ReplicaInventory inventory) {
+    void publish(String ofName, ReplicaInventory inventory) {
         marks.set(prefix + ofName, inventory.toBytes());
     }
 
@@ -45,17 +45,17 @@ final class ReplicaInventories {
     /**
      * Returns the inventories of all members by name, oldest first.
      *
-     * @throws RecoveryPlan.NotYet while one is missing
+     * @throws RecoveryPlan.NotReadyException while one is missing
      */
-    Map<String, ReplicaInventory> all() throws RecoveryPlan.NotYet {
+    Map<String, ReplicaInventory> all() throws RecoveryPlan.NotReadyException {
         Map<String, ReplicaInventory> all = new LinkedHashMap<>();
         for (Member member : hazelcast.getCluster().getMembers()) {
-            ReplicaInventory told = of(member);
-            if (told == null) {
-                throw RecoveryPlan.NotYet.routine(
+            ReplicaInventory inventory = of(member);
+            if (inventory == null) {
+                throw RecoveryPlan.NotReadyException.routine(
                         "node " + MemberNames.of(member) + " has not reported its replicas yet");
             }
-            all.put(name.apply(member), told);
+            all.put(name.apply(member), inventory);
         }
         return all;
     }

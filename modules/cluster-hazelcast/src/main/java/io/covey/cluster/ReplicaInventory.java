@@ -4,7 +4,7 @@ import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketVersion;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
-import io.covey.protocol.Lists;
+import io.covey.protocol.ListCodec;
 import io.covey.storage.RecoveredReplica;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +48,7 @@ record ReplicaInventory(
                 boolean damaged = recovered != null && recovered.damage() != null;
                 copies.add(new Copy(damaged ? Copy.DAMAGED : Copy.ABSENT, BucketVersion.ZERO));
             } else {
-                copies.add(new Copy(recovered.isSound() ? Copy.SOUND : Copy.DAMAGED, bucket.version()));
+                copies.add(new Copy(recovered.isIntact() ? Copy.SOUND : Copy.DAMAGED, bucket.version()));
                 timeMillis = Math.max(timeMillis, bucket.timeMillis());
                 for (long node : bucket.nodes()) {
                     nodes.add(node);
@@ -87,8 +87,8 @@ record ReplicaInventory(
     byte[] toBytes() {
         ByteWriter out = new ByteWriter(CAPACITY);
         out.string(formation);
-        Lists.write(nodes, ByteWriter::i64, out);
-        Lists.write(copies, (to, copy) -> copy.version().write(to.u8(copy.state())), out);
+        ListCodec.write(nodes, ByteWriter::i64, out);
+        ListCodec.write(copies, (to, copy) -> copy.version().write(to.u8(copy.state())), out);
         out.i64(agreed).bool(left).i64(timeMillis);
         return out.toByteArray();
     }
@@ -96,8 +96,8 @@ record ReplicaInventory(
     static ReplicaInventory read(byte[] bytes) {
         ByteReader in = new ByteReader(bytes);
         String formation = in.string();
-        List<Long> nodes = Lists.read(in, ByteReader::i64);
-        List<Copy> copies = Lists.read(in, each -> new Copy(each.u8(), BucketVersion.read(each)));
+        List<Long> nodes = ListCodec.read(in, ByteReader::i64);
+        List<Copy> copies = ListCodec.read(in, each -> new Copy(each.u8(), BucketVersion.read(each)));
         return new ReplicaInventory(formation, nodes, copies, in.i64(), in.bool(), in.i64());
     }
 }

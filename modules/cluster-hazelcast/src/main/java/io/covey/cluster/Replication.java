@@ -25,11 +25,11 @@ final class Replication {
 
     private final MemberOperation request;
     private final PartitionHost host;
-    private final PartitionLocator places;
+    private final PartitionLocator locator;
     private final HazelcastInstance here;
     private final BatchResponse[] answers;
     private final Applied[] applied;
-    private final Map<PartitionLocator.Place, Group> groups = new LinkedHashMap<>();
+    private final Map<PartitionLocator.ThreadLocation, BackupGroup> groups = new LinkedHashMap<>();
 
     /** A countdown: one for the sending thread, plus one per group of backups. */
     private final AtomicInteger awaited = new AtomicInteger(1);
@@ -45,7 +45,7 @@ final class Replication {
     private record Applied(int partition, int assignmentVersion) {}
 
     /** The batches for one partition thread of a backup member, and the indexes of their responses. */
-    private static final class Group {
+    private static final class BackupGroup {
         private final List<BackupBatchOperation.Part> parts = new ArrayList<>();
         private final List<Integer> indexes = new ArrayList<>();
 
@@ -57,18 +57,18 @@ final class Replication {
      * @param count the number of batches in the request
      * @param largeAnswer whether the sender has reserved memory for a large response
      */
-    Replication(MemberOperation request, PartitionHost host, PartitionLocator places, int count, boolean largeAnswer) {
+    Replication(MemberOperation request, PartitionHost host, PartitionLocator locator, int count, boolean largeAnswer) {
         this.largeAnswer = largeAnswer;
         this.request = request;
         this.host = host;
-        this.places = places;
-        here = request.here();
+        this.locator = locator;
+        here = request.localMember();
         answers = new BatchResponse[count];
         applied = new Applied[count];
     }
 
     /** Records the response to a batch that was not applied. */
-    void answered(int index, BatchResponse answer) {
+    void onResponse(int index, BatchResponse answer) {
         answers[index] = answer;
     }
 
@@ -80,9 +80,9 @@ final class Replication {
         applied[index] = new Applied(part.partition(), assignmentVersion);
         for (int replica = 1; replica <= host.backupCount(); replica++) {
             // Skip unassigned backups. The owner has already rejected the batch if too few are assigned.
-            PartitionLocator.Place place = places.replica(part.partition(), replica);
+            PartitionLocator.ThreadLocation place = locator.replica(part.partition(), replica);
             if (place != null) {
-                Group group = groups.computeIfAbsent(place, added -> new Group());
+                BackupGroup group = groups.computeIfAbsent(place, added -> new BackupGroup());
                 group.parts.add(new BackupBatchOperation.Part(part.partition(), part.batch(), outcome.step()));
                 group.indexes.add(index);
             }
@@ -101,18 +101,18 @@ final class Replication {
         }
         awaited.addAndGet(groups.size());
         groups.forEach((place, group) -> {
-            var unused = places.member()
-                    .askOnce(place.address(), new BackupBatchOperation(group.parts, /* backReferences= */ anyLarge))
+            var unused = locator.member()
+                    .invokeOnce(place.address(), new BackupBatchOperation(group.parts, /* backReferences= */ anyLarge))
                     .whenCompleteAsync((held, failure) -> backedUp(group, held, failure), Runnable::run);
         });
         countDown();
     }
 
-    private void backedUp(Group group, @Nullable Object held, @Nullable Throwable failure) {
+    private void backedUp(BackupGroup group, @Nullable Object held, @Nullable Throwable failure) {
         if (held == null) {
             LOG.debug("backup replicas did not respond; partitions={}", group.parts.size(), failure);
         } else {
-            group.held = (long) places.member().toObject(held);
+            group.held = (long) locator.member().toObject(held);
         }
         countDown();
     }
@@ -127,14 +127,14 @@ final class Replication {
         groups.values().forEach(this::withdrawUnheld);
         for (int i = 0; i < answers.length; i++) {
             Applied outcome = applied[i];
-            if (outcome != null && !(written && host.stillStands(here, outcome.partition, outcome.assignmentVersion))) {
+            if (outcome != null && !(written && host.isAssignmentCurrent(here, outcome.partition, outcome.assignmentVersion))) {
                 answers[i] = new BatchResponse.Unconfirmed();
             }
         }
-        request.answer(request.isAskedHere() ? answers : BatchResponses.toBytes(answers, largeAnswer));
+        request.respond(request.isLocalCall() ? answers : BatchResponses.toBytes(answers, largeAnswer));
     }
 
-    private void withdrawUnheld(Group group) {
+    private void withdrawUnheld(BackupGroup group) {
         for (int i = 0; i < group.indexes.size(); i++) {
             if ((group.held >>> i & 1) == 0) {
                 answers[group.indexes.get(i)] = new BatchResponse.Unconfirmed();

@@ -39,14 +39,14 @@ final class SplitBrainReplicas {
     void take(HazelcastBuckets buckets) {
         HazelcastInstance member = buckets.member();
         PartitionHost host = PartitionHost.of(member);
-        PartitionLocator places = BucketProcessor.given(host.places());
+        PartitionLocator locator = BucketProcessor.requireInjected(host.locator());
         Map<Integer, Bucket> taken = new ConcurrentHashMap<>();
         CountDownLatch looked = new CountDownLatch(buckets.partitionCount());
         for (int each = 0; each < buckets.partitionCount(); each++) {
             int partition = each;
             buckets.onPartitionThread(partition, () -> {
                 try {
-                    BucketHolder holder = host.isReplica(member, partition) ? places.holder(partition) : null;
+                    BucketHolder holder = host.isReplica(member, partition) ? locator.holder(partition) : null;
                     Bucket bucket = holder == null ? null : holder.bucket();
                     if (bucket != null) {
                         taken.put(partition, bucket);

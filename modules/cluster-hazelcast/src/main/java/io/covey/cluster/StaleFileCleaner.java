@@ -20,12 +20,12 @@ final class StaleFileCleaner {
     private final HazelcastInstance hazelcast;
     private final HazelcastBuckets buckets;
     private final PartitionHost host;
-    private final BooleanSupplier brought;
+    private final BooleanSupplier recovered;
     private final PeriodicTask loop = new PeriodicTask("covey-leftovers", PERIOD_MILLIS, this::runOnce);
 
-    /** @param brought whether the owners have adopted this member's newer replicas. No files are deleted before that */
-    StaleFileCleaner(HazelcastBuckets buckets, PartitionHost host, BooleanSupplier brought) {
-        this.brought = brought;
+    /** @param recovered whether the owners have adopted this member's newer replicas. No files are deleted before that */
+    StaleFileCleaner(HazelcastBuckets buckets, PartitionHost host, BooleanSupplier recovered) {
+        this.recovered = recovered;
         this.hazelcast = buckets.member();
         this.buckets = buckets;
         this.host = host;
@@ -42,7 +42,7 @@ final class StaleFileCleaner {
     /** Checks every partition once. */
     void runOnce() {
         for (int partition = 0; partition < buckets.partitionCount() && !loop.isStopped(); partition++) {
-            if (brought.getAsBoolean() && host.storage().mayHold(partition) && !host.isReplica(hazelcast, partition)) {
+            if (recovered.getAsBoolean() && host.storage().mayHold(partition) && !host.isReplica(hazelcast, partition)) {
                 drop(partition);
             }
         }
@@ -55,8 +55,8 @@ final class StaleFileCleaner {
             }
         } catch (HazelcastInstanceNotActiveException ended) {
             throw ended;
-        } catch (RuntimeException notNow) {
-            LOG.debug("the replicas of a partition are not on disk yet; partition={}", partition, notNow);
+        } catch (RuntimeException transientFailure) {
+            LOG.debug("the replicas of a partition are not on disk yet; partition={}", partition, transientFailure);
             return;
         }
         buckets.onPartitionThread(partition, () -> {

@@ -12,14 +12,14 @@ final class SyncOperation extends MemberOperation {
 
     @Override
     protected void begin() {
-        PartitionHost.of(here()).storage().journal().whenDurable(this::synced);
+        PartitionHost.of(localMember()).storage().journal().whenDurable(this::synced);
     }
 
     private void synced(boolean synced) {
         if (synced) {
-            answer(true);
+            respond(true);
         } else {
-            answer(new IllegalStateException("disk sync failed"));
+            respond(new IllegalStateException("disk sync failed"));
         }
     }
 

@@ -50,7 +50,7 @@ final class SyncReplicaProcessor extends BucketProcessor<Integer> {
         if (owners != null) {
             return follow(bucket, owners);
         }
-        HazelcastInstance here = here();
+        HazelcastInstance here = localMember();
         if (bucket == null) {
             return MISSING;
         }
@@ -64,7 +64,7 @@ final class SyncReplicaProcessor extends BucketProcessor<Integer> {
     private int follow(@Nullable Bucket bucket, BucketVersion atLeast) {
         if (bucket == null || bucket.version().compareTo(atLeast) < 0) {
             LOG.info("backup replica is behind, starting a full resync from the owner; partition={}", partition);
-            GridMember.of(here()).copyAnew(HazelcastConfiguration.BUCKETS, partition);
+            GridMember.of(localMember()).resyncBackup(HazelcastConfiguration.BUCKETS, partition);
             throw new ReplicaDivergedException("a replica of bucket " + partition + " is at "
                     + (bucket == null ? "nothing" : bucket.version()) + ", its owner at " + atLeast);
         }

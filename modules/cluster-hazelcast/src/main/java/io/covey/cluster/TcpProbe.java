@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * while all processes are paused. No method blocks.
  */
 final class TcpProbe implements AutoCloseable {
-    enum Answer {
+    enum ProbeResult {
         /** There is no result yet. */
         NONE,
         /** The host is reachable and the port is open. */
@@ -30,7 +30,7 @@ final class TcpProbe implements AutoCloseable {
 
     private final InetSocketAddress port;
     private final SocketChannel connection;
-    private Answer answer = Answer.NONE;
+    private ProbeResult answer = ProbeResult.NONE;
 
     TcpProbe(InetSocketAddress port) throws IOException {
         this.port = port;
@@ -49,8 +49,8 @@ final class TcpProbe implements AutoCloseable {
     }
 
     /** Returns the result so far. */
-    Answer answer() {
-        if (answer == Answer.NONE) {
+    ProbeResult answer() {
+        if (answer == ProbeResult.NONE) {
             learn(connection::finishConnect);
         }
         return answer;
@@ -58,14 +58,14 @@ final class TcpProbe implements AutoCloseable {
 
     private void learn(Attempt attempt) {
         try {
-            answer = attempt.succeeds() ? Answer.THERE : Answer.NONE;
+            answer = attempt.succeeds() ? ProbeResult.THERE : ProbeResult.NONE;
         } catch (NoRouteToHostException gone) {
-            answer = Answer.NOBODY;
+            answer = ProbeResult.NOBODY;
         } catch (ConnectException refused) {
-            answer = Answer.REFUSED;
+            answer = ProbeResult.REFUSED;
         } catch (IOException broken) {
             LOG.debug("TCP probe failed to connect; port={}", port, broken);
-            answer = Answer.THERE;
+            answer = ProbeResult.THERE;
         }
     }
 

@@ -25,18 +25,18 @@ final class UnreachableMembers {
 
     private final HazelcastInstance hazelcast;
     private final ClusterSettings.Timing timing;
-    private final Map<UUID, Watched> members = new HashMap<>();
+    private final Map<UUID, MonitoredMember> members = new HashMap<>();
 
-    private static final class Watched {
+    private static final class MonitoredMember {
         private final HostLiveness watch;
         private @Nullable TcpProbe question;
 
-        Watched(HostLiveness watch) {
+        MonitoredMember(HostLiveness watch) {
             this.watch = watch;
         }
 
-        TcpProbe.Answer answer() {
-            return question == null ? TcpProbe.Answer.NOT_ASKED : question.answer();
+        TcpProbe.ProbeResult answer() {
+            return question == null ? TcpProbe.ProbeResult.NOT_ASKED : question.answer();
         }
 
         void ask(Member member) {
@@ -60,8 +60,8 @@ final class UnreachableMembers {
         this.timing = timing;
     }
 
-    /** Call several times a second, and more often while {@link #isAsked} is true. */
-    void look() {
+    /** Call several times a second, and more often while {@link #isProbePending} is true. */
+    void poll() {
         long now = System.nanoTime();
         GridMember grid = GridMember.of(hazelcast);
         Set<Member> all = hazelcast.getCluster().getMembers();
@@ -73,7 +73,7 @@ final class UnreachableMembers {
         for (Member member : all) {
             if (!member.localMember()) {
                 present.add(member.getUuid());
-                look(grid, member, now, 2 * silent < all.size());
+                poll(grid, member, now, 2 * silent < all.size());
             }
         }
         members.forEach((id, watched) -> {
@@ -87,8 +87,8 @@ final class UnreachableMembers {
     }
 
     /** Returns whether a probe is pending. */
-    boolean isAsked() {
-        return members.values().stream().anyMatch(watched -> watched.watch.isAsking());
+    boolean isProbePending() {
+        return members.values().stream().anyMatch(watched -> watched.watch.isProbing());
     }
 
     /**
@@ -96,14 +96,14 @@ final class UnreachableMembers {
      * expired.
      */
     boolean mayServe(UUID member) {
-        Watched watched = members.get(member);
+        MonitoredMember watched = members.get(member);
         return watched != null && watched.watch.mayServe(System.nanoTime());
     }
 
-    private void look(GridMember grid, Member member, long now, boolean inMajority) {
-        Watched watched =
-                members.computeIfAbsent(member.getUuid(), added -> new Watched(new HostLiveness(timing, now)));
-        switch (watched.watch.look(now, grid.lastReadMillis(member), watched.answer(), inMajority)) {
+    private void poll(GridMember grid, Member member, long now, boolean inMajority) {
+        MonitoredMember watched =
+                members.computeIfAbsent(member.getUuid(), added -> new MonitoredMember(new HostLiveness(timing, now)));
+        switch (watched.watch.poll(now, grid.lastReadMillis(member), watched.answer(), inMajority)) {
             case NOTHING -> {}
             case ASK -> watched.ask(member);
             case FORGET -> watched.forget();

@@ -84,7 +84,7 @@ final class BatchCost {
     }
 
     /** One batch in flight from one member to one partition. */
-    private static final class Lane implements BucketGateway.Answer {
+    private static final class Lane implements BucketGateway.BatchCallback {
         private final TestMember member;
         private final int partition;
         private final int batchSize;
@@ -117,7 +117,7 @@ final class BatchCost {
 
         void open() {
             for (int session = 0; session < SESSIONS; session++) {
-                Result.Opened opened = (Result.Opened) member.confirm(
+                Result.SessionOpened opened = (Result.SessionOpened) member.confirm(
                                 partition,
                                 new Command.OpenSession(
                                         client(session),
@@ -126,7 +126,7 @@ final class BatchCost {
                                         3_600,
                                         1_000,
                                         null,
-                                        Command.OpenSession.AT_ONCE))
+                                        Command.OpenSession.IMMEDIATE))
                         .results()
                         .get(0);
                 epochs[session] = opened.epoch();

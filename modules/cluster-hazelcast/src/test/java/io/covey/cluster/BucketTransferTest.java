@@ -21,7 +21,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** A bucket with many bytes of large payloads is sent without them. */
-class BucketTransferTest implements BucketTransfer.Members {
+class BucketTransferTest implements BucketTransfer.PayloadSource {
     private static final int BYTES = 2_500_000;
     private final BucketTransfer sender = new BucketTransfer(BucketLimits.DEFAULT, BYTES, this);
     private final BucketTransfer receiver = new BucketTransfer(BucketLimits.DEFAULT, BYTES, this);
@@ -47,13 +47,13 @@ class BucketTransferTest implements BucketTransfer.Members {
         for (int seed : seeds) {
             byte[] payload = new byte[BYTES];
             new Random(seed).nextBytes(payload);
-            commands.add(new Command.Retain(
+            commands.add(new Command.StoreRetained(
                     new Message("t" + seed, payload, QoS.AT_LEAST_ONCE, true, Properties.EMPTY, 0, Message.NEVER),
                     null));
         }
         assertThat(bucket.apply(
                         new Batch(new ShardAddress(1, 0), 1, 1, commands),
-                        new ApplyContext(1, ApplyContext.ALONE, true, node -> true, 1)))
+                        new ApplyContext(1, ApplyContext.STANDALONE_TERM, true, node -> true, 1)))
                 .isInstanceOf(BatchOutcome.Applied.class);
     }
 
@@ -74,7 +74,7 @@ class BucketTransferTest implements BucketTransfer.Members {
         retain(3);
 
         assertThat(sender.encode(bucket).toByteArray())
-                .isEqualTo(bucket.written().toByteArray());
+                .isEqualTo(bucket.serialize().toByteArray());
     }
 
     @Test

@@ -211,7 +211,7 @@ class ClusterSecretTest {
 
         assertThat(receiver.numberOf(null, "node", FRAME)).isEqualTo(FrameAuthenticator.UNSEALED);
         assertThat(new FrameAuthenticator(null).numberOf("any", "node", FRAME)).isEqualTo(FrameAuthenticator.UNSEALED);
-        assertThat(new FrameAuthenticator(null).areUsed()).isFalse();
+        assertThat(new FrameAuthenticator(null).isEnabled()).isFalse();
     }
 
     private static String sealOf(DeliveryOptions options) {

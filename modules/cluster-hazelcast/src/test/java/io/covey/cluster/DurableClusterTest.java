@@ -7,7 +7,7 @@ import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketLimits;
 import io.covey.bucket.BucketVersion;
 import io.covey.bucket.Command;
-import io.covey.cluster.AgreedSize.Size;
+import io.covey.cluster.AgreedSize.VersionedSize;
 import io.covey.local.ProcessClock;
 import io.covey.storage.DiskJournal;
 import io.covey.storage.Durability;
@@ -156,11 +156,11 @@ class DurableClusterTest {
                 .mapToObj(partition -> new OwnerBatchOperation.Part(
                         partition, new EncodedBatch(sender.batch(partition, TestCluster.append("t/a", 20)))))
                 .toList();
-        PartitionLocator places = PartitionHost.of(hazelcast).places();
+        PartitionLocator places = PartitionHost.of(hazelcast).locator();
         writes.set(0);
 
         Object answers = places.member()
-                .askOnce(places.replica(sender.owned[0], 0).address(), new OwnerBatchOperation(parts))
+                .invokeOnce(places.replica(sender.owned[0], 0).address(), new OwnerBatchOperation(parts))
                 .join();
 
         assertThat((BatchResponse[]) answers).hasSameSizeAs(parts).hasOnlyElementsOfType(BatchResponse.Applied.class);
@@ -263,7 +263,7 @@ class DurableClusterTest {
         any.await(
                 () -> any.view.nodes().size() == 3 && any.node.replicasBehind().isEmpty());
         // A disk that was told less waits for more.
-        members.forEach(each -> each.await(() -> Size.of(each.storage.agreed()).nodes() == 3));
+        members.forEach(each -> each.await(() -> VersionedSize.of(each.storage.agreed()).nodes() == 3));
         Map<Integer, BucketVersion> versions = fill("u");
         crashAll();
 
@@ -296,7 +296,7 @@ class DurableClusterTest {
         startOne(4);
         members.forEach(TestMember::awaitFormed);
         for (TestMember each : members) {
-            each.await(() -> Size.of(each.storage.agreed()).nodes() >= 4
+            each.await(() -> VersionedSize.of(each.storage.agreed()).nodes() >= 4
                     && each.node.replicasBehind().isEmpty());
         }
         Map<Integer, BucketVersion> versions = fill("t");

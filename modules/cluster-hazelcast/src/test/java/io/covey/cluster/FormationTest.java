@@ -7,7 +7,7 @@ import com.hazelcast.core.LifecycleEvent;
 import io.covey.bucket.ApplyContext;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.Command;
-import io.covey.testkit.Answers;
+import io.covey.testkit.GatewayResponse;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
@@ -54,8 +54,8 @@ class FormationTest {
         List<ClusterSettings> settings = TestMember.settings(3, 3, 1);
         TestMember first = start(settings.get(0));
         first.await(() -> first.owned.length == TestMember.PARTITIONS);
-        Answers early = first.attempt(0, first.batch(0, new Command.Tick()));
-        assertThat(early).isNotInstanceOf(Answers.Confirmed.class);
+        GatewayResponse early = first.attempt(0, first.batch(0, new Command.Tick()));
+        assertThat(early).isNotInstanceOf(GatewayResponse.Confirmed.class);
         assertThat(TestCluster.hasBucket(first, 0)).isFalse();
         first.await(() -> first.node.waitsFor().contains("1 of 2 nodes required for a quorum have joined"));
         assertThat(first.formed).isNotDone();
@@ -108,8 +108,8 @@ class FormationTest {
                         .count()
                 == members.size());
 
-        assertThat(any.answer(3, any.batch(3, new Command.Tick()), new Answers.Unknown("bucket missing")))
-                .isEqualTo(new Answers.Unknown("bucket missing"));
+        assertThat(any.answer(3, any.batch(3, new Command.Tick()), new GatewayResponse.Unknown("bucket missing")))
+                .isEqualTo(new GatewayResponse.Unknown("bucket missing"));
         assertThat(members).noneMatch(member -> TestCluster.hasBucket(member, 3));
     }
 
@@ -130,8 +130,8 @@ class FormationTest {
         TestMember third = start(settings.get(2));
         third.awaitFormed();
         // What the first one had is gone, and is not made anew.
-        assertThat(third.answer(0, third.batch(0, new Command.Tick()), new Answers.Unknown("bucket missing")))
-                .isEqualTo(new Answers.Unknown("bucket missing"));
+        assertThat(third.answer(0, third.batch(0, new Command.Tick()), new GatewayResponse.Unknown("bucket missing")))
+                .isEqualTo(new GatewayResponse.Unknown("bucket missing"));
     }
 
     /** The incarnation that begins announced itself on its side of the split only. */
@@ -143,7 +143,7 @@ class FormationTest {
 
         member.node.lifecycle(new LifecycleEvent(LifecycleEvent.LifecycleState.MERGED));
         assertThat(member.restarts).isEmpty();
-        member.node.attach(departure -> ApplyContext.ALONE, member);
+        member.node.attach(departure -> ApplyContext.STANDALONE_TERM, member);
 
         member.await(() -> !member.restarts.isEmpty());
         assertThat(member.restarts).hasSize(1);

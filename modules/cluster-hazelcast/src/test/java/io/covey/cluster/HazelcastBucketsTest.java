@@ -22,7 +22,7 @@ import io.covey.bucket.Result;
 import io.covey.control.NodeMessage;
 import io.covey.protocol.ByteReader;
 import io.covey.routing.ShardAddress;
-import io.covey.testkit.Answers;
+import io.covey.testkit.GatewayResponse;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -111,8 +111,8 @@ class HazelcastBucketsTest {
 
         Batch afterTheGap = sender.batch(1, new Command.Tick());
 
-        assertThat(sender.answer(1, afterTheGap, new Answers.Refused(BatchRejection.SEQUENCE_GAP)))
-                .isEqualTo(new Answers.Refused(BatchRejection.SEQUENCE_GAP));
+        assertThat(sender.answer(1, afterTheGap, new GatewayResponse.Refused(BatchRejection.SEQUENCE_GAP)))
+                .isEqualTo(new GatewayResponse.Refused(BatchRejection.SEQUENCE_GAP));
         sender.reuse(1, 2);
     }
 
@@ -124,8 +124,8 @@ class HazelcastBucketsTest {
         Batch batch = sender.batch(2, append("stuck/b", 1));
 
         try {
-            assertThat(sender.attempt(2, batch)).isEqualTo(new Answers.Unknown("unanswered"));
-            assertThat(sender.attempt(2, batch)).isEqualTo(new Answers.Unknown("unanswered"));
+            assertThat(sender.attempt(2, batch)).isEqualTo(new GatewayResponse.Unknown("unanswered"));
+            assertThat(sender.attempt(2, batch)).isEqualTo(new GatewayResponse.Unknown("unanswered"));
         } finally {
             stuck.countDown();
         }
@@ -148,18 +148,18 @@ class HazelcastBucketsTest {
             return true;
         });
         Batch batch = sender.batch(3, append("diverged/b", 1));
-        List<Answers> answers = new ArrayList<>();
+        List<GatewayResponse> answers = new ArrayList<>();
         long begunNanos = System.nanoTime();
         sender.await(() -> {
             answers.add(sender.attempt(3, batch));
-            return answers.get(answers.size() - 1) instanceof Answers.Confirmed;
+            return answers.get(answers.size() - 1) instanceof GatewayResponse.Confirmed;
         });
         long micros = TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - begunNanos);
 
         assertThat(digest(meddled, 3)).isEqualTo(digest(cluster.owner(3), 3));
         assertThat(answers).hasSizeGreaterThan(1);
         return micros >= HazelcastBucketGateway.COMPARED_AFTER_MICROS
-                && answers.subList(0, answers.size() - 1).stream().allMatch(new Answers.Unknown("unconfirmed")::equals);
+                && answers.subList(0, answers.size() - 1).stream().allMatch(new GatewayResponse.Unknown("unconfirmed")::equals);
     }
 
     /** As where two senders' batches reach a backup that has just taken over, in the wrong order. */
@@ -182,20 +182,20 @@ class HazelcastBucketsTest {
             return true;
         });
         Batch second = sender.batch(3, append("chain/b", 2));
-        List<Answers> answers = new ArrayList<>();
+        List<GatewayResponse> answers = new ArrayList<>();
         for (int attempts = 0; attempts < 5; attempts++) {
             answers.add(sender.attempt(3, second));
         }
-        assertThat(answers).allMatch(Answers.Unknown.class::isInstance);
-        Answers repaired = other.attempt(3, first);
-        Answers last = sender.attempt(3, second);
+        assertThat(answers).allMatch(GatewayResponse.Unknown.class::isInstance);
+        GatewayResponse repaired = other.attempt(3, first);
+        GatewayResponse last = sender.attempt(3, second);
         other.confirm(3, first);
         sender.confirm(3, second);
 
         assertThat(digest(cluster.backup(3), 3)).isEqualTo(digest(cluster.owner(3), 3));
-        return answers.stream().allMatch(new Answers.Unknown("unconfirmed")::equals)
-                && repaired instanceof Answers.Confirmed
-                && last instanceof Answers.Confirmed;
+        return answers.stream().allMatch(new GatewayResponse.Unknown("unconfirmed")::equals)
+                && repaired instanceof GatewayResponse.Confirmed
+                && last instanceof GatewayResponse.Confirmed;
     }
 
     @Test
@@ -205,7 +205,7 @@ class HazelcastBucketsTest {
         Replicas.at(cluster.backup(3), 3, HazelcastBucketsTest::fail);
         Batch batch = sender.batch(3, append("failing-backup/b", 1));
 
-        assertThat(sender.attempt(3, batch)).isInstanceOf(Answers.Unknown.class);
+        assertThat(sender.attempt(3, batch)).isInstanceOf(GatewayResponse.Unknown.class);
         sender.confirm(3, batch);
 
         assertThat(digest(cluster.backup(3), 3)).isEqualTo(digest(cluster.owner(3), 3));
@@ -220,7 +220,7 @@ class HazelcastBucketsTest {
         Replicas.at(owner, 3, HazelcastBucketsTest::fail);
         Batch batch = sender.batch(3, append("failing-owner/b", 1));
 
-        assertThat(sender.attempt(3, batch)).isInstanceOf(Answers.Unknown.class);
+        assertThat(sender.attempt(3, batch)).isInstanceOf(GatewayResponse.Unknown.class);
         owner.await(() -> !owner.halts.isEmpty());
 
         owner.halts.clear();
@@ -234,14 +234,14 @@ class HazelcastBucketsTest {
     }
 
     private static byte[] snapshot(BucketHolder holder) {
-        return holder.bucket().written().toByteArray();
+        return holder.bucket().serialize().toByteArray();
     }
 
     /** Makes a bucket fail while it applies a batch; it refuses everything from then on. */
     private static boolean fail(BucketHolder holder) {
         Batch failing = new Batch(new ShardAddress(1, 99), 1, 0, Collections.singletonList(null));
         assertThatThrownBy(() ->
-                        holder.bucket().apply(failing, new ApplyContext(1, ApplyContext.ALONE, true, id -> true, 0)))
+                        holder.bucket().apply(failing, new ApplyContext(1, ApplyContext.STANDALONE_TERM, true, id -> true, 0)))
                 .isInstanceOf(NullPointerException.class);
         return true;
     }
@@ -264,7 +264,7 @@ class HazelcastBucketsTest {
         });
 
         ReplicaCheck after = replicaCheck(owner);
-        after.lookAtOwned(); // which makes Hazelcast compare the replicas itself, and copy this one anew
+        after.checkOwned(); // which makes Hazelcast compare the replicas itself, and copy this one anew
         assertThat(after.behindHere()).isGreaterThan(missing);
 
         owner.confirm(6, append("behind/b", 1));
@@ -275,7 +275,7 @@ class HazelcastBucketsTest {
     private static void awaitBehind(TestMember owner, ReplicaCheck check, int expected) {
         owner.await(() -> {
             try {
-                check.lookAtOwned();
+                check.checkOwned();
             } catch (InterruptedException interrupted) {
                 throw new AssertionError(interrupted);
             }
@@ -295,8 +295,8 @@ class HazelcastBucketsTest {
         Batch batch = sender.batch(4, append("missing/b", 1));
 
         for (int attempts = 0; attempts < 2; attempts++) {
-            assertThat(sender.answer(4, batch, new Answers.Unknown("bucket missing")))
-                    .isEqualTo(new Answers.Unknown("bucket missing"));
+            assertThat(sender.answer(4, batch, new GatewayResponse.Unknown("bucket missing")))
+                    .isEqualTo(new GatewayResponse.Unknown("bucket missing"));
         }
         assertThat(hasBucket(cluster.owner(4), 4)).isFalse();
     }
@@ -308,8 +308,8 @@ class HazelcastBucketsTest {
         Batch batch = sender.batch(5, open(sender, "client"));
 
         owner.lease = () -> false;
-        assertThat(sender.answer(5, batch, new Answers.Refused(BatchRejection.LEASE_LOST)))
-                .isEqualTo(new Answers.Refused(BatchRejection.LEASE_LOST));
+        assertThat(sender.answer(5, batch, new GatewayResponse.Refused(BatchRejection.LEASE_LOST)))
+                .isEqualTo(new GatewayResponse.Refused(BatchRejection.LEASE_LOST));
         owner.lease = () -> true;
         sender.confirm(5, batch);
     }
@@ -323,7 +323,7 @@ class HazelcastBucketsTest {
             Batch batch = sender.batch(5, open(sender, "client"));
 
             // Also where no answer came in time: applied it is, and not confirmed.
-            assertThat(sender.attempt(5, batch)).isInstanceOf(Answers.Unknown.class);
+            assertThat(sender.attempt(5, batch)).isInstanceOf(GatewayResponse.Unknown.class);
             owner.await(() -> asked.get() >= 2);
             owner.lease = () -> true;
             sender.confirm(5, batch);
@@ -345,8 +345,8 @@ class HazelcastBucketsTest {
             assertThat(member.view.departed()).contains(first);
             assertThat(member.view.nodes()).hasSize(3);
         }
-        assertThat(renewed.answer(6, old, new Answers.Refused(BatchRejection.SENDER_NOT_MEMBER)))
-                .isEqualTo(new Answers.Refused(BatchRejection.SENDER_NOT_MEMBER));
+        assertThat(renewed.answer(6, old, new GatewayResponse.Refused(BatchRejection.SENDER_NOT_MEMBER)))
+                .isEqualTo(new GatewayResponse.Refused(BatchRejection.SENDER_NOT_MEMBER));
         renewed.confirm(6, new Command.Tick());
     }
 
@@ -355,21 +355,21 @@ class HazelcastBucketsTest {
         TestMember from = cluster.members.get(0);
         TestMember to = cluster.members.get(2);
         for (int i = 1; i <= 1_000; i++) {
-            from.node.link().send(new ShardAddress(to.incarnation + 1, 0), new ShardMessage.Kicked("nobody", i, 0));
-            from.node.link().send(new ShardAddress(to.incarnation, 7), new ShardMessage.Kicked("client", i, 0));
+            from.node.link().send(new ShardAddress(to.incarnation + 1, 0), new ShardMessage.TakeoverResponse("nobody", i, 0));
+            from.node.link().send(new ShardAddress(to.incarnation, 7), new ShardMessage.TakeoverResponse("client", i, 0));
         }
 
         to.await(() -> to.received.size() == 1_000);
         assertThat(to.received)
                 .allSatisfy(each -> assertThat(each.target()).isEqualTo(new ShardAddress(to.incarnation, 7)));
-        assertThat(to.received.stream().map(each -> ((ShardMessage.Kicked) each.message()).epoch()))
+        assertThat(to.received.stream().map(each -> ((ShardMessage.TakeoverResponse) each.message()).epoch()))
                 .isSorted();
     }
 
     @Test
     void messagesToTheOwnNodeStayInTheProcess() {
         TestMember own = cluster.members.get(0);
-        NodeMessage message = new ShardMessage.Kicked("client", 1, 0);
+        NodeMessage message = new ShardMessage.TakeoverResponse("client", 1, 0);
 
         own.node.link().send(new ShardAddress(own.incarnation, 1), message);
 

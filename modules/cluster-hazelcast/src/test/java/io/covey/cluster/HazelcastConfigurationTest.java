@@ -18,8 +18,8 @@ import com.hazelcast.spi.properties.HazelcastProperties;
 import com.hazelcast.spi.properties.HazelcastProperty;
 import io.covey.bucket.BucketLimits;
 import io.covey.control.FeatureLevel;
-import io.covey.local.BucketLoad;
-import io.covey.local.Incarnations;
+import io.covey.local.BucketMemoryTracker;
+import io.covey.local.MembershipTracker;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +42,7 @@ class HazelcastConfigurationTest {
             new PartitionHost(
                     SETTINGS,
                     1,
-                    new BucketLoad(SETTINGS.buckets().partitionCount(), Long.MAX_VALUE, (count, reason) -> {}),
+                    new BucketMemoryTracker(SETTINGS.buckets().partitionCount(), Long.MAX_VALUE, (count, reason) -> {}),
                     (reason, cause) -> {},
                     ClusterStorage.none()));
     private final HazelcastProperties properties = new HazelcastProperties(config);
@@ -61,7 +61,7 @@ class HazelcastConfigurationTest {
         Member current = member(config.getMemberAttributeConfig().getAttributes());
         Member newer = member(Map.of("covey.feature-level", Integer.toString(FeatureLevel.CURRENT + 1)));
         Member older = member(Map.of("covey.feature-level", Integer.toString(FeatureLevel.CURRENT - 1)));
-        Incarnations views = new Incarnations();
+        MembershipTracker views = new MembershipTracker();
 
         assertThat(views.update(List.of(1L, 2L, 3L), featureLevel(List.of(newer, older, current)))
                         .featureLevel())

@@ -84,8 +84,8 @@ class JoiningTest {
             for (TestMember member : members) {
                 member.await(() -> member.node.replicasBehind().isEmpty());
             }
-            PartitionDrain handOver = leaving.node.handOver();
-            assertThat(handOver.heirs()).isEqualTo(2);
+            PartitionDrain handOver = leaving.node.drain();
+            assertThat(handOver.remainingNodes()).isEqualTo(2);
             assertThat(handOver.isWithoutData()).isFalse();
 
             handOver.begin();
@@ -159,7 +159,7 @@ class JoiningTest {
                 }
             }));
 
-            leaving.node.handOver().begin();
+            leaving.node.drain().begin();
             int partition = moved.get(TestMember.WAIT_SECONDS, TimeUnit.SECONDS);
 
             TestMember sender = members.stream()
@@ -174,7 +174,7 @@ class JoiningTest {
             assertThat(goOn.getCount()).isEqualTo(1);
 
             goOn.countDown();
-            leaving.await(leaving.node.handOver()::isWithoutData);
+            leaving.await(leaving.node.drain()::isWithoutData);
         } finally {
             goOn.countDown();
             members.forEach(TestMember::close);
@@ -188,19 +188,19 @@ class JoiningTest {
         try {
             TestMember leaving = members.get(0);
             TestCluster.session(leaving, 0, "client", "a");
-            PartitionDrain other = members.get(1).node.handOver();
+            PartitionDrain other = members.get(1).node.drain();
             other.begin();
             members.get(1).await(other::isWithoutData);
             assertThat(leaving.load.bytes()).isPositive();
             try (TestMember heir = TestMember.withoutLease(settings.get(2))) {
                 heir.awaitFormed();
 
-                leaving.node.handOver().begin(); // refused: nobody would have data
-                leaving.await(() -> leaving.node.handOver().refusals() > 0);
+                leaving.node.drain().begin(); // refused: nobody would have data
+                leaving.await(() -> leaving.node.drain().refusals() > 0);
                 heir.lease = () -> true;
 
-                leaving.await(leaving.node.handOver()::isWithoutData);
-                assertThat(leaving.node.handOver().failure()).isEmpty();
+                leaving.await(leaving.node.drain()::isWithoutData);
+                assertThat(leaving.node.drain().failure()).isEmpty();
                 leaving.await(() -> leaving.load.bytes() == 0); // the member's own thread finds out
             }
         } finally {
@@ -235,13 +235,13 @@ class JoiningTest {
             try (TestMember second = TestMember.withoutLease(settings.get(1))) {
                 second.awaitFormed();
 
-                second.node.handOver().begin();
+                second.node.drain().begin();
                 second.lease = () -> true;
                 // Whatever lets it take partitions has ended.
                 second.await(() -> Thread.getAllStackTraces().keySet().stream()
                         .noneMatch(thread -> thread.getName().equals("covey-promotion")));
 
-                assertThat(second.node.handOver().isWithoutData()).isTrue();
+                assertThat(second.node.drain().isWithoutData()).isTrue();
                 second.confirm(0);
                 assertThat(first.owned).hasSize(TestMember.PARTITIONS);
             }
@@ -253,11 +253,11 @@ class JoiningTest {
         List<ClusterSettings> settings = TestMember.settings(2, 2, 1);
         List<TestMember> members = TestMember.startAll(settings);
         try {
-            members.get(0).node.handOver().announce();
+            members.get(0).node.drain().announce();
 
             // Who is not told in time by a map that does not answer takes the other one for an heir.
-            members.get(1).await(() -> members.get(1).node.handOver().heirs() == 0);
-            assertThat(members.get(0).node.handOver().heirs()).isEqualTo(1);
+            members.get(1).await(() -> members.get(1).node.drain().remainingNodes() == 0);
+            assertThat(members.get(0).node.drain().remainingNodes()).isEqualTo(1);
         } finally {
             members.forEach(TestMember::close);
         }

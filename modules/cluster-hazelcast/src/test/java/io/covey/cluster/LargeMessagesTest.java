@@ -69,13 +69,13 @@ class LargeMessagesTest {
         assertThat(first.tryAdd(List.of(SECOND.payload()), 0)).isFalse();
         assertThat(second.tryAdd(List.of(), BYTES)).isFalse();
         assertThat(second.tryAdd(List.of(), 0)).isTrue();
-        assertThat(second.expectsLargeAnswer()).isFalse();
+        assertThat(second.expectsLargeResponse()).isFalse();
 
         first.release();
         assertThat(second.tryAdd(List.of(), 5L * BYTES))
                 .as("larger than the whole budget")
                 .isTrue();
-        assertThat(second.expectsLargeAnswer()).isTrue();
+        assertThat(second.expectsLargeResponse()).isTrue();
     }
 
     @Test

@@ -12,7 +12,7 @@ import io.covey.storage.Durability;
 import io.covey.storage.StorageDirectory;
 import io.covey.storage.StorageEvents;
 import io.covey.storage.StorageSettings;
-import io.covey.testkit.Answers;
+import io.covey.testkit.GatewayResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -196,8 +196,8 @@ class LostBucketsTest {
         crash(List.of(owner));
         Batch batch = backup.batch(partition, new Command.Tick()); // repeated as it is, as lanes do
         backup.await(() -> {
-            Answers answer = backup.attempt(partition, batch);
-            assertThat(answer).isNotInstanceOf(Answers.Confirmed.class);
+            GatewayResponse answer = backup.attempt(partition, batch);
+            assertThat(answer).isNotInstanceOf(GatewayResponse.Confirmed.class);
             return !backup.halts.isEmpty();
         });
         assertThat(backup.halts).allMatch(ReplicaDivergedException.class::isInstance);
@@ -263,7 +263,7 @@ class LostBucketsTest {
     }
 
     /** It was cut off, the others went on without it and were killed, and then it was there before them. */
-    @Test // [acknowledged means kept]
+    @Test // [durable before ack]
     void aDiskThatIsNewerThanABucketInUseTakesItsPlaceBeforeItsNodeCounts() {
         startAll(3, TestMember.APART);
         List<TestMember> byAge = TestMember.byAge(members);

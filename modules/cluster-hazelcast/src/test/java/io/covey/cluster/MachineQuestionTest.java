@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Timeout;
 class MachineQuestionTest {
     private static final InetAddress HERE = InetAddress.getLoopbackAddress();
 
-    private static TcpProbe.Answer answered(int port) throws Exception {
+    private static TcpProbe.ProbeResult answered(int port) throws Exception {
         try (TcpProbe question = new TcpProbe(new InetSocketAddress(HERE, port))) {
-            while (question.answer() == TcpProbe.Answer.NONE) {
+            while (question.answer() == TcpProbe.ProbeResult.NONE) {
                 TimeUnit.MILLISECONDS.sleep(10);
             }
             return question.answer();
@@ -30,7 +30,7 @@ class MachineQuestionTest {
     @Test
     void aMachineWhoseProcessStandsStillIsThere() throws Exception {
         try (ServerSocket acceptsNobody = new ServerSocket(0, 50, HERE)) {
-            assertThat(answered(acceptsNobody.getLocalPort())).isEqualTo(TcpProbe.Answer.THERE);
+            assertThat(answered(acceptsNobody.getLocalPort())).isEqualTo(TcpProbe.ProbeResult.THERE);
         }
     }
 
@@ -40,7 +40,7 @@ class MachineQuestionTest {
         try (ServerSocket ended = new ServerSocket(0, 50, HERE)) {
             port = ended.getLocalPort();
         }
-        assertThat(answered(port)).isEqualTo(TcpProbe.Answer.REFUSED);
+        assertThat(answered(port)).isEqualTo(TcpProbe.ProbeResult.REFUSED);
     }
 
     /** Linux drops what asks for a connection while as many wait as the port allows. So does a cable that is unplugged. */
@@ -51,7 +51,7 @@ class MachineQuestionTest {
             fill(full, waiting);
             try (TcpProbe question = new TcpProbe(new InetSocketAddress(HERE, full.getLocalPort()))) {
                 TimeUnit.MILLISECONDS.sleep(300);
-                assertThat(question.answer()).isEqualTo(TcpProbe.Answer.NONE);
+                assertThat(question.answer()).isEqualTo(TcpProbe.ProbeResult.NONE);
             }
         } finally {
             for (Socket socket : waiting) {

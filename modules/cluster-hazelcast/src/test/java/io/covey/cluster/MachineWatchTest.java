@@ -2,8 +2,8 @@ package io.covey.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.covey.cluster.HostLiveness.Step;
-import io.covey.cluster.TcpProbe.Answer;
+import io.covey.cluster.HostLiveness.Action;
+import io.covey.cluster.TcpProbe.ProbeResult;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -20,16 +20,16 @@ class MachineWatchTest {
         return TimeUnit.MILLISECONDS.toNanos(nowMillis);
     }
 
-    private Step look(Answer answer) {
+    private Action look(ProbeResult answer) {
         nowMillis += LOOK_MILLIS;
-        return watch.look(nanos(), readMillis, answer, inMajority);
+        return watch.poll(nanos(), readMillis, answer, inMajority);
     }
 
     /** Looks until there is something to do. Returns how long that took. */
-    private long until(Step step, Answer answer) {
+    private long until(Action step, ProbeResult answer) {
         long begun = nowMillis;
-        Step next = look(answer);
-        while (next == Step.NOTHING && nowMillis - begun < 100_000) {
+        Action next = look(answer);
+        while (next == Action.NOTHING && nowMillis - begun < 100_000) {
             next = look(answer);
         }
         assertThat(next).isEqualTo(step);
@@ -37,8 +37,8 @@ class MachineWatchTest {
     }
 
     private void answersAtFirst() {
-        assertThat(look(Answer.NOT_ASKED)).isEqualTo(Step.ASK);
-        assertThat(look(Answer.REFUSED)).isEqualTo(Step.FORGET);
+        assertThat(look(ProbeResult.NOT_ASKED)).isEqualTo(Action.ASK);
+        assertThat(look(ProbeResult.REFUSED)).isEqualTo(Action.FORGET);
     }
 
     @Test
@@ -54,7 +54,7 @@ class MachineWatchTest {
     }
 
     private long untilGivenUp() {
-        return until(Step.ASK, Answer.NOT_ASKED) + until(Step.GIVE_UP, Answer.NONE);
+        return until(Action.ASK, ProbeResult.NOT_ASKED) + until(Action.GIVE_UP, ProbeResult.NONE);
     }
 
     @Test
@@ -78,7 +78,7 @@ class MachineWatchTest {
     void aMemberThatLeftWhileItSpokeServesNobody() {
         answersAtFirst();
         readMillis++;
-        look(Answer.NOT_ASKED);
+        look(ProbeResult.NOT_ASKED);
         nowMillis += 1_000;
         assertThat(watch.mayServe(nanos())).isFalse();
     }
@@ -86,17 +86,17 @@ class MachineWatchTest {
     @Test
     void theNetworksWordThatNobodyIsThereIsNoAnswer() {
         answersAtFirst();
-        until(Step.ASK, Answer.NOT_ASKED);
-        until(Step.GIVE_UP, Answer.NOBODY);
+        until(Action.ASK, ProbeResult.NOT_ASKED);
+        until(Action.GIVE_UP, ProbeResult.NOBODY);
     }
 
     @Test
     void aProcessThatStandsStillIsWaitedFor() {
         answersAtFirst();
         for (int i = 0; i < 5; i++) {
-            until(Step.ASK, Answer.NOT_ASKED);
-            assertThat(look(Answer.NONE)).isEqualTo(Step.NOTHING);
-            assertThat(look(Answer.THERE)).isEqualTo(Step.FORGET);
+            until(Action.ASK, ProbeResult.NOT_ASKED);
+            assertThat(look(ProbeResult.NONE)).isEqualTo(Action.NOTHING);
+            assertThat(look(ProbeResult.THERE)).isEqualTo(Action.FORGET);
         }
     }
 
@@ -105,40 +105,40 @@ class MachineWatchTest {
         answersAtFirst();
         for (int i = 0; i < 1_000; i++) {
             readMillis += i % 10 == 0 ? 1_000 : 0;
-            assertThat(look(Answer.NOT_ASKED)).isEqualTo(Step.NOTHING);
+            assertThat(look(ProbeResult.NOT_ASKED)).isEqualTo(Action.NOTHING);
         }
     }
 
     @Test
     void bytesThatComeAfterTheQuestionAreAnAnswer() {
         answersAtFirst();
-        until(Step.ASK, Answer.NOT_ASKED);
+        until(Action.ASK, ProbeResult.NOT_ASKED);
         readMillis++;
-        assertThat(look(Answer.NONE)).isEqualTo(Step.FORGET);
+        assertThat(look(ProbeResult.NONE)).isEqualTo(Action.FORGET);
     }
 
     /** A firewall swallows the questions, so a silent member may only stand still. */
     @Test
     void aMachineThatNeverAnswersIsNotGivenUp() {
-        assertThat(look(Answer.NOT_ASKED)).isEqualTo(Step.ASK);
-        until(Step.FORGET, Answer.NONE);
-        assertThat(until(Step.ASK, Answer.NOT_ASKED)).isGreaterThan(10_000);
-        until(Step.FORGET, Answer.NONE);
+        assertThat(look(ProbeResult.NOT_ASKED)).isEqualTo(Action.ASK);
+        until(Action.FORGET, ProbeResult.NONE);
+        assertThat(until(Action.ASK, ProbeResult.NOT_ASKED)).isGreaterThan(10_000);
+        until(Action.FORGET, ProbeResult.NONE);
     }
 
     @Test
     void afterAStandstillOfItsOwnAMemberGivesNobodyUp() {
         answersAtFirst();
-        until(Step.ASK, Answer.NOT_ASKED);
+        until(Action.ASK, ProbeResult.NOT_ASKED);
         nowMillis += 20_000;
-        assertThat(look(Answer.NONE)).isEqualTo(Step.FORGET);
-        assertThat(until(Step.ASK, Answer.NOT_ASKED)).isGreaterThanOrEqualTo(1_500);
+        assertThat(look(ProbeResult.NONE)).isEqualTo(Action.FORGET);
+        assertThat(until(Action.ASK, ProbeResult.NOT_ASKED)).isGreaterThanOrEqualTo(1_500);
     }
 
     @Test
     void whoCannotAskGivesNobodyUp() {
         answersAtFirst();
-        until(Step.ASK, Answer.NOT_ASKED);
-        assertThat(look(Answer.NOT_ASKED)).isEqualTo(Step.FORGET);
+        until(Action.ASK, ProbeResult.NOT_ASKED);
+        assertThat(look(ProbeResult.NOT_ASKED)).isEqualTo(Action.FORGET);
     }
 }

@@ -10,7 +10,7 @@ import io.covey.bucket.Batch;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketVersion;
 import io.covey.bucket.Command;
-import io.covey.testkit.Answers;
+import io.covey.testkit.GatewayResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -29,26 +29,26 @@ class MemberBatchesTest {
                 session(sender, partition, "client-" + partition, "turn");
             }
             // A machine that stands still for a second answers none in time; then it is the next turn's.
-            sender.await(() -> turn(sender).stream().allMatch(Answers.Confirmed.class::isInstance));
+            sender.await(() -> turn(sender).stream().allMatch(GatewayResponse.Confirmed.class::isInstance));
 
             cluster.awaitEqualReplicas();
         }
     }
 
     /** Sends a batch to each partition in one turn; what had no answer is confirmed afterwards, by itself. */
-    private static List<Answers> turn(TestMember sender) {
+    private static List<GatewayResponse> turn(TestMember sender) {
         List<Batch> batches = IntStream.range(0, TestMember.PARTITIONS)
                 .mapToObj(partition -> sender.batch(partition, append("turn/b", partition)))
                 .toList();
-        List<Answers> answers = IntStream.range(0, TestMember.PARTITIONS)
-                .mapToObj(partition -> Answers.submit(sender.gateway, sender.loop, partition, batches.get(partition)))
+        List<GatewayResponse> answers = IntStream.range(0, TestMember.PARTITIONS)
+                .mapToObj(partition -> GatewayResponse.submit(sender.gateway, sender.loop, partition, batches.get(partition)))
                 .toList()
                 .stream()
                 .map(answer -> answer.orTimeout(TestMember.WAIT_SECONDS, TimeUnit.SECONDS)
                         .join())
                 .toList();
         for (int partition = 0; partition < TestMember.PARTITIONS; partition++) {
-            if (answers.get(partition) instanceof Answers.Unknown unknown) {
+            if (answers.get(partition) instanceof GatewayResponse.Unknown unknown) {
                 assertThat(unknown.cause()).isEqualTo("unanswered");
                 sender.confirm(partition, batches.get(partition));
             }
@@ -156,7 +156,7 @@ class MemberBatchesTest {
             Batch batch = sender.batch(partition, new Command.Tick());
             parts.add(new OwnerBatchOperation.Part(partition, new EncodedBatch(batch)));
         }
-        PartitionLocator.Place receiver = buckets.owner(ownedByReceiver);
+        PartitionLocator.ThreadLocation receiver = buckets.owner(ownedByReceiver);
         return buckets.readAll(buckets.send(receiver, parts, null)
                 .orTimeout(TestMember.WAIT_SECONDS, TimeUnit.SECONDS)
                 .join());

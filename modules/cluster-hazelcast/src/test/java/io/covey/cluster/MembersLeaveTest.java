@@ -15,7 +15,7 @@ import io.covey.bucket.BucketVersion;
 import io.covey.bucket.Command;
 import io.covey.bucket.QueueEntry;
 import io.covey.bucket.Result;
-import io.covey.testkit.Answers;
+import io.covey.testkit.GatewayResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -67,7 +67,7 @@ class MembersLeaveTest {
         assertThat(cluster.version(0)).isEqualTo(before);
         sender.confirm(0, append("a/b", 3));
         assertThat(cluster.version(0)).isEqualTo(new BucketVersion(before.generation() + 1, before.number() + 1));
-        Result.Opened opened = (Result.Opened)
+        Result.SessionOpened opened = (Result.SessionOpened)
                 sender.confirm(0, open(sender, "client")).results().get(0);
         assertThat(opened.sessionPresent()).isTrue();
         assertThat(opened.entries()).hasSize(3);
@@ -117,11 +117,11 @@ class MembersLeaveTest {
         Batch batch = sender.batch(0, append("a/b", 1));
 
         cluster.crash(gone);
-        assertThat(sender.answer(0, batch, new Answers.Refused(BatchRejection.LEASE_LOST)))
-                .isEqualTo(new Answers.Refused(BatchRejection.LEASE_LOST));
+        assertThat(sender.answer(0, batch, new GatewayResponse.Refused(BatchRejection.LEASE_LOST)))
+                .isEqualTo(new GatewayResponse.Refused(BatchRejection.LEASE_LOST));
         cluster.atRest();
-        assertThat(sender.answer(0, batch, new Answers.Refused(BatchRejection.LEASE_LOST)))
-                .isEqualTo(new Answers.Refused(BatchRejection.LEASE_LOST));
+        assertThat(sender.answer(0, batch, new GatewayResponse.Refused(BatchRejection.LEASE_LOST)))
+                .isEqualTo(new GatewayResponse.Refused(BatchRejection.LEASE_LOST));
         assertThat(cluster.version(0)).isEqualTo(before);
         cluster.members.forEach(member -> member.agreed = member.view.number());
 
@@ -129,7 +129,7 @@ class MembersLeaveTest {
         assertThat(cluster.version(0).generation()).isEqualTo(before.generation() + 1);
     }
 
-    @Test // [acknowledged means kept]
+    @Test // [durable before ack]
     void anOwnerThatStaysRaisesTheGenerationWithItsNewTerm() {
         TestMember gone = cluster.youngest();
         Map<Integer, TestMember> owners = new HashMap<>();
@@ -240,17 +240,17 @@ class MembersLeaveTest {
     /** The payloads that wait for the receiver, in order; they are acknowledged, since a bucket hands out only so much at a time. */
     private static List<String> queue(TestMember member, int partition) {
         List<String> payloads = new ArrayList<>();
-        Result.Opened opened = (Result.Opened) member.confirm(
+        Result.SessionOpened opened = (Result.SessionOpened) member.confirm(
                         partition,
                         new Command.OpenSession(
-                                "receiver", member.shard(), false, 3_600, 65_535, null, Command.OpenSession.AT_ONCE))
+                                "receiver", member.shard(), false, 3_600, 65_535, null, Command.OpenSession.IMMEDIATE))
                 .results()
                 .get(0);
         List<QueueEntry> entries = opened.entries();
         while (!entries.isEmpty()) {
             entries.forEach(entry -> payloads.add(new String(entry.message().payload(), StandardCharsets.UTF_8)));
             long[] released = entries.stream().mapToLong(QueueEntry::sequence).toArray();
-            Result.Handed handed = (Result.Handed) member.confirm(
+            Result.Dispatched handed = (Result.Dispatched) member.confirm(
                             partition, new Command.Acknowledge("receiver", opened.epoch(), released, new long[0]))
                     .results()
                     .get(0);
@@ -266,12 +266,12 @@ class MembersLeaveTest {
         TestMember owner = cluster.owner(0);
         Replicas.block(owner, 0);
         Batch batch = sender.batch(0, append("a/b", 1));
-        CompletableFuture<Answers> answer = Answers.submit(sender.gateway, sender.loop, 0, batch);
+        CompletableFuture<GatewayResponse> answer = GatewayResponse.submit(sender.gateway, sender.loop, 0, batch);
 
         cluster.crash(owner);
 
         assertThat(answer.orTimeout(TestMember.WAIT_SECONDS, TimeUnit.SECONDS).join())
-                .isInstanceOf(Answers.Unknown.class);
+                .isInstanceOf(GatewayResponse.Unknown.class);
         assertThat(deliveries(sender.confirm(0, batch))).containsExactly("client 1");
         cluster.awaitEqualReplicas();
     }
@@ -291,8 +291,8 @@ class MembersLeaveTest {
             assertThat(member.view.nodes()).hasSize(2).doesNotContain(gone.incarnation);
         }
         sender.confirm(partition, new Command.Tick());
-        assertThat(sender.answer(partition, late, new Answers.Refused(BatchRejection.SENDER_NOT_MEMBER)))
-                .isEqualTo(new Answers.Refused(BatchRejection.SENDER_NOT_MEMBER));
+        assertThat(sender.answer(partition, late, new GatewayResponse.Refused(BatchRejection.SENDER_NOT_MEMBER)))
+                .isEqualTo(new GatewayResponse.Refused(BatchRejection.SENDER_NOT_MEMBER));
     }
 
     @Test
@@ -343,9 +343,9 @@ class MembersLeaveTest {
         for (int partition = 0; partition < TestMember.PARTITIONS; partition++) {
             boolean there = hasBucket(alone, partition);
             held += there ? 1 : 0;
-            Answers expected = there
-                    ? new Answers.Refused(BatchRejection.REPLICAS_MISSING)
-                    : new Answers.Unknown("bucket missing");
+            GatewayResponse expected = there
+                    ? new GatewayResponse.Refused(BatchRejection.REPLICAS_MISSING)
+                    : new GatewayResponse.Unknown("bucket missing");
             assertThat(alone.answer(partition, alone.batch(partition, new Command.Tick()), expected))
                     .isEqualTo(expected);
         }
@@ -395,16 +395,16 @@ class MembersLeaveTest {
     @Test
     void thoseThatAreDownAndStillCountedAreMissing() {
         TestMember first = cluster.members.get(0);
-        assertThat(first.node.handOver().missing()).isZero();
+        assertThat(first.node.drain().missing()).isZero();
 
         cluster.crash(cluster.members.get(2));
 
-        first.await(() -> first.node.handOver().missing() == 1);
+        first.await(() -> first.node.drain().missing() == 1);
     }
 
     private static String announced(TestMember member, int heirsMin) {
         try {
-            return member.node.handOver().announce(heirsMin);
+            return member.node.drain().announce(heirsMin);
         } catch (InterruptedException interrupted) {
             throw new IllegalStateException(interrupted);
         }
@@ -437,8 +437,8 @@ class MembersLeaveTest {
                     .isEmpty();
         }
         sender.confirm(0, append("a/b", 1));
-        Result.Opened opened =
-                (Result.Opened) cut.confirm(0, open(cut, "client")).results().get(0);
+        Result.SessionOpened opened =
+                (Result.SessionOpened) cut.confirm(0, open(cut, "client")).results().get(0);
         assertThat(opened.entries()).hasSize(1);
         cluster.awaitEqualReplicas();
     }

@@ -18,11 +18,11 @@ class MovePaceTest {
     private void moved(long millis) {
         pace.begin(now);
         now += TimeUnit.MILLISECONDS.toNanos(millis);
-        pace.ended(now);
+        pace.afterMigration(now);
     }
 
     private long restMillis() {
-        return TimeUnit.NANOSECONDS.toMillis(pace.restNanos());
+        return TimeUnit.NANOSECONDS.toMillis(pace.pauseNanos());
     }
 
     @Test
@@ -56,8 +56,8 @@ class MovePaceTest {
 
     /** A second move, which waits while the first one is under way. */
     private Thread waitingForTheFirst() throws InterruptedException {
-        pace.begins();
-        Thread next = new Thread(pace::begins);
+        pace.beforeMigration();
+        Thread next = new Thread(pace::beforeMigration);
         next.start();
         next.join(100);
         assertThat(next.isAlive()).isTrue();
@@ -68,7 +68,7 @@ class MovePaceTest {
     void oneMovesAfterTheOther() throws Exception {
         Thread next = waitingForTheFirst();
 
-        pace.ended();
+        pace.afterMigration();
 
         next.join();
     }
@@ -81,7 +81,7 @@ class MovePaceTest {
         pace.memberLeft();
 
         next.join();
-        pace.begins();
+        pace.beforeMigration();
     }
 
     @Test

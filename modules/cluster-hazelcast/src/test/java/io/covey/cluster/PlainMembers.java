@@ -5,7 +5,7 @@ import com.hazelcast.config.JoinConfig;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import io.covey.grid.ClusterSecret;
-import io.covey.grid.GuardedMember;
+import io.covey.grid.SecureMemberFactory;
 import io.covey.grid.RefusedMembers;
 import io.covey.testkit.LoopbackPorts;
 import java.util.ArrayList;
@@ -44,12 +44,12 @@ final class PlainMembers implements AutoCloseable {
     }
 
     HazelcastInstance start(@Nullable ClusterSecret secret) {
-        started.add(GuardedMember.start(config(60), secret, refused));
+        started.add(SecureMemberFactory.start(config(60), secret, refused));
         return started.get(started.size() - 1);
     }
 
     void startInVain(@Nullable ClusterSecret secret) {
-        started.add(GuardedMember.start(config(4), secret, refused));
+        started.add(SecureMemberFactory.start(config(4), secret, refused));
     }
 
     /** Starts a member of plain Hazelcast, without secrets or an allow-list. */

@@ -157,7 +157,7 @@ class RecoveryPlanTest {
     /** As when a StatefulSet becomes larger while it is down, or several disks are replaced. */
     @Test
     void nodesWithEmptyDisksDoNotStandForThoseThatHoldTheData() throws Exception {
-        long three = new AgreedSize.Size(1, 3).encoded();
+        long three = new AgreedSize.VersionedSize(1, 3).encoded();
         disks.put("a", new ReplicaInventory("f", List.of(), List.of(sound(1, 5), ABSENT), three, false, 0));
         disk("new", "", ABSENT, ABSENT);
         disk("newer", "", ABSENT, ABSENT);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(180)
 @Tag("slow")
 class SplitTest {
-    @Test // [acknowledged means kept]
+    @Test // [durable before ack]
     void whatOnlyTheSmallerSideHadComesBackOnceAllButTheBackupsAreThere() {
         try (TestCluster cluster = TestCluster.of(5, 1, TestMember.APART)) {
             int lost = away(cluster);
@@ -58,13 +58,13 @@ class SplitTest {
     }
 
     /** Hazelcast tells that it has merged also where it has not brought everything. */
-    @Test // [acknowledged means kept]
+    @Test // [durable before ack]
     void aNodeCountsOnlyWhenTheOwnersHaveWhatAMergeDidNotBring() {
         ownersHaveWhatAMergeDidNotBring(each -> {});
     }
 
     /** A node that is alone finds no buckets, and counts, but has no majority. The next merge must not rely on that. */
-    @Test // [acknowledged means kept]
+    @Test // [durable before ack]
     void aNodeThatAMergeHasLeftAloneComparesWithTheOwnersAfterTheNextMerge() {
         ownersHaveWhatAMergeDidNotBring(Replicas::nextMergeLeavesAlone);
     }

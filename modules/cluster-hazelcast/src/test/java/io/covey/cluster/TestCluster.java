@@ -108,7 +108,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     static Command open(TestMember member, String clientId) {
-        return new Command.OpenSession(clientId, member.shard(), false, 3_600, 100, null, Command.OpenSession.AT_ONCE);
+        return new Command.OpenSession(clientId, member.shard(), false, 3_600, 100, null, Command.OpenSession.IMMEDIATE);
     }
 
     static Command append(String topic, int number) {
@@ -129,7 +129,7 @@ final class TestCluster implements AutoCloseable {
 
     /** Opens a session that is subscribed to everything below a topic. */
     static void session(TestMember member, int partition, String clientId, String topic) {
-        Result.Opened opened = (Result.Opened)
+        Result.SessionOpened opened = (Result.SessionOpened)
                 member.confirm(partition, open(member, clientId)).results().get(0);
         Subscription all = new Subscription(topic + "/#", QoS.AT_LEAST_ONCE, false, false, 0, 0);
         member.confirm(partition, new Command.Subscribe(clientId, opened.epoch(), List.of(all)));

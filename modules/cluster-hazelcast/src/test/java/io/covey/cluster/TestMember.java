@@ -8,9 +8,9 @@ import io.covey.bucket.BucketLimits;
 import io.covey.bucket.Command;
 import io.covey.control.MembershipView;
 import io.covey.control.NodeMessage;
-import io.covey.local.BucketLoad;
+import io.covey.local.BucketMemoryTracker;
 import io.covey.routing.ShardAddress;
-import io.covey.testkit.Answers;
+import io.covey.testkit.GatewayResponse;
 import io.covey.testkit.LoopbackPorts;
 import io.covey.testkit.TestLoop;
 import io.vertx.core.VertxOptions;
@@ -55,7 +55,7 @@ final class TestMember implements ClusterListener, AutoCloseable {
     final ClusterStorage storage;
     final ClusterNode node;
     final TestLoop loop;
-    final BucketLoad load = new BucketLoad(1_000, Long.MAX_VALUE / 2, (reason, count) -> {});
+    final BucketMemoryTracker load = new BucketMemoryTracker(1_000, Long.MAX_VALUE / 2, (reason, count) -> {});
     private final Runnable closeDisk;
     private final AtomicBoolean crashed = new AtomicBoolean();
     final ConcurrentLinkedQueue<Throwable> halts = new ConcurrentLinkedQueue<>();
@@ -69,7 +69,7 @@ final class TestMember implements ClusterListener, AutoCloseable {
     volatile long agreed = Long.MAX_VALUE;
 
     /** What it would have agreed on. */
-    volatile long term = ApplyContext.ALONE;
+    volatile long term = ApplyContext.STANDALONE_TERM;
 
     volatile MembershipView view = new MembershipView(0, List.of(), List.of());
     volatile int[] owned = {};
@@ -266,28 +266,28 @@ final class TestMember implements ClusterListener, AutoCloseable {
         sequences[partition] -= count;
     }
 
-    /** One attempt. On a machine that stands still for a second it may be {@link Answers.Unknown}, whatever the bucket does. */
-    Answers attempt(int partition, Batch batch) {
-        return Answers.of(gateway, loop, partition, batch);
+    /** One attempt. On a machine that stands still for a second it may be {@link GatewayResponse.Unknown}, whatever the bucket does. */
+    GatewayResponse attempt(int partition, Batch batch) {
+        return GatewayResponse.of(gateway, loop, partition, batch);
     }
 
     /** Repeats a batch while its fate is unknown, in another way than is expected; the first answer that tells. */
-    Answers answer(int partition, Batch batch, Answers expected) {
-        Answers[] last = new Answers[1];
+    GatewayResponse answer(int partition, Batch batch, GatewayResponse expected) {
+        GatewayResponse[] last = new GatewayResponse[1];
         await(() -> {
             last[0] = attempt(partition, batch);
-            return last[0].equals(expected) || !(last[0] instanceof Answers.Unknown);
+            return last[0].equals(expected) || !(last[0] instanceof GatewayResponse.Unknown);
         });
         return last[0];
     }
 
     /** Repeats a batch until it is confirmed, as a lane does. */
     BatchResult confirm(int partition, Batch batch) {
-        Answers last = null;
+        GatewayResponse last = null;
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS);
         while (System.nanoTime() < deadline) {
             last = attempt(partition, batch);
-            if (last instanceof Answers.Confirmed confirmed) {
+            if (last instanceof GatewayResponse.Confirmed confirmed) {
                 return confirmed.result();
             }
             pause();
@@ -342,9 +342,9 @@ final class TestMember implements ClusterListener, AutoCloseable {
 
     /** Hands everything over and leaves for good; the member stays, without data. */
     void drain() throws InterruptedException {
-        node.handOver().begin();
-        await(() -> node.handOver().isWithoutData() && node.handOver().behind().isEmpty());
-        node.leftForGood();
+        node.drain().begin();
+        await(() -> node.drain().isWithoutData() && node.drain().behind().isEmpty());
+        node.recordDrained();
         if (!storage.hasLeft()) {
             throw new AssertionError("it is still counted");
         }

@@ -178,17 +178,17 @@ public final class Configuration {
     /**
      * Creates the error for an invalid value or an invalid part of one.
      *
-     * @param takes a description of the allowed values
+     * @param expected a description of the allowed values
      */
-    public ConfigurationException notAllowed(Key<?> key, String value, String takes) {
+    public ConfigurationException notAllowed(Key<?> key, String value, String expected) {
         return new ConfigurationException(key + ": '" + withoutCredentials(key.name(), value) + "' (from " + source(key)
-                + ") is not allowed; expected " + takes);
+                + ") is not allowed; expected " + expected);
     }
 
     /** Creates the error for a key whose file cannot be used. */
-    public ConfigurationException unusable(Key<?> key, UnusableFileException mistake) {
+    public ConfigurationException unusable(Key<?> key, UnusableFileException error) {
         return new ConfigurationException(
-                key + ": '" + text(key) + "' (from " + source(key) + ") cannot be used: " + mistake.getMessage());
+                key + ": '" + text(key) + "' (from " + source(key) + ") cannot be used: " + error.getMessage());
     }
 
     /**

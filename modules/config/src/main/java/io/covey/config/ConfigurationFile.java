@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
  * The result of locating the configuration file.
  *
  * @param path the file, or null if there is none
- * @param told a log message that names the file, or the directories that were searched
+ * @param description a log message that names the file, or the directories that were searched
  */
-public record ConfigurationFile(@Nullable Path path, String told) {
-    private static final Path OF_THE_SYSTEM = Path.of("/etc/covey");
+public record ConfigurationFile(@Nullable Path path, String description) {
+    private static final Path SYSTEM_DIRECTORY = Path.of("/etc/covey");
     private static final List<String> NAMES = List.of("covey.yaml", "covey.yml");
 
     /** Returns the result for an explicitly given file. */
@@ -31,7 +31,7 @@ public record ConfigurationFile(@Nullable Path path, String told) {
         if (installation != null) {
             directories.add(Path.of(installation));
         }
-        directories.add(OF_THE_SYSTEM);
+        directories.add(SYSTEM_DIRECTORY);
         return first(directories.stream().distinct().toList());
     }
 
@@ -43,8 +43,8 @@ public record ConfigurationFile(@Nullable Path path, String told) {
                 }
             }
         }
-        String looked =
+        String searched =
                 String.join(", ", directories.stream().map(Path::toString).toList());
-        return new ConfigurationFile(null, "no configuration file; covey.yaml was not found in " + looked);
+        return new ConfigurationFile(null, "no configuration file; covey.yaml was not found in " + searched);
     }
 }

@@ -23,13 +23,13 @@ public final class ConfigurationLoader {
     private static final String DEFAULT = "default";
     private static final String LISTENERS = "listeners.";
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9-]*");
-    private static final int CHANGED_LETTERS_MAX = 4;
+    private static final int EDIT_DISTANCE_MAX = 4;
 
     /** Matches a topic level that is a single asterisk in a bridge's topic rules. */
     private static final Pattern STAR = Pattern.compile("(?<![^/;\\s\"])\\*(?![^/;\\s\"])");
 
     /** The Unicode replacement character, which Java substitutes for bytes that it cannot decode. */
-    private static final char LOST_LETTER = '\uFFFD';
+    private static final char REPLACEMENT_CHARACTER = '\uFFFD';
 
     private final Map<String, Value> values = new TreeMap<>();
     private final List<String> warnings = new ArrayList<>();
@@ -139,7 +139,7 @@ public final class ConfigurationLoader {
     }
 
     private void readVariable(String name, String value, Map<String, String> byKey) {
-        if (!Variables.isExact(name) && Variables.isOfOthers(name, value)) {
+        if (!Variables.isExact(name) && Variables.isNonKeyVariable(name, value)) {
             return;
         }
         String key = Variables.keyOf(name);
@@ -148,9 +148,9 @@ public final class ConfigurationLoader {
             readSecretFile(name, value, secret, byKey);
             return;
         }
-        String stronger = key == null ? null : byKey.putIfAbsent(key, name);
-        if (stronger != null) {
-            warnings.add("the variable " + name + " is ignored, because " + stronger + " sets " + key);
+        String overriding = key == null ? null : byKey.putIfAbsent(key, name);
+        if (overriding != null) {
+            warnings.add("the variable " + name + " is ignored, because " + overriding + " sets " + key);
         } else if (key != null || Variables.isExact(name)) {
             Value before = key == null ? null : values.get(key);
             if (before != null
@@ -163,7 +163,7 @@ public final class ConfigurationLoader {
         } else {
             String unknown = Variables.unknownKey(name);
             String near = Settings.knownElsewhereAs(unknown).isEmpty()
-                    ? Spelling.nearest(name, Variables.documented(), CHANGED_LETTERS_MAX)
+                    ? Spelling.nearest(name, Variables.documented(), EDIT_DISTANCE_MAX)
                     : Variables.nameOf(nearestKey(unknown));
             warnings.add("the variable " + name + " is unknown and ignored"
                     + (near.isEmpty() ? "; see docs/configuration.md for all keys" : "; did you mean " + near + "?"));
@@ -175,9 +175,9 @@ public final class ConfigurationLoader {
      * secrets.
      */
     private void readSecretFile(String name, String file, String key, Map<String, String> byKey) {
-        String stronger = byKey.putIfAbsent(key, name);
-        if (stronger != null) {
-            warnings.add("the variable " + name + " is ignored, because " + stronger + " sets " + key);
+        String overriding = byKey.putIfAbsent(key, name);
+        if (overriding != null) {
+            warnings.add("the variable " + name + " is ignored, because " + overriding + " sets " + key);
             return;
         }
         try {
@@ -229,7 +229,7 @@ public final class ConfigurationLoader {
                             : "the nearest known key is '" + near + "'"));
         }
         String checked = setting.check(key, value, source);
-        if (checked.indexOf(LOST_LETTER) >= 0) {
+        if (checked.indexOf(REPLACEMENT_CHARACTER) >= 0) {
             warnings.add(key + ": " + shown(key, checked) + " (from " + source
                     + ") contains characters that cannot be decoded, because the locale is not UTF-8; set"
                     + " LC_ALL=C.UTF-8");
@@ -269,7 +269,7 @@ public final class ConfigurationLoader {
     private void fillDefaults() {
         values.putIfAbsent("listeners.tcp.port", new Value("1883", DEFAULT));
         values.keySet().stream()
-                .filter(this::asksForCredentials)
+                .filter(this::enablesAuthentication)
                 .findFirst()
                 .ifPresent(key ->
                         values.putIfAbsent("auth.allow-anonymous", new Value("false", DEFAULT + " with " + key)));
@@ -286,14 +286,14 @@ public final class ConfigurationLoader {
     }
 
     /** Returns whether the key enables an authentication method. Anonymous access is then disabled by default. */
-    private boolean asksForCredentials(String key) {
+    private boolean enablesAuthentication(String key) {
         Value value = values.get(key);
         if (value == null) {
             return false;
         }
         return key.startsWith(LISTENERS) && key.endsWith(".certificate-identity")
                 ? value.text().equals("user-name") || value.text().equals("both")
-                : Settings.LOG_IN.contains(key) && !value.text().isEmpty();
+                : Settings.AUTHENTICATION_KEYS.contains(key) && !value.text().isEmpty();
     }
 
     private void fillDefault(String key, Setting setting) {

@@ -22,7 +22,7 @@ public record FileStamp(long modifiedNanos, long changedNanos, long bytes, @Null
      * Returns whether the file is a single-file bind mount that has since been replaced on the host. The container then
      * still sees the old file.
      */
-    public static boolean isReplacedElsewhere(Path file) {
+    public static boolean isStaleBindMount(Path file) {
         try {
             return IS_UNIX && Files.getAttribute(file, "unix:nlink").equals(0);
         } catch (IOException unreadable) {

@@ -1,6 +1,6 @@
 package io.covey.config;
 
-import io.covey.config.Setting.Peers;
+import io.covey.config.Setting.EquivalentNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +26,7 @@ final class KeyGroup {
     final class Builder {
         private final String name;
         private String description = "";
-        private Peers peers = Peers.NONE;
+        private EquivalentNames peers = EquivalentNames.NONE;
         private boolean tuning;
         private boolean reloadable;
         private List<String> allowed = List.of();
@@ -44,13 +44,13 @@ final class KeyGroup {
 
         /** Sets the names of the equivalent settings in other brokers. An empty string means that there is none. */
         Builder knownAs(String emqx, String hivemq, String mosquitto) {
-            peers = new Peers(emqx, hivemq, mosquitto, peers.verneMq());
+            peers = new EquivalentNames(emqx, hivemq, mosquitto, peers.verneMq());
             return this;
         }
 
         /** Sets the name of the equivalent setting in VerneMQ. */
         Builder inVerneMq(String verneMq) {
-            peers = new Peers(peers.emqx(), peers.hivemq(), peers.mosquitto(), verneMq);
+            peers = new EquivalentNames(peers.emqx(), peers.hivemq(), peers.mosquitto(), verneMq);
             return this;
         }
 

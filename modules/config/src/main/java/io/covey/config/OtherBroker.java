@@ -82,7 +82,7 @@ enum OtherBroker {
         return line.startsWith("<hivemq") ? HIVEMQ : BLOCK.matcher(line).matches() ? EMQX : null;
     }
 
-    private static boolean isKnown(Predicate<Setting.Peers> included) {
+    private static boolean isKnown(Predicate<Setting.EquivalentNames> included) {
         return Settings.ALL.stream().map(Setting::peers).anyMatch(included);
     }
 

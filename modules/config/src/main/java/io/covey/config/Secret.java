@@ -44,18 +44,18 @@ public final class Secret {
         if (file == null) {
             return;
         }
-        String mistake;
+        String error;
         try {
             List<String> lines = lines(file);
             if (lines.size() == 1) {
                 text = Setting.unquotedText(lines.get(0));
                 return;
             }
-            mistake = "it has " + lines.size() + " lines; expected a single line with the secret";
+            error = "it has " + lines.size() + " lines; expected a single line with the secret";
         } catch (IOException unreadable) {
-            mistake = TextFile.reason(unreadable);
+            error = TextFile.reason(unreadable);
         }
-        LOG.warn("cannot reload a secret, keeping the previous one; file={} reason={}", file, mistake);
+        LOG.warn("cannot reload a secret, keeping the previous one; file={} reason={}", file, error);
     }
 
     @Override

@@ -28,7 +28,7 @@ record Setting(
         List<String> allowed,
         Range range,
         String description,
-        Peers peers,
+        EquivalentNames peers,
         boolean tuning,
         boolean reloadable) {
 
@@ -63,10 +63,10 @@ record Setting(
     }
 
     /** The names of the equivalent setting in other brokers. An empty string means that the broker has none. */
-    record Peers(String emqx, String hivemq, String mosquitto, String verneMq) {
+    record EquivalentNames(String emqx, String hivemq, String mosquitto, String verneMq) {
         private static final Pattern COMMA = Pattern.compile(", ");
 
-        static final Peers NONE = new Peers("", "", "", "");
+        static final EquivalentNames NONE = new EquivalentNames("", "", "", "");
 
         /** Returns whether Mosquitto, EMQX or VerneMQ uses this name for the setting. */
         boolean include(String name) {

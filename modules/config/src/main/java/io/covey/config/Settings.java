@@ -11,7 +11,7 @@ final class Settings {
     private Settings() {}
 
     /** The keys that enable an authentication method. */
-    static final Set<String> LOG_IN = Set.of(
+    static final Set<String> AUTHENTICATION_KEYS = Set.of(
             AuthKeys.PASSWORD_FILE.name(),
             AuthKeys.SIGNATURE_FILE.name(),
             AuthKeys.JWT_KEY_FILE.name(),
@@ -62,10 +62,10 @@ final class Settings {
     static List<Setting> knownElsewhereAs(String key) {
         String theirs = key.replace('-', '_');
         String last = theirs.substring(theirs.lastIndexOf('.') + 1);
-        boolean isTelling = last.indexOf('_') > 0; // single words such as "address" are ambiguous
+        boolean isDistinctive = last.indexOf('_') > 0; // single words such as "address" are ambiguous
         return ALL.stream()
                 .filter(setting -> setting.peers().include(theirs)
-                        || isTelling && setting.peers().include(last))
+                        || isDistinctive && setting.peers().include(last))
                 .toList();
     }
 }

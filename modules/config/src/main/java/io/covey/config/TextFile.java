@@ -117,7 +117,7 @@ public final class TextFile {
         if (e instanceof AccessDeniedException denied) {
             return "permission denied" + ownerOf(denied.getFile());
         }
-        String reason = e instanceof FileSystemException told ? told.getReason() : e.getMessage();
+        String reason = e instanceof FileSystemException fileError ? fileError.getReason() : e.getMessage();
         return "Is a directory".equals(reason)
                 ? "it is a directory; Docker creates one if the source of a bind mount is missing"
                 : String.valueOf(reason == null ? e.getMessage() : reason);

@@ -17,7 +17,7 @@ final class Variables {
     private static final String FILE = "_FILE";
 
     /** Variables that scripts and docker-compose.yml read. They set no key. */
-    private static final Pattern OF_OTHERS = Pattern.compile(
+    private static final Pattern NON_KEY_VARIABLES = Pattern.compile(
             "COVEY_(JAVA_OPTS|CREDENTIALS(_FILE)?|DIST|HOME|REQUIRE_TOOLS|CLUSTER_DIR"
                     + "|CLUSTER_BASE|IMAGE|IMAGE_BASE|IMAGE_JDK|PUBLISH|ANONYMOUS|USERS|(BROKER\\d|HAPROXY|PROMETHEUS|GRAFANA)_.*)");
 
@@ -25,7 +25,7 @@ final class Variables {
      * Variables that Kubernetes creates for each Service, such as COVEY_CLUSTER_PORT=tcp://10.0.0.1:5701 for a Service
      * named covey-cluster. They set no key.
      */
-    private static final Pattern OF_SERVICES = Pattern.compile(
+    private static final Pattern SERVICE_VARIABLES = Pattern.compile(
             "COVEY_(.+_)?(SERVICE_HOST|SERVICE_PORT(_.+)?|PORT_\\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)=.*"
                     + "|COVEY_(.+_)?PORT=(tcp|udp|sctp)://.*",
             Pattern.DOTALL);
@@ -72,9 +72,9 @@ final class Variables {
     }
 
     /** Returns whether a variable with the COVEY_ prefix has a purpose other than setting a key. */
-    static boolean isOfOthers(String name, String value) {
-        return OF_OTHERS.matcher(name).matches()
-                || OF_SERVICES.matcher(name + "=" + value).matches();
+    static boolean isNonKeyVariable(String name, String value) {
+        return NON_KEY_VARIABLES.matcher(name).matches()
+                || SERVICE_VARIABLES.matcher(name + "=" + value).matches();
     }
 
     /** Returns whether a variable has the documented form, with two underscores between levels. */

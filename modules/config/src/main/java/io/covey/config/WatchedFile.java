@@ -29,8 +29,8 @@ public final class WatchedFile<T> {
     private final Parser<T> parser;
     private volatile T content;
     private final AtomicInteger revision = new AtomicInteger();
-    private FileStamp seen;
-    private FileStamp looked;
+    private FileStamp loadedStamp;
+    private FileStamp previousStamp;
 
     /** The digest of the bytes that were last read, or null if the file was unreadable. */
     private byte @Nullable [] digest;
@@ -47,8 +47,8 @@ public final class WatchedFile<T> {
         this.kind = kind;
         this.bytesMax = bytesMax;
         this.parser = parser;
-        seen = FileStamp.of(path);
-        looked = seen;
+        loadedStamp = FileStamp.of(path);
+        previousStamp = loadedStamp;
         byte[] bytes = bytes();
         digest = digest(bytes);
         content = parse(bytes);
@@ -82,21 +82,21 @@ public final class WatchedFile<T> {
      * Reloads the file if it has changed and has been stable since the previous call. A partly written file could have
      * a different meaning than the complete one.
      */
-    public synchronized boolean refreshWhenQuiet() {
+    public synchronized boolean refreshWhenStable() {
         FileStamp now = FileStamp.of(path);
-        boolean quiet = now.equals(looked);
-        looked = now;
-        return quiet && refresh();
+        boolean stable = now.equals(previousStamp);
+        previousStamp = now;
+        return stable && refresh();
     }
 
     /** Reloads the file if it has changed. Returns whether the active content was replaced. */
     public synchronized boolean refresh() {
         FileStamp now = FileStamp.of(path);
-        if (now.equals(seen)) {
+        if (now.equals(loadedStamp)) {
             return false;
         }
-        seen = now;
-        if (FileStamp.isReplacedElsewhere(path)) {
+        loadedStamp = now;
+        if (FileStamp.isStaleBindMount(path)) {
             LOG.warn(
                     "{} {} was replaced on the host, but its single-file bind mount keeps the old version"
                             + " until the node restarts; mount the directory instead",
@@ -116,8 +116,8 @@ public final class WatchedFile<T> {
             revision.incrementAndGet();
             LOG.info("reloaded {} {}; {}", kind, path, content);
             return true;
-        } catch (UnusableFileException mistake) {
-            LOG.warn("{}; keeping the previous version", mistake.getMessage());
+        } catch (UnusableFileException error) {
+            LOG.warn("{}; keeping the previous version", error.getMessage());
             return false;
         }
     }

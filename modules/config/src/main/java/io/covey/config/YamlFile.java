@@ -36,7 +36,7 @@ final class YamlFile {
 
     private static final int KEY_LENGTH_MAX = 200;
 
-    private static final Set<String> NOTHING = Set.of("", "~", "null", "Null", "NULL");
+    private static final Set<String> NULL_LITERALS = Set.of("", "~", "null", "Null", "NULL");
 
     /** Characters that would terminate a quoted value or a list item. */
     private static final Pattern UNQUOTABLE = Pattern.compile("[\"“”„;\\n\\r]");
@@ -77,10 +77,10 @@ final class YamlFile {
             throw new ConfigurationException("cannot read the configuration file " + file + ": " + TextFile.reason(e));
         }
         YamlFile yaml = new YamlFile(file);
-        Node root = yaml.compose(lines.stream().map(YamlFile::withPlainBlanks).toList());
+        Node root = yaml.compose(lines.stream().map(YamlFile::withPlainSpaces).toList());
         if (root instanceof MappingNode mapping) {
             yaml.flatten("", mapping);
-        } else if (root != null && !isNothing(root)) {
+        } else if (root != null && !isNull(root)) {
             throw new ConfigurationException(file + " line " + line(root)
                     + ": the file must contain keys and values, each as 'key: value' with a space after the" + " colon"
                     + OtherBroker.hint(lines));
@@ -92,7 +92,7 @@ final class YamlFile {
      * Replaces the no-break and other Unicode spaces that editors and web pages insert with plain spaces. Tabs in
      * indentation are kept.
      */
-    private static String withPlainBlanks(String line) {
+    private static String withPlainSpaces(String line) {
         int end = line.length();
         while (end > 0 && TextFile.isBlank(line.charAt(end - 1))) {
             end--;
@@ -163,7 +163,7 @@ final class YamlFile {
         } else if (value instanceof SequenceNode list) {
             entries.add(new Entry(key, items(key, list), true, line));
         } else {
-            entries.add(new Entry(key, isNothing(value) ? null : ((ScalarNode) value).getValue(), false, line));
+            entries.add(new Entry(key, isNull(value) ? null : ((ScalarNode) value).getValue(), false, line));
         }
     }
 
@@ -174,17 +174,17 @@ final class YamlFile {
         for (Node item : list.getValue()) {
             if (item instanceof MappingNode mapping && !parts.isEmpty()) {
                 items.add(words(key, mapping, parts));
-            } else if (item instanceof ScalarNode scalar && !isNothing(item)) {
+            } else if (item instanceof ScalarNode scalar && !isNull(item)) {
                 items.add(scalar.getValue());
             } else {
-                String takes = setting == null
+                String expected = setting == null
                         ? "nested keys, one per line as 'key: value'"
                         : parts.isEmpty()
                                 ? "a list of strings or numbers"
                                 : "strings (quoted if they start with #), or mappings with the keys "
                                         + String.join(", ", parts);
                 throw new ConfigurationException(key + ": item " + (items.size() + 1) + " of the list (from " + file
-                        + " line " + line(item) + ") is not allowed; expected " + takes);
+                        + " line " + line(item) + ") is not allowed; expected " + expected);
             }
         }
         return String.join(setting != null && setting.type() == Setting.Type.LINES ? "; " : ",", items);
@@ -195,7 +195,7 @@ final class YamlFile {
         Map<String, String> values = new HashMap<>();
         for (NodeTuple pair : item.getValue()) {
             String part = pair.getKeyNode() instanceof ScalarNode name ? TextFile.strip(name.getValue()) : "";
-            String value = isNothing(pair.getValueNode())
+            String value = isNull(pair.getValueNode())
                     ? ""
                     : pair.getValueNode() instanceof ScalarNode scalar ? scalar.getValue() : "\"";
             boolean known = parts.contains(part);
@@ -211,10 +211,10 @@ final class YamlFile {
                 .collect(Collectors.joining(" "));
     }
 
-    private static boolean isNothing(Node node) {
+    private static boolean isNull(Node node) {
         return node instanceof ScalarNode scalar
                 && scalar.getScalarStyle() == ScalarStyle.PLAIN
-                && NOTHING.contains(scalar.getValue());
+                && NULL_LITERALS.contains(scalar.getValue());
     }
 
     private static int line(Node node) {

@@ -129,8 +129,8 @@ class ConfigurationReferenceTest {
     private static String otherBrokers() {
         StringBuilder text = new StringBuilder(OTHER_BROKERS);
         for (Setting setting : Settings.ALL) {
-            Setting.Peers peers = setting.peers();
-            if (!peers.equals(Setting.Peers.NONE)) {
+            Setting.EquivalentNames peers = setting.peers();
+            if (!peers.equals(Setting.EquivalentNames.NONE)) {
                 text.append(cells(
                         key(setting),
                         names(peers.emqx()),

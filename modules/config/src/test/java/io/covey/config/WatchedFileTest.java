@@ -141,15 +141,15 @@ class WatchedFileTest {
         try (InputStream open = Files.newInputStream(path);
                 var all = Files.list(descriptors)) {
             Path mounted = all.filter(each -> leadsTo(each, path)).findFirst().orElseThrow();
-            assertThat(FileStamp.isReplacedElsewhere(mounted)).isFalse();
+            assertThat(FileStamp.isStaleBindMount(mounted)).isFalse();
 
             Path next = directory.resolve("next");
             Files.writeString(next, "new");
             Files.move(next, path, StandardCopyOption.ATOMIC_MOVE);
 
             assertThat(open.available()).as("the old one").isPositive();
-            assertThat(FileStamp.isReplacedElsewhere(mounted)).isTrue();
-            assertThat(FileStamp.isReplacedElsewhere(path)).isFalse();
+            assertThat(FileStamp.isStaleBindMount(mounted)).isTrue();
+            assertThat(FileStamp.isStaleBindMount(path)).isFalse();
         }
     }
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *     refusing the client
  * @param data Authentication Data for the client, or null; must not be modified
  * @param permissions the client's permissions; used only with Success
- * @param validMillis how long the client may stay connected without re-authenticating, or {@link #FOR_EVER}; used only
+ * @param validMillis how long the client may stay connected without re-authenticating, or {@link #NO_EXPIRY}; used only
  *     with Success
  * @param why the cause and remedy of a failure, for the log and never for the client; empty if the reason code is
  *     sufficient
@@ -29,7 +29,7 @@ public record AuthenticationStep(
         Credential credential,
         @Nullable String sessionUser) {
     /** The validity of an authentication that lasts for the whole connection. */
-    public static final long FOR_EVER = Long.MAX_VALUE;
+    public static final long NO_EXPIRY = Long.MAX_VALUE;
 
     /** A successful authentication with unrestricted permissions. */
     public static final AuthenticationStep SUCCESS = new AuthenticationStep(ReasonCode.SUCCESS, null);
@@ -43,7 +43,7 @@ public record AuthenticationStep(
 
     /** Returns a successful result that does not expire. */
     public static AuthenticationStep success(Permissions permissions) {
-        return success(null, permissions, FOR_EVER);
+        return success(null, permissions, NO_EXPIRY);
     }
 
     /** Returns a successful result with Authentication Data and a limited validity. */
@@ -54,7 +54,7 @@ public record AuthenticationStep(
 
     /** Creates a step with unrestricted permissions and no expiry. */
     public AuthenticationStep(ReasonCode reason, byte @Nullable [] data) {
-        this(reason, data, Permissions.ALL, FOR_EVER, "", Credential.IRREVOCABLE, null);
+        this(reason, data, Permissions.ALL, NO_EXPIRY, "", Credential.IRREVOCABLE, null);
     }
 
     /** Returns a final result without data: Success, or a refusal with the given reason. */
@@ -64,7 +64,7 @@ public record AuthenticationStep(
 
     /** Returns a refusal with an explanation for the log. */
     public static AuthenticationStep refused(ReasonCode reason, String why) {
-        return new AuthenticationStep(reason, null, Permissions.ALL, FOR_EVER, why, Credential.IRREVOCABLE, null);
+        return new AuthenticationStep(reason, null, Permissions.ALL, NO_EXPIRY, why, Credential.IRREVOCABLE, null);
     }
 
     /** Returns this step with the client's credential and the user to bind its session to. */

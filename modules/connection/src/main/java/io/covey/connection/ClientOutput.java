@@ -19,12 +19,12 @@ final class ClientOutput {
     private static final int LENGTH_GROWTH_BYTES_MAX = 6;
 
     private final PacketOutput output;
-    private final ConnectionParameters terms;
+    private final ConnectionParameters parameters;
     private boolean muted;
 
-    ClientOutput(PacketOutput output, ConnectionParameters terms) {
+    ClientOutput(PacketOutput output, ConnectionParameters parameters) {
         this.output = output;
-        this.terms = terms;
+        this.parameters = parameters;
     }
 
     /** Discards all further output, because the network connection is closed. */
@@ -34,8 +34,8 @@ final class ClientOutput {
 
     /** Sends a CONNACK or AUTH, or returns false if it exceeds the client's Maximum Packet Size. */
     boolean sendIfItFits(ControlPacket packet) {
-        if (terms.maximumPacketBytes() != ConnectionParameters.NO_PACKET_LIMIT
-                && encodedBytes(packet) > terms.maximumPacketBytes()) {
+        if (parameters.maximumPacketBytes() != ConnectionParameters.NO_PACKET_LIMIT
+                && encodedBytes(packet) > parameters.maximumPacketBytes()) {
             return false;
         }
         send(packet);
@@ -55,9 +55,9 @@ final class ClientOutput {
      * @throws ProtocolViolation if it exceeds the client's Maximum Packet Size, since there is no smaller valid
      *     response
      */
-    void sendAnswer(ControlPacket packet, int reasons) {
+    void sendAck(ControlPacket packet, int reasons) {
         // One byte of type, up to four of Remaining Length, Packet Identifier, no properties and the reasons.
-        if (1 + 4 + 2 + 1 + reasons > terms.maximumPacketBytes() && encodedBytes(packet) > terms.maximumPacketBytes()) {
+        if (1 + 4 + 2 + 1 + reasons > parameters.maximumPacketBytes() && encodedBytes(packet) > parameters.maximumPacketBytes()) {
             throw new ProtocolViolation(
                     ReasonCode.PACKET_TOO_LARGE,
                     "MQTT-3.1.2-24",
@@ -68,16 +68,16 @@ final class ClientOutput {
 
     /** Sends a DISCONNECT to an MQTT 5.0 client. Does nothing for MQTT 3, in which servers cannot send DISCONNECT. */
     void sendDisconnect(ReasonCode reason, String reasonString) {
-        if (!terms.isV5()) {
+        if (!parameters.isV5()) {
             return;
         }
         Disconnect packet = new Disconnect(reason, Properties.EMPTY);
-        if (terms.problemInformation() && !reasonString.isEmpty()) {
+        if (parameters.problemInformation() && !reasonString.isEmpty()) {
             Properties properties = Properties.builder()
                     .add(Property.REASON_STRING, reasonString)
                     .build();
             Disconnect explained = new Disconnect(reason, properties);
-            if (encodedBytes(explained) <= terms.maximumPacketBytes()) { // [MQTT-3.14.2-3]
+            if (encodedBytes(explained) <= parameters.maximumPacketBytes()) { // [MQTT-3.14.2-3]
                 packet = explained;
             }
         }
@@ -90,7 +90,7 @@ final class ClientOutput {
      */
     void sendRedirect(String reference) {
         Disconnect named = new Disconnect(ReasonCode.USE_ANOTHER_SERVER, Handshake.reference(reference));
-        if (encodedBytes(named) <= terms.maximumPacketBytes()) { // [MQTT-3.1.2-24]
+        if (encodedBytes(named) <= parameters.maximumPacketBytes()) { // [MQTT-3.1.2-24]
             send(named);
         } else {
             sendDisconnect(ReasonCode.USE_ANOTHER_SERVER, "");
@@ -99,7 +99,7 @@ final class ClientOutput {
 
     private int encodedBytes(ControlPacket packet) {
         ByteWriter out = new ByteWriter(128);
-        PacketEncoder.encode(packet, terms.version(), out);
+        PacketEncoder.encode(packet, parameters.version(), out);
         return out.size();
     }
 
@@ -107,14 +107,14 @@ final class ClientOutput {
      * Returns whether the PUBLISH for this delivery, plus {@code extraBytes}, fits the client's Maximum Packet Size.
      */
     boolean fits(Delivery delivery, int extraBytes) {
-        long max = terms.maximumPacketBytes();
+        long max = parameters.maximumPacketBytes();
         if (max == ConnectionParameters.NO_PACKET_LIMIT) {
             return true;
         }
         Message message = delivery.message();
         int[] subscriptionIds = delivery.subscriptionIds();
         boolean withPacketId = delivery.qos() != QoS.AT_MOST_ONCE;
-        long plain = (long) message.head(terms.version(), withPacketId).bytes().length + message.payload().length;
+        long plain = (long) message.head(parameters.version(), withPacketId).bytes().length + message.payload().length;
         long most = plain
                 + (long) subscriptionIds.length * PROPERTY_BYTES_PER_SUBSCRIPTION_ID_MAX
                 + extraBytes
@@ -128,7 +128,7 @@ final class ClientOutput {
         if (subscriptionIds.length == 0 || plain > max) {
             return plain <= max;
         }
-        PublishHead exact = PublishHead.encode(message, terms.version(), withPacketId, 0, subscriptionIds);
+        PublishHead exact = PublishHead.encode(message, parameters.version(), withPacketId, 0, subscriptionIds);
         return (long) exact.bytes().length + message.payload().length <= max;
     }
 

@@ -47,14 +47,14 @@ public final class Connection {
      * The state between CONNECT and CONNACK. It is kept if the connection closes while the session is being opened,
      * because the disconnect is reported afterwards.
      */
-    private @Nullable PendingConnect admission;
+    private @Nullable PendingConnect pending;
 
     private @Nullable LiveSession live;
-    private List<SharedReceipt> uncompletedShared = List.of();
+    private List<SharedDeliveryCallback> uncompletedShared = List.of();
     private boolean writable = true;
 
     /** The Will to authorize again when the connection closes, or null. */
-    private @Nullable GuardedWill will;
+    private @Nullable WillAuthorization will;
 
     /**
      * Creates a connection that awaits CONNECT. It triggers no effects; its first deadline is
@@ -85,9 +85,9 @@ public final class Connection {
     public void packet(ControlPacket packet, long nowMillis) {
         switch (phase) {
             case AWAITING_CONNECT -> first(packet, nowMillis);
-            case AUTHENTICATING, OPENING -> early(packet, nowMillis);
+            case AUTHENTICATING, OPENING -> beforeConnAck(packet, nowMillis);
             case CONNECTED -> {
-                keepAlive.heard(nowMillis);
+                keepAlive.reset(nowMillis);
                 handle(packet, nowMillis);
             }
             case CLOSED -> {}
@@ -104,22 +104,22 @@ public final class Connection {
         }
         Connect first = (Connect) packet;
         try {
-            admission = new PendingConnect(first, settings, uniqueIds);
+            pending = new PendingConnect(first, settings, uniqueIds);
         } catch (ProtocolViolation violation) {
             refuseConnect(violation.reason(), first.version(), Handshake.maximumPacketBytes(first));
             return;
         }
         phase = ConnectionPhase.AUTHENTICATING;
         keepAlive.suspend();
-        effects.authenticate(first, admission.terms().clientId()); // [MQTT-3.1.4-2]
+        effects.authenticate(first, pending.parameters().clientId()); // [MQTT-3.1.4-2]
     }
 
     /** Handles a packet that arrives between CONNECT and CONNACK. */
-    private void early(ControlPacket packet, long nowMillis) {
-        PendingConnect client = admission();
-        EnhancedExchange exchange = client.exchange();
+    private void beforeConnAck(ControlPacket packet, long nowMillis) {
+        PendingConnect client = pending();
+        AuthExchange exchange = client.exchange();
         if (exchange == null || packet.type() == PacketType.DISCONNECT && phase == ConnectionPhase.OPENING) {
-            if (client.keep(packet)) { // [MQTT-3.1.4-6]: not processed until the CONNECT is accepted
+            if (client.buffer(packet)) { // [MQTT-3.1.4-6]: not processed until the CONNECT is accepted
                 gate.hold(ReadingGate.OPENING);
             }
         } else if (packet.type() == PacketType.DISCONNECT) {
@@ -148,7 +148,7 @@ public final class Connection {
             }
             case AUTHENTICATING, OPENING -> {
                 effects.reportViolation(violation);
-                refuseConnect(violation.reason(), terms().version(), terms().maximumPacketBytes());
+                refuseConnect(violation.reason(), parameters().version(), parameters().maximumPacketBytes());
             }
             case CONNECTED -> fail(violation);
             case CLOSED -> {}
@@ -158,7 +158,7 @@ public final class Connection {
     /** Refuses an invalid CONNECT, with a CONNACK if its protocol version has a suitable code. */
     // [MQTT-3.1.4-1]
     private void refuseConnect(ReasonCode reason, @Nullable ProtocolVersion version, long clientMaximumBytes) {
-        if (Handshake.isAnswered(reason, version)) {
+        if (Handshake.getsConnAck(reason, version)) {
             refuse(Handshake.refused(reason), reason, clientMaximumBytes);
         } else {
             effects.report(ConnectionEvent.CONNECT_REFUSED, reason);
@@ -167,11 +167,11 @@ public final class Connection {
     }
 
     private void refuse(ReasonCode reason) {
-        refuse(Handshake.refused(reason), reason, terms().maximumPacketBytes());
+        refuse(Handshake.refused(reason), reason, parameters().maximumPacketBytes());
     }
 
     private void refuse(ConnAck answer, ReasonCode reason, long clientMaximumBytes) {
-        boolean lost = admission != null && admission.isLost();
+        boolean lost = pending != null && pending.isLost();
         if (clientMaximumBytes >= CONNACK_BYTES_MIN && !lost) { // [MQTT-3.1.2-24]
             output.send(answer);
         }
@@ -182,9 +182,9 @@ public final class Connection {
     /** Closes the connection. All later inputs are ignored. */
     private void close() {
         if (phase == ConnectionPhase.OPENING) {
-            admission().end();
+            pending().end();
         } else {
-            admission = null;
+            pending = null;
         }
         phase = ConnectionPhase.CLOSED; // [MQTT-3.14.4-1..2] [MQTT-4.13.2-1] [MQTT311-4.8.0-1]
         uncompletedShared = live == null ? List.of() : live.deliveries.end();
@@ -193,18 +193,18 @@ public final class Connection {
     }
 
     /**
-     * Handles the result of {@link ConnectionEffects#authenticate} or {@link ConnectionEffects#authenticateFurther}.
+     * Handles the result of {@link ConnectionEffects#authenticate} or {@link ConnectionEffects#continueAuthentication}.
      */
     public void authenticated(AuthenticationStep step, long nowMillis) {
         switch (phase) {
             case AUTHENTICATING -> authenticatedAtConnect(step, nowMillis);
-            case CONNECTED -> endWhere(live().authenticated(step, nowMillis));
+            case CONNECTED -> closeIfNeeded(live().authenticated(step, nowMillis));
             case AWAITING_CONNECT, OPENING, CLOSED -> {}
         }
     }
 
     private void authenticatedAtConnect(AuthenticationStep step, long nowMillis) {
-        PendingConnect client = admission();
+        PendingConnect client = pending();
         if (step.reason() == ReasonCode.CONTINUE_AUTHENTICATION) {
             if (client.challenge(step, output)) {
                 keepAlive.await(settings.times().connectSecondsMax(), nowMillis);
@@ -227,19 +227,19 @@ public final class Connection {
     }
 
     /** Handles the result of {@link ConnectionEffects#open}. */
-    public void opened(Result.Opened opened, long nowMillis) {
-        PendingConnect client = admission;
+    public void opened(Result.SessionOpened opened, long nowMillis) {
+        PendingConnect client = pending;
         if (client == null) {
             return;
         }
         if (opened.sessionPresent()) {
-            client.continues();
+            client.markResumed();
         }
         if (phase != ConnectionPhase.OPENING) {
             endLate(client, opened);
             return;
         }
-        ClientOutput limited = new ClientOutput(output, client.terms());
+        ClientOutput limited = new ClientOutput(output, client.parameters());
         if (client.isLost()) {
             limited.mute();
             writable = false;
@@ -264,19 +264,19 @@ public final class Connection {
         phase = ConnectionPhase.CONNECTED;
         live = session;
         will = client.guardedWill();
-        admission = null;
-        keepAlive.start(session.terms.keepAliveSeconds(), nowMillis);
+        pending = null;
+        keepAlive.start(session.parameters.keepAliveSeconds(), nowMillis);
         if (keepAlive.deadlineMillis() != KeepAlive.NONE) {
             effects.wakeAt(keepAlive.deadlineMillis());
         }
-        session.wakeInTime();
+        session.scheduleAuthExpiry();
         effects.report(ConnectionEvent.CONNECTED, ReasonCode.SUCCESS);
-        if (client.asksToContinue() && session.terms.expirySeconds() == 0) {
+        if (client.wantsResume() && session.parameters.expirySeconds() == 0) {
             effects.report(ConnectionEvent.SESSION_WITHOUT_EXPIRY, ReasonCode.SUCCESS);
         }
     }
 
-    private void resume(PendingConnect client, Result.Opened opened, long nowMillis) {
+    private void resume(PendingConnect client, Result.SessionOpened opened, long nowMillis) {
         LiveSession session = live();
         session.writable(writable, nowMillis);
         session.deliveries.resume(opened.entries(), opened.nextSequence(), nowMillis);
@@ -293,11 +293,11 @@ public final class Connection {
     }
 
     /** Reports the disconnect of a connection that closed before its session was open. */
-    private void endLate(PendingConnect client, Result.Opened opened) {
-        admission = null;
-        boolean persistent = client.terms().persistent();
-        long lastSent = persistent ? Deliveries.sentBefore(opened.entries(), opened.nextSequence()) : 0;
-        effects.ended(new EndOfConnection(-1, false, lastSent)); // its CONNECT was refused, so it has no will
+    private void endLate(PendingConnect client, Result.SessionOpened opened) {
+        pending = null;
+        boolean persistent = client.parameters().persistent();
+        long lastSent = persistent ? OutboundDeliveries.sentBefore(opened.entries(), opened.nextSequence()) : 0;
+        effects.ended(new DisconnectInfo(-1, false, lastSent)); // its CONNECT was refused, so it has no will
     }
 
     /**
@@ -305,7 +305,7 @@ public final class Connection {
      * client disconnected without sending further packets.
      */
     public boolean wantsSession() {
-        return phase == ConnectionPhase.OPENING && !admission().isForsaken();
+        return phase == ConnectionPhase.OPENING && !pending().isAbandoned();
     }
 
     /** Refuses the connection with the given CONNACK reason, because the session could not be opened. */
@@ -313,7 +313,7 @@ public final class Connection {
         if (phase == ConnectionPhase.OPENING) {
             refuse(reason);
         }
-        admission = null;
+        pending = null;
     }
 
     private void handle(ControlPacket packet, long nowMillis) {
@@ -330,7 +330,7 @@ public final class Connection {
 
     private void disconnect(Disconnect packet) {
         long expirySeconds = packet.properties().number(Property.SESSION_EXPIRY_INTERVAL, -1);
-        if (expirySeconds > 0 && terms().expiryAskedSeconds() == 0 && terms().expirySeconds() == 0) {
+        if (expirySeconds > 0 && parameters().expiryAskedSeconds() == 0 && parameters().expirySeconds() == 0) {
             throw new ProtocolViolation(
                     ReasonCode.PROTOCOL_ERROR, "3.14.2.2.2", "Session Expiry Interval was 0 and cannot be raised");
         }
@@ -355,7 +355,7 @@ public final class Connection {
         end(reason, true, -1);
     }
 
-    private void endWhere(@Nullable ReasonCode reason) {
+    private void closeIfNeeded(@Nullable ReasonCode reason) {
         if (reason != null) {
             endWith(reason);
         }
@@ -368,7 +368,7 @@ public final class Connection {
         if (refused) {
             effects.report(ConnectionEvent.PUBLISH_REFUSED, ReasonCode.NOT_AUTHORIZED);
         }
-        effects.ended(new EndOfConnection(expirySeconds, publishWill && !refused, lastSent));
+        effects.ended(new DisconnectInfo(expirySeconds, publishWill && !refused, lastSent));
         effects.report(ConnectionEvent.DISCONNECTED, reason);
     }
 
@@ -378,7 +378,7 @@ public final class Connection {
      */
     public void published(long token, ReasonCode reason, long nowMillis) {
         if (phase == ConnectionPhase.CONNECTED) {
-            endWhere(live().inbound.published(token, reason));
+            closeIfNeeded(live().inbound.published(token, reason));
         }
     }
 
@@ -442,7 +442,7 @@ public final class Connection {
      * @return false if the client has no capacity, in which case the receipt is unused and another member must get the
      *     message
      */
-    public boolean deliverShared(SharedReceipt receipt, Delivery delivery, long nowMillis) {
+    public boolean deliverShared(SharedDeliveryCallback receipt, Delivery delivery, long nowMillis) {
         return phase == ConnectionPhase.CONNECTED && live().deliveries.deliverShared(receipt, delivery, nowMillis);
     }
 
@@ -450,25 +450,25 @@ public final class Connection {
      * Like {@link #deliverShared}, but ignores the queue limits, because the group already bounds its offers. Returns
      * false only if the connection is closed.
      */
-    public boolean deliverLent(SharedReceipt receipt, Delivery delivery, long nowMillis) {
+    public boolean deliverOffered(SharedDeliveryCallback receipt, Delivery delivery, long nowMillis) {
         if (phase != ConnectionPhase.CONNECTED) {
             return false;
         }
-        live().deliveries.deliverLent(receipt, delivery, nowMillis);
+        live().deliveries.deliverOffered(receipt, delivery, nowMillis);
         return true;
     }
 
     /** Returns whether a message could be sent immediately. Shared Subscriptions prefer such members. */
-    public boolean takesMore() {
-        return phase == ConnectionPhase.CONNECTED && live().deliveries.takesMore();
+    public boolean canSendNow() {
+        return phase == ConnectionPhase.CONNECTED && live().deliveries.canSendNow();
     }
 
     /**
      * Returns and clears the Shared Subscription messages that the client had not acknowledged when the connection
      * closed, in order.
      */
-    public List<SharedReceipt> takeUncompletedShared() {
-        List<SharedReceipt> taken = uncompletedShared;
+    public List<SharedDeliveryCallback> takeUncompletedShared() {
+        List<SharedDeliveryCallback> taken = uncompletedShared;
         uncompletedShared = List.of();
         return taken;
     }
@@ -481,8 +481,8 @@ public final class Connection {
     public void hinted(long sequence, Delivery delivery, long nowMillis) {
         if (phase == ConnectionPhase.CONNECTED) {
             live().sequencer.hinted(sequence, delivery, nowMillis);
-        } else if (admission != null) {
-            admission.hinted(sequence);
+        } else if (pending != null) {
+            pending.hinted(sequence);
         }
     }
 
@@ -490,9 +490,9 @@ public final class Connection {
      * Handles entries that the bucket has dispatched from the persistent session's queue, in order. Duplicates are
      * ignored.
      */
-    public void handed(List<QueueEntry> entries, long nowMillis) {
+    public void dispatched(List<QueueEntry> entries, long nowMillis) {
         if (phase == ConnectionPhase.CONNECTED) {
-            live().sequencer.handed(entries, nowMillis);
+            live().sequencer.dispatched(entries, nowMillis);
         }
     }
 
@@ -520,7 +520,7 @@ public final class Connection {
         if (phase == ConnectionPhase.CONNECTED) {
             live().sequencer.tick(nowMillis);
             if (gate.isHeldByBroker()) {
-                keepAlive.heard(nowMillis); // reading is paused, so silence does not mean that the client is dead
+                keepAlive.reset(nowMillis); // reading is paused, so silence does not mean that the client is dead
             }
             if (nowMillis >= live().validUntilMillis()) {
                 endWith(ReasonCode.MAXIMUM_CONNECT_TIME);
@@ -545,7 +545,7 @@ public final class Connection {
     public void lost(long nowMillis) {
         switch (phase) {
             case AWAITING_CONNECT, AUTHENTICATING -> close();
-            case OPENING -> admission().lost();
+            case OPENING -> pending().lost();
             case CONNECTED -> end(ReasonCode.UNSPECIFIED_ERROR, true, -1); // [MQTT-3.1.2-8] [MQTT311-3.1.2-8]
             case CLOSED -> {}
         }
@@ -572,19 +572,19 @@ public final class Connection {
             case AWAITING_CONNECT -> close();
             case AUTHENTICATING, OPENING -> { // [MQTT-3.14.0-1]
                 ConnAck refused = redirects(reason)
-                        ? Handshake.redirected(settings.information().serverReference(), terms())
+                        ? Handshake.redirected(settings.information().serverReference(), parameters())
                         : Handshake.refused(reason);
-                refuse(refused, reason, terms().maximumPacketBytes());
+                refuse(refused, reason, parameters().maximumPacketBytes());
             }
             case CONNECTED -> {
-                sayGoodbye(reason);
+                sendFinalDisconnect(reason);
                 end(reason, true, -1);
             }
             case CLOSED -> {}
         }
     }
 
-    private void sayGoodbye(ReasonCode reason) {
+    private void sendFinalDisconnect(ReasonCode reason) {
         if (redirects(reason)) {
             live().output.sendRedirect(settings.information().serverReference());
         } else {
@@ -596,7 +596,7 @@ public final class Connection {
     private boolean redirects(ReasonCode reason) {
         return (reason == ReasonCode.SERVER_SHUTTING_DOWN || reason == ReasonCode.SERVER_BUSY)
                 && !settings.information().serverReference().isEmpty()
-                && terms().isV5();
+                && parameters().isV5();
     }
 
     /**
@@ -606,7 +606,7 @@ public final class Connection {
      */
     public void abandon() {
         if (phase == ConnectionPhase.CONNECTED) {
-            sayGoodbye(ReasonCode.SERVER_BUSY);
+            sendFinalDisconnect(ReasonCode.SERVER_BUSY);
         } else if (phase == ConnectionPhase.AUTHENTICATING || phase == ConnectionPhase.OPENING) {
             refuse(ReasonCode.SERVER_UNAVAILABLE);
         }
@@ -618,7 +618,7 @@ public final class Connection {
         if (phase != ConnectionPhase.CLOSED) {
             close();
         }
-        admission = null;
+        pending = null;
         if (wasConnected) {
             effects.report(ConnectionEvent.DISCONNECTED, reason);
         }
@@ -642,7 +642,7 @@ public final class Connection {
     }
 
     /** Returns a snapshot of the connection for the management API, or null before the session is open. */
-    public @Nullable ConnectionView view() {
+    public @Nullable ConnectionSnapshot view() {
         return live == null ? null : live.view();
     }
 
@@ -651,12 +651,12 @@ public final class Connection {
         return live == null ? null : live.deliveries.permissions();
     }
 
-    private PendingConnect admission() {
-        return Objects.requireNonNull(admission);
+    private PendingConnect pending() {
+        return Objects.requireNonNull(pending);
     }
 
-    private ConnectionParameters terms() {
-        return live == null ? admission().terms() : live.terms;
+    private ConnectionParameters parameters() {
+        return live == null ? pending().parameters() : live.parameters;
     }
 
     private LiveSession live() {

@@ -1,6 +1,6 @@
 package io.covey.connection;
 
-import io.covey.bucket.Drop;
+import io.covey.bucket.DropReport;
 import io.covey.protocol.Auth;
 import io.covey.protocol.Connect;
 import io.covey.protocol.Message;
@@ -28,7 +28,7 @@ public interface ConnectionEffects {
      * Forwards the client's AUTH: a response to a challenge (0x18) or a re-authentication request (0x19). The result
      * goes to {@link Connection#authenticated}. Never called while an earlier step is pending.
      */
-    void authenticateFurther(Auth packet);
+    void continueAuthentication(Auth packet);
 
     /** Opens the session; the result goes to {@link Connection#opened} or {@link Connection#refused}. */
     void open(OpenRequest request);
@@ -43,7 +43,7 @@ public interface ConnectionEffects {
      * Returns whether a message published with RETAIN must be skipped as a duplicate. Around a SUBSCRIBE, it can arrive
      * both from the retained store and as a live publish.
      */
-    boolean isSurplus(Message message);
+    boolean isDuplicateRetained(Message message);
 
     /** Removes subscriptions; the result goes to {@link Connection#unsubscribed}. */
     void unsubscribe(int packetId, List<String> filters);
@@ -62,19 +62,19 @@ public interface ConnectionEffects {
 
     /**
      * Fetches dispatched messages that did not arrive, from this sequence onward. The result goes to
-     * {@link Connection#handed}.
+     * {@link Connection#dispatched}.
      */
     void fetch(long fromSequence);
 
     /**
      * Reserves memory for a message that is buffered for a slow consumer.
      *
-     * @return false if the limit shared by all clients is reached; otherwise {@link #letGo} must follow
+     * @return false if the limit shared by all clients is reached; otherwise {@link #releaseMemory} must follow
      */
     boolean hold(Message message);
 
     /** Releases the memory that {@link #hold} reserved for a message. */
-    void letGo(Message message);
+    void releaseMemory(Message message);
 
     /** Requests a {@link Connection#tick} at or soon after this time, in addition to earlier requests. */
     void wakeAt(long millis);
@@ -83,7 +83,7 @@ public interface ConnectionEffects {
      * Reports the disconnect. Called exactly once for a connection with an open session, unless it was taken over or
      * the node lost its lease.
      */
-    void ended(EndOfConnection end);
+    void ended(DisconnectInfo end);
 
     /** Reports an event for metrics and logging. */
     void report(ConnectionEvent event, ReasonCode reason);
@@ -94,7 +94,7 @@ public interface ConnectionEffects {
     }
 
     /** Reports for the log that messages which were published at QoS 1 or 2 will not reach the client. */
-    void reportLoss(Drop drop);
+    void reportLoss(DropReport drop);
 
     /** Like {@link #report}, for a rejected incoming PUBLISH, with its topic and QoS. */
     default void reportRefused(ConnectionEvent event, ReasonCode reason, String topic, QoS qos) {

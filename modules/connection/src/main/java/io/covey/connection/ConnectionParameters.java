@@ -44,7 +44,7 @@ record ConnectionParameters(
     }
 
     /** Returns a copy for a resumed session, which is always persistent. */
-    ConnectionParameters continued() {
+    ConnectionParameters resumed() {
         return new ConnectionParameters(
                 version,
                 bridge,

@@ -18,7 +18,7 @@ final class DeliverySequencer {
     static final long GAP_MILLIS = 10;
 
     /** The retry interval for a fetch that did not close the gap. */
-    static final long FETCH_AGAIN_MILLIS = 1000;
+    static final long FETCH_RETRY_MILLIS = 1000;
 
     /** The size of the reorder buffer, a power of two. Hints further ahead are discarded and fetched later. */
     static final int AHEAD_MAX = 64;
@@ -26,7 +26,7 @@ final class DeliverySequencer {
     private static final @Nullable QueueEntry[] NONE = {};
 
     private final ConnectionEffects effects;
-    private final Deliveries deliveries;
+    private final OutboundDeliveries deliveries;
     private @Nullable QueueEntry[] ahead = NONE;
     private long next;
     private long highestKnown;
@@ -37,7 +37,7 @@ final class DeliverySequencer {
      *
      * @param nextSequence the first sequence that the bucket has not dispatched yet
      */
-    DeliverySequencer(ConnectionEffects effects, Deliveries deliveries, long nextSequence) {
+    DeliverySequencer(ConnectionEffects effects, OutboundDeliveries deliveries, long nextSequence) {
         this.effects = effects;
         this.deliveries = deliveries;
         this.next = nextSequence;
@@ -74,7 +74,7 @@ final class DeliverySequencer {
     }
 
     /** Handles entries dispatched by the bucket. */
-    void handed(List<QueueEntry> entries, long nowMillis) {
+    void dispatched(List<QueueEntry> entries, long nowMillis) {
         for (int i = 0; i < entries.size(); i++) {
             QueueEntry entry = entries.get(i);
             if (entry.sequence() == next) {
@@ -135,7 +135,7 @@ final class DeliverySequencer {
     }
 
     private void fetch(long nowMillis) {
-        fetchAt(nowMillis + FETCH_AGAIN_MILLIS);
+        fetchAt(nowMillis + FETCH_RETRY_MILLIS);
         effects.fetch(next);
     }
 

@@ -56,7 +56,7 @@ final class Handshake {
      *
      * @throws ProtocolViolation if it must be refused, with the reason code for CONNACK
      */
-    static ConnectionParameters terms(Connect connect, SessionSettings settings, LongSupplier uniqueIds) {
+    static ConnectionParameters parameters(Connect connect, SessionSettings settings, LongSupplier uniqueIds) {
         checkAuthentication(connect);
         checkClientId(connect, settings);
         checkWill(connect.will(), settings);
@@ -130,7 +130,7 @@ final class Handshake {
         if (will == null) {
             return;
         }
-        ReasonCode refusal = PublishChecks.refusal(will, settings);
+        ReasonCode refusal = PublishChecks.rejection(will, settings);
         if (refusal != null && refusal != ReasonCode.NOT_AUTHORIZED) {
             throw new ProtocolViolation(
                     refusal, "3.1.3", "Will rejected: " + PublishChecks.describe(refusal, will.topic(), settings));
@@ -138,9 +138,9 @@ final class Handshake {
     }
 
     /** Returns the attributes needed to authorize the Will, or null if there is no Will to store. */
-    static @Nullable GuardedWill guardedWill(Connect connect, SessionSettings settings) {
+    static @Nullable WillAuthorization guardedWill(Connect connect, SessionSettings settings) {
         Connect.Will will = keptWill(connect, settings);
-        return will == null ? null : new GuardedWill(will.topic(), will.qos(), will.retain());
+        return will == null ? null : new WillAuthorization(will.topic(), will.qos(), will.retain());
     }
 
     /**
@@ -170,14 +170,14 @@ final class Handshake {
 
     /** Builds the request that opens the client's session. */
     static OpenRequest openRequest(
-            Connect connect, ConnectionParameters terms, SessionSettings settings, boolean withWill, long nowMillis) {
+            Connect connect, ConnectionParameters parameters, SessionSettings settings, boolean withWill, long nowMillis) {
         Connect.Will will = withWill ? keptWill(connect, settings) : null;
         return new OpenRequest(
                 connect,
-                terms.clientId(),
+                parameters.clientId(),
                 connect.cleanStart(),
-                terms.expirySeconds(),
-                terms.receiveMaximum(),
+                parameters.expirySeconds(),
+                parameters.receiveMaximum(),
                 will == null ? null : will(will, settings, nowMillis)); // [MQTT-3.1.2-7]
     }
 
@@ -187,14 +187,14 @@ final class Handshake {
      */
     private static Connect.@Nullable Will keptWill(Connect connect, SessionSettings settings) {
         Connect.Will will = connect.will();
-        return will == null || PublishChecks.refusal(will, settings) != null ? null : will;
+        return will == null || PublishChecks.rejection(will, settings) != null ? null : will;
     }
 
     private static Will will(Connect.Will will, SessionSettings settings, long nowMillis) {
         return new Will(
-                Forwarding.message(will, nowMillis),
+                MessageConverter.message(will, nowMillis),
                 will.properties().number(Property.WILL_DELAY_INTERVAL, 0),
-                Forwarding.expirySeconds(will.properties(), settings.expiry().messageSecondsMax()));
+                MessageConverter.expirySeconds(will.properties(), settings.expiry().messageSecondsMax()));
     }
 
     /**
@@ -203,31 +203,31 @@ final class Handshake {
      * @param exchange the enhanced authentication that has succeeded, or null
      */
     static ConnAck accepted(
-            ConnectionParameters terms,
+            ConnectionParameters parameters,
             SessionSettings settings,
             boolean sessionPresent,
-            @Nullable EnhancedExchange exchange) {
-        if (!terms.isV5()) {
+            @Nullable AuthExchange exchange) {
+        if (!parameters.isV5()) {
             return new ConnAck(sessionPresent, ReasonCode.SUCCESS, Properties.EMPTY); // [MQTT311-3.2.2-2..3]
         }
         Properties.Builder properties = Properties.builder();
-        if (terms.expirySeconds() != terms.expiryAskedSeconds()) {
-            properties.add(Property.SESSION_EXPIRY_INTERVAL, terms.expirySeconds()); // [MQTT 5.0, 3.2.2.3.2]
+        if (parameters.expirySeconds() != parameters.expiryAskedSeconds()) {
+            properties.add(Property.SESSION_EXPIRY_INTERVAL, parameters.expirySeconds()); // [MQTT 5.0, 3.2.2.3.2]
         }
         if (settings.inFlight().receiveMaximum() != RECEIVE_MAXIMUM_DEFAULT) {
             properties.add(Property.RECEIVE_MAXIMUM, settings.inFlight().receiveMaximum());
         }
         properties.add(Property.MAXIMUM_PACKET_SIZE, settings.packets().bytesMax());
-        if (terms.assigned()) {
-            properties.add(Property.ASSIGNED_CLIENT_IDENTIFIER, terms.clientId()); // [MQTT-3.2.2-16]
+        if (parameters.assigned()) {
+            properties.add(Property.ASSIGNED_CLIENT_IDENTIFIER, parameters.clientId()); // [MQTT-3.2.2-16]
         }
         if (settings.topicAliases().fromClientMax() > 0) {
             properties.add(Property.TOPIC_ALIAS_MAXIMUM, settings.topicAliases().fromClientMax());
         }
-        if (terms.serverKeepAlive()) {
-            properties.add(Property.SERVER_KEEP_ALIVE, terms.keepAliveSeconds()); // [MQTT-3.2.2-21]
+        if (parameters.serverKeepAlive()) {
+            properties.add(Property.SERVER_KEEP_ALIVE, parameters.keepAliveSeconds()); // [MQTT-3.2.2-21]
         }
-        if (terms.responseInformation()
+        if (parameters.responseInformation()
                 && !settings.information().responseInformation().isEmpty()) {
             properties.add(
                     Property.RESPONSE_INFORMATION, settings.information().responseInformation()); // [MQTT-3.1.2-28]
@@ -255,9 +255,9 @@ final class Handshake {
      * Builds the CONNACK that redirects a client. Omits the Server Reference if the packet would exceed the client's
      * Maximum Packet Size.
      */
-    static ConnAck redirected(String reference, ConnectionParameters terms) {
+    static ConnAck redirected(String reference, ConnectionParameters parameters) {
         int bytes = CONNACK_BYTES_BEFORE_REFERENCE + reference.getBytes(StandardCharsets.UTF_8).length;
-        return bytes > terms.maximumPacketBytes() // [MQTT-3.1.2-24]
+        return bytes > parameters.maximumPacketBytes() // [MQTT-3.1.2-24]
                 ? refused(ReasonCode.USE_ANOTHER_SERVER)
                 : new ConnAck(false, ReasonCode.USE_ANOTHER_SERVER, reference(reference));
     }
@@ -289,7 +289,7 @@ final class Handshake {
      *
      * @param version the protocol version, or null if unknown
      */
-    static boolean isAnswered(ReasonCode reason, @Nullable ProtocolVersion version) {
+    static boolean getsConnAck(ReasonCode reason, @Nullable ProtocolVersion version) {
         return version == ProtocolVersion.V5 // [MQTT311-3.2.2-6]
                 || reason == ReasonCode.UNSUPPORTED_PROTOCOL_VERSION // [MQTT-3.1.2-2]
                 || reason == ReasonCode.CLIENT_IDENTIFIER_NOT_VALID

@@ -40,18 +40,18 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
      * The acknowledgement of a rejected or duplicate PUBLISH, deferred until the earlier publish with token
      * {@code afterToken} is acknowledged.
      */
-    private record TurnInOrder(long afterToken, int packetId, QoS qos, ReasonCode reason) {}
+    private record DeferredAck(long afterToken, int packetId, QoS qos, ReasonCode reason) {}
 
     private final ConnectionEffects effects;
     private final PublishHandler publishes;
     private final SessionSettings settings;
-    private final ConnectionParameters terms;
+    private final ConnectionParameters parameters;
     private final ClientOutput output;
     private final ReadingGate gate;
     private final SubscriptionRequests requests;
     private final InboundAliases aliases;
     private final PublishChecks checks;
-    private final @Nullable PublishQuota quota;
+    private final @Nullable PublishRateLimiter quota;
 
     /**
      * The Packet Identifiers of publishes that are not fully acknowledged: all of them in MQTT 5.0, only QoS 2 in MQTT
@@ -60,14 +60,14 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
     private final PacketIdStates packetIds = new PacketIdStates();
 
     private final PendingPublishes pending = new PendingPublishes();
-    private @Nullable ArrayDeque<TurnInOrder> turns;
+    private @Nullable ArrayDeque<DeferredAck> deferredAcks;
     private int releasesPending;
 
     InboundPublishes(
             ConnectionEffects effects,
             PublishHandler publishes,
             SessionSettings settings,
-            ConnectionParameters terms,
+            ConnectionParameters parameters,
             ClientOutput output,
             ReadingGate gate,
             SubscriptionRequests requests,
@@ -76,26 +76,26 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
         this.effects = effects;
         this.publishes = publishes;
         this.settings = settings;
-        this.terms = terms;
+        this.parameters = parameters;
         this.output = output;
         this.gate = gate;
         this.requests = requests;
         this.aliases = InboundAliases.of(
-                terms.isV5() ? settings.topicAliases().fromClientMax() : 0,
+                parameters.isV5() ? settings.topicAliases().fromClientMax() : 0,
                 settings.topicAliases().charactersMax());
         this.checks = new PublishChecks(settings, permissions);
-        this.quota = terms.isV5() && !settings.refusedBeyond().isUnlimited()
-                ? new PublishQuota(settings.refusedBeyond(), settings.inFlight().receiveMaximum(), nowMillis)
+        this.quota = parameters.isV5() && !settings.publishRateLimit().isUnlimited()
+                ? new PublishRateLimiter(settings.publishRateLimit(), settings.inFlight().receiveMaximum(), nowMillis)
                 : null;
     }
 
     /** Replaces the permissions that authorize the client's publishes. */
-    void permit(Permissions granted) {
-        checks.permit(granted);
+    void setPermissions(Permissions granted) {
+        checks.setPermissions(granted);
     }
 
     /** Returns whether the client may publish its Will now. */
-    boolean mayPublish(GuardedWill will) {
+    boolean mayPublish(WillAuthorization will) {
         return checks.mayPublish(will);
     }
 
@@ -112,13 +112,13 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
     /** Handles an incoming PUBLISH. */
     void publish(Publish packet, long nowMillis) {
         String topic = aliases.topic(packet);
-        ReasonCode refusal = checks.refusal(packet, topic);
+        ReasonCode refusal = checks.rejection(packet, topic);
         if (refusal != null) {
-            refuse(packet, topic, refusal);
+            reject(packet, topic, refusal);
             return;
         }
-        if (quota != null && !isReceivedAgain(packet) && !quota.takes(packet, topic, nowMillis)) {
-            refuseBeyondRate(packet, topic);
+        if (quota != null && !isDuplicate(packet) && !quota.tryAcquire(packet, topic, nowMillis)) {
+            rejectOverRate(packet, topic);
             return;
         }
         switch (packet.qos()) {
@@ -132,26 +132,26 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
      * Rejects a PUBLISH with a reason code in its acknowledgement. If no acknowledgement can carry one, an unauthorized
      * message is dropped, as in other brokers, and any other rejection closes the connection.
      */
-    private void refuse(Publish packet, String topic, ReasonCode reason) {
-        boolean tells = packet.qos() != QoS.AT_MOST_ONCE && (terms.isV5() || isAcknowledgedBeforeV5(reason));
-        if (!tells && reason != ReasonCode.NOT_AUTHORIZED) {
+    private void reject(Publish packet, String topic, ReasonCode reason) {
+        boolean acknowledged = packet.qos() != QoS.AT_MOST_ONCE && (parameters.isV5() || isAcknowledgedBeforeV5(reason));
+        if (!acknowledged && reason != ReasonCode.NOT_AUTHORIZED) {
             throw new ProtocolViolation(reason, "3.3", "PUBLISH rejected: " + checks.describe(reason, topic));
         }
         effects.reportRefused(ConnectionEvent.PUBLISH_REFUSED, reason, topic, packet.qos());
-        if (reason == ReasonCode.NOT_AUTHORIZED && checks.endsPublisher(topic)) { // [MQTT311-3.3.5-2]
+        if (reason == ReasonCode.NOT_AUTHORIZED && checks.disconnectsPublisher(topic)) { // [MQTT311-3.3.5-2]
             throw new ProtocolViolation(reason, "MQTT311-3.3.5-2", "not authorized to publish to this topic");
         }
-        if (tells) {
+        if (acknowledged) {
             acknowledgeInOrder(packet, reason);
         }
     }
 
     /** Returns whether this is a resend of a QoS 2 message that the connection already has [MQTT-4.3.3-10]. */
-    private boolean isReceivedAgain(Publish packet) {
+    private boolean isDuplicate(Publish packet) {
         return packet.qos() == QoS.EXACTLY_ONCE && packetIds.state(packet.packetId()) != PacketIdStates.FREE;
     }
 
-    private void refuseBeyondRate(Publish packet, String topic) {
+    private void rejectOverRate(Publish packet, String topic) {
         if (packet.qos() == QoS.AT_MOST_ONCE) {
             effects.reportRefused(ConnectionEvent.RATE_DROPPED, ReasonCode.QUOTA_EXCEEDED, topic, packet.qos());
         } else {
@@ -161,7 +161,7 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
     }
 
     private void atLeastOnce(Publish packet, String topic, long nowMillis) {
-        if (terms.isV5()) {
+        if (parameters.isV5()) {
             int packetId = packet.packetId();
             if (uses(packetId) || requests.uses(packetId)) { // [MQTT-2.2.1-3]
                 acknowledgeInOrder(packet, ReasonCode.PACKET_IDENTIFIER_IN_USE);
@@ -177,7 +177,7 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
         int packetId = packet.packetId();
         switch (packetIds.state(packetId)) {
             case PacketIdStates.FREE -> {
-                if (terms.isV5() && requests.uses(packetId)) { // [MQTT-2.2.1-3]
+                if (parameters.isV5() && requests.uses(packetId)) { // [MQTT-2.2.1-3]
                     acknowledgeInOrder(packet, ReasonCode.PACKET_IDENTIFIER_IN_USE);
                     return;
                 }
@@ -188,7 +188,7 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
             case PUBLISHING, RELEASED_EARLY -> {}
             case RECEIVED -> acknowledgeInOrder(packet, ReasonCode.SUCCESS);
             default -> {
-                if (terms.isV5()) {
+                if (parameters.isV5()) {
                     acknowledgeInOrder(packet, ReasonCode.PACKET_IDENTIFIER_IN_USE);
                 } else {
                     receive(packet, topic, nowMillis); // its PUBREL has already arrived, so this is a new message
@@ -203,7 +203,7 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
     }
 
     private void checkQuota() {
-        if (terms.isV5() && packetIds.size() >= settings.inFlight().receiveMaximum()) {
+        if (parameters.isV5() && packetIds.size() >= settings.inFlight().receiveMaximum()) {
             // [MQTT-3.3.4-7] [MQTT-4.9.0-1]
             throw new ProtocolViolation(
                     ReasonCode.RECEIVE_MAXIMUM_EXCEEDED,
@@ -217,10 +217,10 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
         QoS qos = packet.qos();
         long token = pending.add(packet.packetId(), qos, packet.payload().length + topic.length());
         holdWhenFull();
-        boolean recordFirst = qos == QoS.EXACTLY_ONCE && terms.persistent();
+        boolean recordFirst = qos == QoS.EXACTLY_ONCE && parameters.persistent();
         publishes.publish(
                 token,
-                Forwarding.message(packet, topic, settings.expiry().messageSecondsMax(), nowMillis),
+                MessageConverter.message(packet, topic, settings.expiry().messageSecondsMax(), nowMillis),
                 recordFirst ? packet.packetId() : 0);
     }
 
@@ -238,7 +238,7 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
             int packetId = pending.oldestPacketId();
             QoS qos = pending.oldestQos();
             pending.removeOldest();
-            if (qos != QoS.AT_MOST_ONCE && !terms.isV5() && !isAcknowledgedBeforeV5(outcome)) {
+            if (qos != QoS.AT_MOST_ONCE && !parameters.isV5() && !isAcknowledgedBeforeV5(outcome)) {
                 return outcome; // [MQTT311-4.8.0-2]
             }
             switch (qos) {
@@ -246,7 +246,7 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
                 case AT_LEAST_ONCE -> acknowledge(packetId, outcome); // [MQTT-2.2.1-5] [MQTT-3.3.4-1]
                 case EXACTLY_ONCE -> acknowledgeReceipt(packetId, outcome);
             }
-            takeTurns(done);
+            sendDeferredAcks(done);
             outcome = pending.oldestOutcome();
         }
         releaseWhenDrained();
@@ -254,14 +254,14 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
     }
 
     private void acknowledge(int packetId, ReasonCode outcome) {
-        if (terms.isV5()) {
+        if (parameters.isV5()) {
             packetIds.remove(packetId);
         }
         sendPubAck(packetId, outcome);
     }
 
     private void sendPubAck(int packetId, ReasonCode reason) {
-        if (terms.isV5()) {
+        if (parameters.isV5()) {
             output.send(new PubAck(packetId, reason, Properties.EMPTY)); // [MQTT-4.3.2-4]
         } else if (isAcknowledgedBeforeV5(reason)) {
             output.send(new PubAck(packetId, ReasonCode.SUCCESS, Properties.EMPTY));
@@ -282,7 +282,7 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
     }
 
     private void sendPubRec(int packetId, ReasonCode reason) {
-        if (terms.isV5()) {
+        if (parameters.isV5()) {
             output.send(new PubRec(packetId, reason, Properties.EMPTY)); // [MQTT-4.3.3-8]
         } else if (isAcknowledgedBeforeV5(reason)) {
             output.send(new PubRec(packetId, ReasonCode.SUCCESS, Properties.EMPTY));
@@ -295,36 +295,36 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
 
     /** Acknowledges a PUBLISH that is not forwarded, after all earlier ones. */
     private void acknowledgeInOrder(Publish packet, ReasonCode reason) {
-        TurnInOrder turn = new TurnInOrder(pending.newestToken(), packet.packetId(), packet.qos(), reason);
+        DeferredAck ack = new DeferredAck(pending.newestToken(), packet.packetId(), packet.qos(), reason);
         if (pending.size() == 0) {
-            take(turn);
+            sendDeferred(ack);
             return;
         }
-        if (turns == null) {
-            turns = new ArrayDeque<>();
+        if (deferredAcks == null) {
+            deferredAcks = new ArrayDeque<>();
         }
-        turns.add(turn);
+        deferredAcks.add(ack);
         holdWhenFull();
     }
 
-    private void takeTurns(long doneToken) {
-        if (turns == null) {
+    private void sendDeferredAcks(long doneToken) {
+        if (deferredAcks == null) {
             return;
         }
-        TurnInOrder turn = turns.peek();
-        while (turn != null && turn.afterToken <= doneToken) {
-            turns.remove();
-            take(turn);
-            turn = turns.peek();
+        DeferredAck ack = deferredAcks.peek();
+        while (ack != null && ack.afterToken <= doneToken) {
+            deferredAcks.remove();
+            sendDeferred(ack);
+            ack = deferredAcks.peek();
         }
     }
 
-    private void take(TurnInOrder turn) {
-        if (turn.qos == QoS.AT_LEAST_ONCE) {
-            sendPubAck(turn.packetId, turn.reason);
-        } else if (turn.reason.isError() || packetIds.state(turn.packetId) == RECEIVED) {
+    private void sendDeferred(DeferredAck ack) {
+        if (ack.qos == QoS.AT_LEAST_ONCE) {
+            sendPubAck(ack.packetId, ack.reason);
+        } else if (ack.reason.isError() || packetIds.state(ack.packetId) == RECEIVED) {
             // A duplicate needs no PUBREC once its PUBREL has arrived.
-            sendPubRec(turn.packetId, turn.reason);
+            sendPubRec(ack.packetId, ack.reason);
         }
     }
 
@@ -340,7 +340,7 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
 
     private void release(int packetId) {
         boolean received = packetIds.state(packetId) == RECEIVED;
-        if (!terms.persistent()) {
+        if (!parameters.persistent()) {
             if (received) {
                 packetIds.remove(packetId);
             }
@@ -368,23 +368,23 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
     }
 
     private void sendPubComp(int packetId, boolean found) {
-        ReasonCode reason = found || !terms.isV5() ? ReasonCode.SUCCESS : ReasonCode.PACKET_IDENTIFIER_NOT_FOUND;
+        ReasonCode reason = found || !parameters.isV5() ? ReasonCode.SUCCESS : ReasonCode.PACKET_IDENTIFIER_NOT_FOUND;
         output.send(new PubComp(packetId, reason, Properties.EMPTY));
     }
 
-    private int inWork() {
-        return pending.size() + releasesPending + (turns == null ? 0 : turns.size());
+    private int pendingCount() {
+        return pending.size() + releasesPending + (deferredAcks == null ? 0 : deferredAcks.size());
     }
 
     private void holdWhenFull() {
-        if (inWork() >= settings.inFlight().pendingMax()
+        if (pendingCount() >= settings.inFlight().pendingMax()
                 || pending.bytes() >= settings.inFlight().pendingBytesMax()) {
             gate.hold(ReadingGate.PUBLISHES);
         }
     }
 
     private void releaseWhenDrained() {
-        if (inWork() <= settings.inFlight().pendingMax() / 2
+        if (pendingCount() <= settings.inFlight().pendingMax() / 2
                 && pending.bytes() <= settings.inFlight().pendingBytesMax() / 2) {
             gate.release(ReadingGate.PUBLISHES);
         }

@@ -10,7 +10,7 @@ final class KeepAlive {
     private static final long MILLIS_PER_SECOND = 1000;
 
     private long limitMillis;
-    private long heardMillis;
+    private long lastPacketMillis;
 
     /** Returns {@code nowMillis + millis}, or {@link #NONE} on overflow. */
     static long after(long millis, long nowMillis) {
@@ -25,7 +25,7 @@ final class KeepAlive {
     /** Starts the timeout for CONNECT, or for the client's next AUTH before CONNACK. */
     void await(int timeoutSeconds, long nowMillis) {
         limitMillis = timeoutSeconds * MILLIS_PER_SECOND;
-        heardMillis = nowMillis;
+        lastPacketMillis = nowMillis;
     }
 
     /** Stops the timer while the broker authenticates the client or opens the session. */
@@ -36,16 +36,16 @@ final class KeepAlive {
     /** Starts the keep-alive timer after CONNACK: 1.5 times the Keep Alive, or none for 0 [MQTT-3.1.2-22]. */
     void start(int keepAliveSeconds, long nowMillis) {
         limitMillis = keepAliveSeconds * MILLIS_PER_SECOND * 3 / 2;
-        heardMillis = nowMillis;
+        lastPacketMillis = nowMillis;
     }
 
     /** Resets the timer when a packet arrives. */
-    void heard(long nowMillis) {
-        heardMillis = nowMillis;
+    void reset(long nowMillis) {
+        lastPacketMillis = nowMillis;
     }
 
     /** Returns the time at which the client times out, or {@link #NONE}. */
     long deadlineMillis() {
-        return limitMillis == 0 ? NONE : heardMillis + limitMillis;
+        return limitMillis == 0 ? NONE : lastPacketMillis + limitMillis;
     }
 }

@@ -21,17 +21,17 @@ import org.jspecify.annotations.Nullable;
 final class LiveSession {
     private static final PingResp PING_RESP = new PingResp();
 
-    final ConnectionParameters terms;
+    final ConnectionParameters parameters;
     final ClientOutput output;
     final InboundPublishes inbound;
     final SubscriptionRequests requests;
-    final Deliveries deliveries;
+    final OutboundDeliveries deliveries;
     final DeliverySequencer sequencer;
     final long connectedAtMillis;
 
     private final ConnectionEffects effects;
     private final ReadingGate gate;
-    private final @Nullable EnhancedExchange exchange;
+    private final @Nullable AuthExchange exchange;
     private long validUntilMillis;
 
     LiveSession(
@@ -41,10 +41,10 @@ final class LiveSession {
             PendingConnect admitted,
             ClientOutput output,
             ReadingGate gate,
-            Result.Opened opened,
+            Result.SessionOpened opened,
             long nowMillis) {
         this.effects = effects;
-        this.terms = admitted.terms();
+        this.parameters = admitted.parameters();
         this.exchange = admitted.exchange();
         this.validUntilMillis = admitted.validUntilMillis();
         this.output = output;
@@ -52,10 +52,10 @@ final class LiveSession {
         this.connectedAtMillis = nowMillis;
         Permissions permissions = admitted.permissions();
         requests =
-                new SubscriptionRequests(effects, settings, terms, output, gate, opened.subscriptions(), permissions);
+                new SubscriptionRequests(effects, settings, parameters, output, gate, opened.subscriptions(), permissions);
         inbound = new InboundPublishes(
-                effects, publishes, settings, terms, output, gate, requests, permissions, nowMillis);
-        deliveries = new Deliveries(effects, settings, terms, output, permissions);
+                effects, publishes, settings, parameters, output, gate, requests, permissions, nowMillis);
+        deliveries = new OutboundDeliveries(effects, settings, parameters, output, permissions);
         sequencer = new DeliverySequencer(effects, deliveries, opened.nextSequence());
     }
 
@@ -65,10 +65,10 @@ final class LiveSession {
     }
 
     /** Replaces the client's permissions. */
-    void permit(Permissions granted) {
-        inbound.permit(granted);
-        requests.permit(granted);
-        deliveries.permit(granted);
+    void setPermissions(Permissions granted) {
+        inbound.setPermissions(granted);
+        requests.setPermissions(granted);
+        deliveries.setPermissions(granted);
     }
 
     /**
@@ -77,7 +77,7 @@ final class LiveSession {
      * @throws ProtocolViolation if the connection must be closed
      */
     void packet(ControlPacket packet, long nowMillis) {
-        if (!deliveries.isWritable() && isAnswered(packet)) {
+        if (!deliveries.isWritable() && needsResponse(packet)) {
             // Apply back-pressure: responses to a client that does not read would otherwise accumulate without bound.
             gate.hold(ReadingGate.OUTPUT);
         }
@@ -92,7 +92,7 @@ final class LiveSession {
             case PINGREQ -> output.send(PING_RESP); // [MQTT-3.12.4-1]
             // [MQTT311-3.1.0-2]
             case CONNECT -> throw protocolError("MQTT-3.1.0-2", "repeated CONNECT"); // [MQTT-3.1.0-2]
-            case AUTH -> authenticateAgain((Auth) packet);
+            case AUTH -> reauthenticate((Auth) packet);
             case CONNACK, SUBACK, UNSUBACK, PINGRESP, DISCONNECT ->
                 throw protocolError("2.1.2", "packet type not allowed from a connected client");
         }
@@ -101,7 +101,7 @@ final class LiveSession {
     /**
      * Handles an AUTH for re-authentication. Other packets are still processed meanwhile, with the current permissions.
      */
-    private void authenticateAgain(Auth packet) {
+    private void reauthenticate(Auth packet) {
         if (exchange == null) { // [MQTT-4.12.0-7]
             throw protocolError("MQTT-4.12.0-7", "AUTH without an Authentication Method in CONNECT");
         }
@@ -119,24 +119,24 @@ final class LiveSession {
             return Handshake.disconnected(step.reason()); // [MQTT-4.12.1-2]
         }
         if (step.reason() == ReasonCode.SUCCESS) {
-            permit(step.permissions());
+            setPermissions(step.permissions());
             validUntilMillis = KeepAlive.after(step.validMillis(), nowMillis);
-            wakeInTime();
+            scheduleAuthExpiry();
         }
         // [MQTT-4.12.0-6]
-        boolean told = Objects.requireNonNull(exchange, "CONNECT had no Authentication Method")
-                .tell(step, output);
-        return told ? null : ReasonCode.PACKET_TOO_LARGE;
+        boolean sent = Objects.requireNonNull(exchange, "CONNECT had no Authentication Method")
+                .send(step, output);
+        return sent ? null : ReasonCode.PACKET_TOO_LARGE;
     }
 
     /** Schedules a tick for when the authentication expires. */
-    void wakeInTime() {
+    void scheduleAuthExpiry() {
         if (validUntilMillis != KeepAlive.NONE) {
             effects.wakeAt(validUntilMillis);
         }
     }
 
-    private static boolean isAnswered(ControlPacket packet) {
+    private static boolean needsResponse(ControlPacket packet) {
         return switch (packet.type()) {
             case PUBLISH -> ((Publish) packet).qos() != QoS.AT_MOST_ONCE;
             case PUBACK, PUBCOMP -> false;
@@ -156,14 +156,14 @@ final class LiveSession {
         return new ProtocolViolation(ReasonCode.PROTOCOL_ERROR, clause, message);
     }
 
-    ConnectionView view() {
-        return new ConnectionView(
-                terms.clientId(),
-                terms.version(),
+    ConnectionSnapshot view() {
+        return new ConnectionSnapshot(
+                parameters.clientId(),
+                parameters.version(),
                 connectedAtMillis,
-                terms.keepAliveSeconds(),
-                terms.expirySeconds(),
-                terms.receiveMaximum(),
+                parameters.keepAliveSeconds(),
+                parameters.expirySeconds(),
+                parameters.receiveMaximum(),
                 deliveries.inFlight(),
                 deliveries.waiting() + deliveries.unread(),
                 inbound.pending(),

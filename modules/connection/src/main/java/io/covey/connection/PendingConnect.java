@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 final class PendingConnect {
     private final Connect connect;
     private final SessionSettings settings;
-    private final @Nullable EnhancedExchange exchange;
+    private final @Nullable AuthExchange exchange;
     private final EarlyPackets backlog = new EarlyPackets();
-    private ConnectionParameters terms;
+    private ConnectionParameters parameters;
     private Permissions permissions = Permissions.ALL;
     private long validUntilMillis = KeepAlive.NONE;
     private boolean willDenied;
@@ -33,18 +33,18 @@ final class PendingConnect {
      */
     PendingConnect(Connect connect, SessionSettings settings, LongSupplier uniqueIds) {
         this.settings = settings;
-        this.terms = Handshake.terms(connect, settings, uniqueIds);
+        this.parameters = Handshake.parameters(connect, settings, uniqueIds);
         this.connect = connect;
-        this.exchange = EnhancedExchange.of(connect);
+        this.exchange = AuthExchange.of(connect);
     }
 
-    ConnectionParameters terms() {
-        return terms;
+    ConnectionParameters parameters() {
+        return parameters;
     }
 
     /** Returns the enhanced authentication state, or null if the CONNECT had no Authentication Method. */
     @Nullable
-    EnhancedExchange exchange() {
+    AuthExchange exchange() {
         return exchange;
     }
 
@@ -62,7 +62,7 @@ final class PendingConnect {
     boolean challenge(AuthenticationStep step, PacketOutput output) {
         // [MQTT-4.12.0-6]
         return Objects.requireNonNull(exchange, "CONNECT had no Authentication Method")
-                .tell(step, new ClientOutput(output, terms));
+                .send(step, new ClientOutput(output, parameters));
     }
 
     /**
@@ -78,7 +78,7 @@ final class PendingConnect {
         }
         permissions = step.permissions();
         validUntilMillis = KeepAlive.after(step.validMillis(), nowMillis);
-        GuardedWill will = guardedWill();
+        WillAuthorization will = guardedWill();
         willDenied = will != null && !will.isAllowedBy(permissions);
         return willDenied && !permissions.connectsWithoutDeniedWill() ? ReasonCode.NOT_AUTHORIZED : null;
     }
@@ -89,33 +89,33 @@ final class PendingConnect {
 
     /** Returns the Will to authorize, or null if there is none, it was denied, or the client is unrestricted. */
     @Nullable
-    GuardedWill guardedWill() {
+    WillAuthorization guardedWill() {
         return permissions == Permissions.ALL || willDenied ? null : Handshake.guardedWill(connect, settings);
     }
 
     /** Builds the request that opens the client's session. */
     OpenRequest openRequest(long nowMillis) {
         // A denied Will is not stored, because the bucket would publish it unchecked if this node failed.
-        return Handshake.openRequest(connect, terms, settings, !willDenied, nowMillis);
+        return Handshake.openRequest(connect, parameters, settings, !willDenied, nowMillis);
     }
 
     /** Marks the session as resumed from an earlier connection. */
-    void continues() {
-        terms = terms.continued();
+    void markResumed() {
+        parameters = parameters.resumed();
     }
 
     /** Builds the successful CONNACK. */
     ConnAck accepted(boolean sessionPresent) {
-        return Handshake.accepted(terms, settings, sessionPresent, exchange);
+        return Handshake.accepted(parameters, settings, sessionPresent, exchange);
     }
 
     /** Returns whether the client asked to resume an existing session (Clean Start 0). */
-    boolean asksToContinue() {
+    boolean wantsResume() {
         return !connect.cleanStart();
     }
 
     /** Buffers a packet until CONNACK is sent, and returns whether reading must pause. */
-    boolean keep(ControlPacket packet) {
+    boolean buffer(ControlPacket packet) {
         backlog.add(packet);
         return backlog.isFull();
     }
@@ -144,7 +144,7 @@ final class PendingConnect {
     }
 
     /** Returns whether the network connection was lost and no buffered packets remain. */
-    boolean isForsaken() {
+    boolean isAbandoned() {
         return lost && backlog.isEmpty();
     }
 

@@ -74,7 +74,7 @@ public interface Permissions {
     }
 
     /** Returns whether an unauthorized publish closes the connection. Otherwise only the message is dropped. */
-    default boolean endsRefusedPublisher() {
+    default boolean disconnectsOnDeniedPublish() {
         return false;
     }
 

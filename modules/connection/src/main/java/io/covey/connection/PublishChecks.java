@@ -26,7 +26,7 @@ final class PublishChecks {
         this.permissions = permissions;
     }
 
-    void permit(Permissions granted) {
+    void setPermissions(Permissions granted) {
         permissions = granted;
     }
 
@@ -38,21 +38,21 @@ final class PublishChecks {
      */
     @SuppressWarnings("ReferenceEquality") // an identical string was already validated
     @Nullable
-    ReasonCode refusal(Publish packet, String topic) {
+    ReasonCode rejection(Publish packet, String topic) {
         if (topic != acceptedTopic) {
-            ReasonCode refusal = refusal(topic, settings);
-            if (refusal != null) {
-                return refusal;
+            ReasonCode rejection = rejection(topic, settings);
+            if (rejection != null) {
+                return rejection;
             }
             acceptedTopic = topic.length() <= KEPT_TOPIC_CHARACTERS_MAX ? topic : "";
         }
         if (!permissions.mayPublish(topic, packet.qos(), packet.retain())) {
             return ReasonCode.NOT_AUTHORIZED;
         }
-        return refusal(packet.properties(), packet.payload(), settings);
+        return rejection(packet.properties(), packet.payload(), settings);
     }
 
-    boolean mayPublish(GuardedWill will) {
+    boolean mayPublish(WillAuthorization will) {
         return will.isAllowedBy(permissions);
     }
 
@@ -70,7 +70,7 @@ final class PublishChecks {
         };
     }
 
-    private static String describeTopic(String topic, SessionSettings.Packets limits) {
+    private static String describeTopic(String topic, SessionSettings.PacketLimits limits) {
         if (TextLength.exceeds(topic, limits.topicBytesMax())) {
             return "Topic Name is longer than " + limits.topicBytesMax() + " bytes";
         }
@@ -83,19 +83,19 @@ final class PublishChecks {
      * Returns whether an unauthorized publish to this topic closes the connection. Publishing to a reserved topic never
      * does.
      */
-    boolean endsPublisher(String topic) {
-        return permissions.endsRefusedPublisher() && refusal(topic, settings) == null;
+    boolean disconnectsPublisher(String topic) {
+        return permissions.disconnectsOnDeniedPublish() && rejection(topic, settings) == null;
     }
 
     /** Returns the reason for rejecting a Will, or null. */
-    static @Nullable ReasonCode refusal(Connect.Will will, SessionSettings settings) {
-        ReasonCode refusal = TopicFilters.isValidName(will.topic())
-                ? refusal(will.topic(), settings)
+    static @Nullable ReasonCode rejection(Connect.Will will, SessionSettings settings) {
+        ReasonCode rejection = TopicFilters.isValidName(will.topic())
+                ? rejection(will.topic(), settings)
                 : ReasonCode.TOPIC_NAME_INVALID;
-        return refusal != null ? refusal : refusal(will.properties(), will.payload(), settings);
+        return rejection != null ? rejection : rejection(will.properties(), will.payload(), settings);
     }
 
-    private static @Nullable ReasonCode refusal(String topic, SessionSettings settings) {
+    private static @Nullable ReasonCode rejection(String topic, SessionSettings settings) {
         if (TopicFilters.levels(topic) > settings.packets().topicLevelsMax()
                 || TextLength.exceeds(topic, settings.packets().topicBytesMax())) {
             return ReasonCode.TOPIC_NAME_INVALID;
@@ -106,7 +106,7 @@ final class PublishChecks {
         return reserved ? ReasonCode.NOT_AUTHORIZED : null;
     }
 
-    private static @Nullable ReasonCode refusal(Properties properties, byte[] payload, SessionSettings settings) {
+    private static @Nullable ReasonCode rejection(Properties properties, byte[] payload, SessionSettings settings) {
         boolean checked = settings.packets().payloadFormatChecked()
                 && !properties.isEmpty()
                 && properties.number(Property.PAYLOAD_FORMAT_INDICATOR, 0) == 1;

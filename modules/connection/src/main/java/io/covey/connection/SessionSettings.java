@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * The configuration of connections and their sessions. Sizes are in bytes, times in seconds.
  *
- * @param refusedBeyond the publish rate above which the messages of an MQTT 5.0 client are rejected
+ * @param publishRateLimit the publish rate above which the messages of an MQTT 5.0 client are rejected
  * @param subscriptionsMax the maximum number of subscriptions per session; 0 for no limit
  * @param retainAsPublished the clients whose deliveries keep the publisher's RETAIN flag, like Retain As Published in
  *     MQTT 5.0
@@ -14,17 +14,17 @@ import java.util.List;
  *     the client id
  */
 public record SessionSettings(
-        Times times,
+        Timeouts times,
         Expiry expiry,
-        Packets packets,
+        PacketLimits packets,
         TopicAliases topicAliases,
         InFlight inFlight,
-        Rate refusedBeyond,
-        Queue queue,
+        RateLimit publishRateLimit,
+        QueueSettings queue,
         int subscriptionsMax,
         ClientIdPatterns retainAsPublished,
         List<String> automaticFilters,
-        Information information) {
+        ServerInformation information) {
 
     /**
      * The inactivity timeouts of a connection.
@@ -32,8 +32,8 @@ public record SessionSettings(
      * @param connectSecondsMax the time within which a new connection must send CONNECT
      * @param keepAliveSecondsMax overrides a Keep Alive of 0, and a longer one of an MQTT 5.0 client; 0 for no limit
      */
-    public record Times(int connectSecondsMax, int keepAliveSecondsMax) {
-        public Times {
+    public record Timeouts(int connectSecondsMax, int keepAliveSecondsMax) {
+        public Timeouts {
             checkRange("connectSecondsMax", connectSecondsMax, 1, TWO_BYTES_MAX);
             checkRange("keepAliveSecondsMax", keepAliveSecondsMax, 0, TWO_BYTES_MAX);
         }
@@ -66,9 +66,9 @@ public record SessionSettings(
      * @param topicLevelsMax the maximum number of levels in a Topic Name or Topic Filter
      * @param payloadFormatChecked whether to reject payloads that are marked as UTF-8 but are not well formed
      */
-    public record Packets(
+    public record PacketLimits(
             int bytesMax, int clientIdBytesMax, int topicBytesMax, int topicLevelsMax, boolean payloadFormatChecked) {
-        public Packets {
+        public PacketLimits {
             checkRange("bytesMax", bytesMax, PACKET_BYTES_MIN, PACKET_BYTES_MAX);
             checkRange("clientIdBytesMax", clientIdBytesMax, 1, TWO_BYTES_MAX);
             checkRange("topicBytesMax", topicBytesMax, 1, TWO_BYTES_MAX);
@@ -115,10 +115,10 @@ public record SessionSettings(
      *
      * @param bytesPerSecond counts topics and payloads
      */
-    public record Rate(int messagesPerSecond, int bytesPerSecond) {
-        public static final Rate UNLIMITED = new Rate(0, 0);
+    public record RateLimit(int messagesPerSecond, int bytesPerSecond) {
+        public static final RateLimit UNLIMITED = new RateLimit(0, 0);
 
-        public Rate {
+        public RateLimit {
             checkRange("messagesPerSecond", messagesPerSecond, 0, Integer.MAX_VALUE);
             checkRange("bytesPerSecond", bytesPerSecond, 0, Integer.MAX_VALUE);
         }
@@ -136,8 +136,8 @@ public record SessionSettings(
      * @param unreadBytesMax the maximum bytes of QoS 0 messages buffered for a slow consumer
      * @param overflow the policy for a full queue. Publishers cannot be rejected here, so REFUSE acts like DROP_NEWEST
      */
-    public record Queue(int messagesMax, long bytesMax, long unreadBytesMax, QueueOverflow overflow) {
-        public Queue {
+    public record QueueSettings(int messagesMax, long bytesMax, long unreadBytesMax, QueueOverflow overflow) {
+        public QueueSettings {
             checkRange("messagesMax", messagesMax, 0, Integer.MAX_VALUE);
             checkRange("bytesMax", bytesMax, 0, Long.MAX_VALUE);
             checkRange("unreadBytesMax", unreadBytesMax, 0, Long.MAX_VALUE / 2);
@@ -150,21 +150,21 @@ public record SessionSettings(
      * @param responseInformation the Response Information for clients that request it
      * @param serverReference the server to redirect clients to when this broker shuts down
      */
-    public record Information(String responseInformation, String serverReference) {}
+    public record ServerInformation(String responseInformation, String serverReference) {}
 
     /** The default settings, as documented in docs/configuration.md. */
     public static final SessionSettings DEFAULT = new SessionSettings(
-            new Times(10, 0),
+            new Timeouts(10, 0),
             new Expiry(0xFFFFFFFFL, 0, 0xFFFFFFFFL),
-            new Packets(1 << 20, 1024, 0xFFFF, 128, false),
+            new PacketLimits(1 << 20, 1024, 0xFFFF, 128, false),
             new TopicAliases(64, 0, 1 << 16),
             new InFlight(1024, 128, 1024, 4L << 20),
-            new Rate(0, 0),
-            new Queue(10_000, 8L << 20, 16L << 20, QueueOverflow.DROP_NEWEST),
+            new RateLimit(0, 0),
+            new QueueSettings(10_000, 8L << 20, 16L << 20, QueueOverflow.DROP_NEWEST),
             0,
             ClientIdPatterns.NONE,
             List.of(),
-            new Information("", ""));
+            new ServerInformation("", ""));
 
     private static final int PACKET_BYTES_MIN = 128;
     private static final int PACKET_BYTES_MAX = 128 << 20;
@@ -176,11 +176,11 @@ public record SessionSettings(
     }
 
     /** Returns these settings for an internal client, without the per-client limits and automatic subscriptions. */
-    public SessionSettings ofCluster() {
+    public SessionSettings forInternalClient() {
         return new SessionSettings(
                 times,
                 new Expiry(Handshake.NEVER_EXPIRES_SECONDS, expiry.sessionSecondsDefault(), expiry.messageSecondsMax()),
-                new Packets(
+                new PacketLimits(
                         packets.bytesMax(),
                         TWO_BYTES_MAX,
                         TWO_BYTES_MAX,
@@ -188,7 +188,7 @@ public record SessionSettings(
                         packets.payloadFormatChecked()),
                 topicAliases,
                 inFlight,
-                Rate.UNLIMITED,
+                RateLimit.UNLIMITED,
                 queue,
                 0,
                 retainAsPublished,

@@ -15,16 +15,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class SharedDeliveries {
     /** The receipts of queued messages, keyed by the identity of their queue entry. */
-    private @Nullable IdentityHashMap<QueueEntry, SharedReceipt> waiting;
+    private @Nullable IdentityHashMap<QueueEntry, SharedDeliveryCallback> waiting;
 
     /** The receipts of sent messages by sequence, in send order. */
-    private @Nullable Map<Long, Sent> sent;
+    private @Nullable Map<Long, SentMessage> sent;
 
-    private record Sent(SharedReceipt receipt, QoS qos) {}
+    private record SentMessage(SharedDeliveryCallback receipt, QoS qos) {}
 
     /** Records the receipt of a queued message. */
-    void waits(QueueEntry entry, SharedReceipt receipt) {
-        IdentityHashMap<QueueEntry, SharedReceipt> receipts = waiting;
+    void waits(QueueEntry entry, SharedDeliveryCallback receipt) {
+        IdentityHashMap<QueueEntry, SharedDeliveryCallback> receipts = waiting;
         if (receipts == null) {
             receipts = new IdentityHashMap<>();
             waiting = receipts;
@@ -42,25 +42,25 @@ final class SharedDeliveries {
      * message.
      */
     void sends(QueueEntry entry, long sequence) {
-        SharedReceipt receipt = waiting == null ? null : waiting.remove(entry);
+        SharedDeliveryCallback receipt = waiting == null ? null : waiting.remove(entry);
         if (receipt != null) {
             sends(receipt, entry.qos(), sequence);
         }
     }
 
     /** Records that a Shared Subscription message is being sent with this sequence. */
-    void sends(SharedReceipt receipt, QoS qos, long sequence) {
-        Map<Long, Sent> receipts = sent;
+    void sends(SharedDeliveryCallback receipt, QoS qos, long sequence) {
+        Map<Long, SentMessage> receipts = sent;
         if (receipts == null) {
             receipts = new LinkedHashMap<>();
             sent = receipts;
         }
-        receipts.put(sequence, new Sent(receipt, qos));
+        receipts.put(sequence, new SentMessage(receipt, qos));
     }
 
     /** Completes the receipt of a sequence that the client has acknowledged. */
     void done(long sequence) {
-        Sent done = sent == null ? null : sent.remove(sequence);
+        SentMessage done = sent == null ? null : sent.remove(sequence);
         if (done != null) {
             done.receipt.completed();
         }
@@ -72,10 +72,10 @@ final class SharedDeliveries {
      *
      * @param entries the queued messages, in order
      */
-    List<SharedReceipt> end(Iterable<QueueEntry> entries) {
-        List<SharedReceipt> open = new ArrayList<>();
+    List<SharedDeliveryCallback> end(Iterable<QueueEntry> entries) {
+        List<SharedDeliveryCallback> open = new ArrayList<>();
         if (sent != null) {
-            for (Sent each : sent.values()) {
+            for (SentMessage each : sent.values()) {
                 if (each.qos == QoS.EXACTLY_ONCE) {
                     each.receipt.completed(); // [MQTT-4.8.2-5]
                 } else {
@@ -86,7 +86,7 @@ final class SharedDeliveries {
         }
         if (waiting != null) {
             for (QueueEntry entry : entries) {
-                SharedReceipt receipt = waiting.get(entry);
+                SharedDeliveryCallback receipt = waiting.get(entry);
                 if (receipt != null) {
                     open.add(receipt);
                 }

@@ -25,7 +25,7 @@ public record SubscriptionChange(SubscriptionRequest request, boolean removes) {
      * Returns the change to use for a retry. The first attempt may have created the subscription without sending its
      * retained messages, so the retry requests them again.
      */
-    public SubscriptionChange again() {
+    public SubscriptionChange forRetry() {
         return request.retainHandling() == RETAINED_NEVER
                 ? this
                 : new SubscriptionChange(

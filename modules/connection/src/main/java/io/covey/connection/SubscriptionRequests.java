@@ -41,7 +41,7 @@ final class SubscriptionRequests {
     private static final String CLIENT_ID = "%c";
 
     /** The Retain Handling value that sends retained messages only for a new subscription. */
-    private static final int RETAINED_WHERE_NEW = 1;
+    private static final int RETAINED_IF_NEW = 1;
 
     /**
      * A pending request. Its arrays are indexed by filter position.
@@ -50,23 +50,23 @@ final class SubscriptionRequests {
      * @param counted the filters newly counted against the subscription limit; empty if there is no limit
      * @param operator receives the outcome instead of the client, or null
      */
-    private record Pending(
+    private record PendingRequest(
             int packetId,
             boolean subscribe,
             @Nullable ReasonCode[] reasons,
             @Nullable String[] counted,
             @Nullable Consumer<ReasonCode> operator) {
-        Pending(int packetId, boolean subscribe, @Nullable ReasonCode[] reasons, @Nullable String[] counted) {
+        PendingRequest(int packetId, boolean subscribe, @Nullable ReasonCode[] reasons, @Nullable String[] counted) {
             this(packetId, subscribe, reasons, counted, null);
         }
     }
 
     private final ConnectionEffects effects;
     private final SessionSettings settings;
-    private final ConnectionParameters terms;
+    private final ConnectionParameters parameters;
     private final ClientOutput output;
     private final ReadingGate gate;
-    private final List<Pending> pending = new ArrayList<>(0);
+    private final List<PendingRequest> pending = new ArrayList<>(0);
     private Permissions permissions;
     private int pendingFilters;
 
@@ -82,7 +82,7 @@ final class SubscriptionRequests {
     SubscriptionRequests(
             ConnectionEffects effects,
             SessionSettings settings,
-            ConnectionParameters terms,
+            ConnectionParameters parameters,
             ClientOutput output,
             ReadingGate gate,
             List<Subscription> present,
@@ -90,7 +90,7 @@ final class SubscriptionRequests {
         this.permissions = permissions;
         this.effects = effects;
         this.settings = settings;
-        this.terms = terms;
+        this.parameters = parameters;
         this.output = output;
         this.gate = gate;
         this.filters = settings.subscriptionsMax() > 0 ? new HashSet<>() : Collections.emptySet();
@@ -100,7 +100,7 @@ final class SubscriptionRequests {
     }
 
     /** Replaces the permissions that authorize new subscriptions. Existing subscriptions are kept. */
-    void permit(Permissions granted) {
+    void setPermissions(Permissions granted) {
         permissions = granted;
     }
 
@@ -112,15 +112,15 @@ final class SubscriptionRequests {
     void subscribeAutomatically(List<Subscription> present) {
         List<Subscription> wanted = new ArrayList<>(0);
         for (String template : settings.automaticFilters()) {
-            String filter = template.replace(CLIENT_ID, terms.clientId());
-            boolean widened = template.contains(CLIENT_ID) && TopicFilters.hasWildcard(terms.clientId());
+            String filter = template.replace(CLIENT_ID, parameters.clientId());
+            boolean widened = template.contains(CLIENT_ID) && TopicFilters.hasWildcard(parameters.clientId());
             boolean known = present.stream().anyMatch(each -> each.filter().equals(filter));
             if (!widened && !known && isValid(filter)) {
-                wanted.add(new Subscription(filter, QoS.EXACTLY_ONCE, false, false, RETAINED_WHERE_NEW, 0));
+                wanted.add(new Subscription(filter, QoS.EXACTLY_ONCE, false, false, RETAINED_IF_NEW, 0));
             }
         }
         if (!wanted.isEmpty()) {
-            add(new Pending(NO_PACKET, true, new ReasonCode[wanted.size()], NOTHING_COUNTED));
+            add(new PendingRequest(NO_PACKET, true, new ReasonCode[wanted.size()], NOTHING_COUNTED));
             effects.subscribe(NO_PACKET, wanted);
         }
     }
@@ -162,7 +162,7 @@ final class SubscriptionRequests {
                 }
             }
         }
-        Pending request = new Pending(packet.packetId(), true, reasons, counted);
+        PendingRequest request = new PendingRequest(packet.packetId(), true, reasons, counted);
         if (wanted.isEmpty()) {
             answer(request);
             return;
@@ -172,7 +172,7 @@ final class SubscriptionRequests {
     }
 
     private boolean isInUse(int packetId, IntPredicate usedByPublish) {
-        return terms.isV5() && (uses(packetId) || usedByPublish.test(packetId)); // [MQTT-2.2.1-3]
+        return parameters.isV5() && (uses(packetId) || usedByPublish.test(packetId)); // [MQTT-2.2.1-3]
     }
 
     /** Returns the reason for rejecting a filter without involving the broker, or null. */
@@ -201,14 +201,14 @@ final class SubscriptionRequests {
      * get Retain As Published.
      */
     private Subscription subscription(SubscriptionRequest request, int subscriptionId) {
-        boolean bridge = terms.bridge() && !terms.isV5();
+        boolean bridge = parameters.bridge() && !parameters.isV5();
         return new Subscription(
                 request.filter(),
                 request.qos(),
                 request.noLocal() || bridge && !TopicFilters.isShared(request.filter()),
                 request.retainAsPublished()
                         || bridge
-                        || settings.retainAsPublished().match(terms.clientId()),
+                        || settings.retainAsPublished().match(parameters.clientId()),
                 request.retainHandling(),
                 subscriptionId);
     }
@@ -233,7 +233,7 @@ final class SubscriptionRequests {
                 }
             }
         }
-        Pending request = new Pending(packet.packetId(), false, reasons, NOTHING_COUNTED);
+        PendingRequest request = new PendingRequest(packet.packetId(), false, reasons, NOTHING_COUNTED);
         if (wanted.isEmpty()) {
             answer(request);
             return;
@@ -255,17 +255,17 @@ final class SubscriptionRequests {
             if (settings.subscriptionsMax() > 0) {
                 filters.remove(wanted.filter());
             }
-            add(new Pending(number, false, reasons, NOTHING_COUNTED, done));
+            add(new PendingRequest(number, false, reasons, NOTHING_COUNTED, done));
             effects.unsubscribe(number, List.of(wanted.filter()));
         } else {
             boolean counts = settings.subscriptionsMax() > 0 && filters.add(wanted.filter());
             @Nullable String[] counted = counts ? new String[] {wanted.filter()} : NOTHING_COUNTED;
-            add(new Pending(number, true, reasons, counted, done));
+            add(new PendingRequest(number, true, reasons, counted, done));
             effects.subscribe(number, List.of(subscription(wanted, 0)));
         }
     }
 
-    private void add(Pending request) {
+    private void add(PendingRequest request) {
         pending.add(request);
         pendingFilters += request.reasons.length;
         if (pending.size() >= PENDING_MAX || pendingFilters >= PENDING_FILTERS_MAX) {
@@ -275,7 +275,7 @@ final class SubscriptionRequests {
 
     /** Completes a pending request with the broker's results, and sends its acknowledgement. */
     void answered(int packetId, boolean subscribe, List<ReasonCode> outcomes) {
-        Pending request = take(packetId, subscribe);
+        PendingRequest request = take(packetId, subscribe);
         int awaited = 0;
         for (ReasonCode reason : request.reasons) {
             awaited += reason == null ? 1 : 0;
@@ -303,9 +303,9 @@ final class SubscriptionRequests {
         answer(request);
     }
 
-    private Pending take(int packetId, boolean subscribe) {
+    private PendingRequest take(int packetId, boolean subscribe) {
         for (int i = 0; i < pending.size(); i++) {
-            Pending request = pending.get(i);
+            PendingRequest request = pending.get(i);
             if (request.packetId == packetId && request.subscribe == subscribe) {
                 return pending.remove(i);
             }
@@ -314,7 +314,7 @@ final class SubscriptionRequests {
     }
 
     // [MQTT-2.2.1-6] [MQTT-3.8.4-1] [MQTT-3.8.4-5] [MQTT-3.8.4-7] [MQTT-3.10.4-4..6] [MQTT311-3.10.4-4]
-    private void answer(Pending request) {
+    private void answer(PendingRequest request) {
         List<ReasonCode> reasons = new ArrayList<>(request.reasons.length);
         for (ReasonCode reason : request.reasons) {
             reasons.add(reason == null ? ReasonCode.UNSPECIFIED_ERROR : reason);
@@ -327,7 +327,7 @@ final class SubscriptionRequests {
         }
         ControlPacket packet = request.subscribe
                 ? new SubAck(request.packetId, Properties.EMPTY, reasons) // [MQTT-3.8.4-2] [MQTT-3.8.4-6]
-                : new UnsubAck(request.packetId, Properties.EMPTY, terms.isV5() ? reasons : List.of());
-        output.sendAnswer(packet, reasons.size()); // [MQTT-3.9.3-1] [MQTT-3.11.3-1]
+                : new UnsubAck(request.packetId, Properties.EMPTY, parameters.isV5() ? reasons : List.of());
+        output.sendAck(packet, reasons.size()); // [MQTT-3.9.3-1] [MQTT-3.11.3-1]
     }
 }

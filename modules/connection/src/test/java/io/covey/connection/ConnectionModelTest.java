@@ -97,7 +97,7 @@ class ConnectionModelTest {
             connection.packet(
                     new Connect(version, false, !persistent, 0, properties.build(), "c", null, null, null), nowMillis);
             connection.authenticated(AuthenticationStep.SUCCESS, nowMillis);
-            Result.Opened opened = broker.open(!persistent);
+            Result.SessionOpened opened = broker.open(!persistent);
             opened.entries().stream()
                     .filter(entry -> entry.state() == io.covey.bucket.QueueEntry.State.RECEIVED)
                     .forEach(entry -> client.recorded(entry.sequence()));

@@ -400,7 +400,7 @@ class DeliveriesTest {
         assertThat(client.effects.received).containsExactly(6L);
         assertThat(client.effects.releases).containsExactly(1);
         client.connection.lost(client.nowMillis);
-        assertThat(client.effects.ends).containsExactly(new EndOfConnection(-1, true, 7));
+        assertThat(client.effects.ends).containsExactly(new DisconnectInfo(-1, true, 7));
     }
 
     @Test

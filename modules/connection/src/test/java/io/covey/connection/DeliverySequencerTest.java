@@ -60,7 +60,7 @@ class DeliverySequencerTest {
 
         client.handed(client.entry(1, 1)).passMillis(DeliverySequencer.GAP_MILLIS);
         assertThat(client.effects.fetches).containsExactly(1L, 2L);
-        client.passMillis(DeliverySequencer.FETCH_AGAIN_MILLIS - 1);
+        client.passMillis(DeliverySequencer.FETCH_RETRY_MILLIS - 1);
         assertThat(client.effects.fetches).hasSize(2);
         client.passMillis(1);
 

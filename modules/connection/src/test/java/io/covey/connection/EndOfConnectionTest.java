@@ -31,7 +31,7 @@ class EndOfConnectionTest {
                         .build());
     }
 
-    private static void assertEnded(TestClient client, EndOfConnection end) {
+    private static void assertEnded(TestClient client, DisconnectInfo end) {
         assertThat(client.effects.closed).isTrue();
         assertThat(client.effects.ends).containsExactly(end);
     }
@@ -41,7 +41,7 @@ class EndOfConnectionTest {
     void normalDisconnectDiscardsTheWill() {
         TestClient client = new TestClient().connected().send(disconnect(ReasonCode.SUCCESS));
 
-        assertEnded(client, new EndOfConnection(-1, false, 0));
+        assertEnded(client, new DisconnectInfo(-1, false, 0));
         assertThat(client.wire()).isEmpty();
         assertThat(client.effects.reports)
                 .contains(new RecordingEffects.Report(ConnectionEvent.DISCONNECTED, ReasonCode.SUCCESS));
@@ -53,8 +53,8 @@ class EndOfConnectionTest {
         TestClient asked = new TestClient().connected().send(disconnect(ReasonCode.DISCONNECT_WITH_WILL));
         TestClient failed = new TestClient().connected().send(disconnect(ReasonCode.UNSPECIFIED_ERROR));
 
-        assertEnded(asked, new EndOfConnection(-1, true, 0));
-        assertEnded(failed, new EndOfConnection(-1, true, 0));
+        assertEnded(asked, new DisconnectInfo(-1, true, 0));
+        assertEnded(failed, new DisconnectInfo(-1, true, 0));
     }
 
     @Test
@@ -65,7 +65,7 @@ class EndOfConnectionTest {
         client.connection.lost(client.nowMillis);
         client.connection.lost(client.nowMillis);
 
-        assertEnded(client, new EndOfConnection(-1, true, 0));
+        assertEnded(client, new DisconnectInfo(-1, true, 0));
     }
 
     @Test
@@ -99,7 +99,7 @@ class EndOfConnectionTest {
                 client.nowMillis);
 
         assertThat(client.wire()).isEmpty();
-        assertEnded(client, new EndOfConnection(-1, true, 0));
+        assertEnded(client, new DisconnectInfo(-1, true, 0));
     }
 
     @Test
@@ -135,8 +135,8 @@ class EndOfConnectionTest {
         TestClient shorter = new TestClient().persistent().connected().send(withExpiry(5));
         TestClient none = new TestClient().persistent().connected().send(withExpiry(0));
 
-        assertEnded(shorter, new EndOfConnection(5, false, 0));
-        assertEnded(none, new EndOfConnection(0, false, 0));
+        assertEnded(shorter, new DisconnectInfo(5, false, 0));
+        assertEnded(none, new DisconnectInfo(0, false, 0));
     }
 
     @Test
@@ -144,7 +144,7 @@ class EndOfConnectionTest {
         settings.sessionExpiryMaxSeconds = 100;
         TestClient client = new TestClient(settings).persistent().connected().send(withExpiry(0xFFFF_FFFFL));
 
-        assertEnded(client, new EndOfConnection(100, false, 0));
+        assertEnded(client, new DisconnectInfo(100, false, 0));
     }
 
     @Test
@@ -164,7 +164,7 @@ class EndOfConnectionTest {
 
         client.connected().send(withExpiry(5));
 
-        assertEnded(client, new EndOfConnection(5, false, 0));
+        assertEnded(client, new DisconnectInfo(5, false, 0));
     }
 
     @Test
@@ -273,7 +273,7 @@ class EndOfConnectionTest {
         opening.connection.shutDown(ReasonCode.SERVER_SHUTTING_DOWN, opening.nowMillis);
 
         assertThat(client.wire()).containsExactly(new Disconnect(ReasonCode.USE_ANOTHER_SERVER, reference()));
-        assertThat(client.effects.ends).containsExactly(new EndOfConnection(-1, true, 0));
+        assertThat(client.effects.ends).containsExactly(new DisconnectInfo(-1, true, 0));
         assertThat(opening.wire()).containsExactly(new ConnAck(false, ReasonCode.USE_ANOTHER_SERVER, reference()));
     }
 
@@ -341,7 +341,7 @@ class EndOfConnectionTest {
 
         client.connection.lost(client.nowMillis);
 
-        assertEnded(client, new EndOfConnection(-1, true, 5));
+        assertEnded(client, new DisconnectInfo(-1, true, 5));
     }
 
     @Test
@@ -352,7 +352,7 @@ class EndOfConnectionTest {
 
         client.connection.lost(client.nowMillis);
 
-        assertEnded(client, new EndOfConnection(-1, true, 7));
+        assertEnded(client, new DisconnectInfo(-1, true, 7));
     }
 
     @Test
@@ -361,6 +361,6 @@ class EndOfConnectionTest {
 
         client.connection.lost(client.nowMillis);
 
-        assertEnded(client, new EndOfConnection(-1, true, 49));
+        assertEnded(client, new DisconnectInfo(-1, true, 49));
     }
 }

@@ -194,7 +194,7 @@ class EnhancedAuthenticationTest {
         assertThat(client.effects.closed).isTrue();
         client.open(opened(false, 1));
         assertThat(client.effects.publishes).isEmpty();
-        assertThat(client.effects.ends).containsExactly(new EndOfConnection(-1, false, 0));
+        assertThat(client.effects.ends).containsExactly(new DisconnectInfo(-1, false, 0));
     }
 
     @Test

@@ -75,7 +75,7 @@ class HandshakeTest {
 
         assertThat(client.wire()).isEmpty();
         assertThat(client.effects.closed).isTrue();
-        assertThat(client.effects.ends).containsExactly(new EndOfConnection(-1, true, 0));
+        assertThat(client.effects.ends).containsExactly(new DisconnectInfo(-1, true, 0));
     }
 
     @Test
@@ -513,7 +513,7 @@ class HandshakeTest {
 
         assertThat(client.wire()).isEmpty();
         assertThat(client.effects.closed).isTrue();
-        assertThat(client.effects.ends).containsExactly(new EndOfConnection(-1, false, 0));
+        assertThat(client.effects.ends).containsExactly(new DisconnectInfo(-1, false, 0));
     }
 
     @Test
@@ -578,7 +578,7 @@ class HandshakeTest {
 
         assertThat(client.wire()).isEmpty();
         assertThat(client.effects.publishes).hasSize(1);
-        assertThat(client.effects.ends).containsExactly(new EndOfConnection(-1, true, 3));
+        assertThat(client.effects.ends).containsExactly(new DisconnectInfo(-1, true, 3));
     }
 
     @Test
@@ -590,7 +590,7 @@ class HandshakeTest {
 
         client.open(opened(false, 1));
 
-        assertThat(client.effects.ends).containsExactly(new EndOfConnection(-1, false, 0));
+        assertThat(client.effects.ends).containsExactly(new DisconnectInfo(-1, false, 0));
     }
 
     @Test
@@ -601,7 +601,7 @@ class HandshakeTest {
 
         client.open(opened(true, 5, client.again(3, 1), client.entry(4, 1)));
 
-        assertThat(client.effects.ends).containsExactly(new EndOfConnection(-1, false, 3));
+        assertThat(client.effects.ends).containsExactly(new DisconnectInfo(-1, false, 3));
     }
 
     @Test
@@ -646,6 +646,6 @@ class HandshakeTest {
         client.connected().hint(1, 1).hint(2, 1).hint(3, 1).send(publish(1, 1, "a"));
 
         assertThat(client.connection.view())
-                .isEqualTo(new ConnectionView("c", V5, client.nowMillis, 30, 3600, 1, 1, 2, 1, true));
+                .isEqualTo(new ConnectionSnapshot("c", V5, client.nowMillis, 30, 3600, 1, 1, 2, 1, true));
     }
 }

@@ -97,7 +97,7 @@ class InboundPublishesTest {
 
             assertThat(client.wire()).containsExactly(pubAck(1));
             assertThat(client.effects.closed).isTrue();
-            assertThat(client.effects.ends).containsExactly(new EndOfConnection(-1, true, 0));
+            assertThat(client.effects.ends).containsExactly(new DisconnectInfo(-1, true, 0));
         }
     }
 
@@ -315,14 +315,14 @@ class InboundPublishesTest {
     void repeatOfAnEarlierConnectionIsPublishedAgainForTheBucketToJudge() {
         TestClient client = new TestClient()
                 .persistent()
-                .connected(new io.covey.bucket.Result.Opened(
+                .connected(new io.covey.bucket.Result.SessionOpened(
                         7,
                         1,
                         true,
                         List.of(),
                         List.of(),
                         1,
-                        List.of(new io.covey.bucket.Result.Receipt(5, 1)),
+                        List.of(new io.covey.bucket.Result.PendingPubrel(5, 1)),
                         List.of()));
 
         client.send(publish(2, 5, "a")).published(1);

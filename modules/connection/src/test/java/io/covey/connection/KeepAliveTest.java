@@ -40,7 +40,7 @@ class KeepAliveTest {
         client.connected().passMillis(7_500);
 
         assertThat(client.wire()).isEmpty();
-        assertThat(client.effects.ends).containsExactly(new EndOfConnection(-1, true, 0));
+        assertThat(client.effects.ends).containsExactly(new DisconnectInfo(-1, true, 0));
     }
 
     @Test
@@ -86,7 +86,7 @@ class KeepAliveTest {
             assertThat(client.effects.closed).as("%s", version).isFalse();
             client.passMillis(1);
 
-            assertThat(client.effects.ends).as("%s", version).containsExactly(new EndOfConnection(-1, true, 0));
+            assertThat(client.effects.ends).as("%s", version).containsExactly(new DisconnectInfo(-1, true, 0));
         }
     }
 

@@ -2,7 +2,7 @@ package io.covey.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.covey.bucket.Drop;
+import io.covey.bucket.DropReport;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
@@ -30,7 +30,7 @@ class LargeTransientMessagesTest {
         deliverLarge(2);
         client.deliver(1, "small");
 
-        assertThat(client.effects.losses).extracting(Drop::cause).containsExactly(Drop.Cause.NODE_UNREAD_BYTES);
+        assertThat(client.effects.losses).extracting(DropReport::cause).containsExactly(DropReport.Cause.NODE_UNREAD_BYTES);
         assertThat(client.effects.held).hasSize(1);
         client.writable(true);
         assertThat(client.effects.held).isEmpty();

@@ -6,8 +6,8 @@ import static io.covey.connection.TestClient.pubRec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.covey.bucket.Drop;
-import io.covey.bucket.Drop.Cause;
+import io.covey.bucket.DropReport;
+import io.covey.bucket.DropReport.Cause;
 import io.covey.bucket.QueueOverflow;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Property;
@@ -24,7 +24,7 @@ class LossReportsTest {
 
     private static void assertLosses(TestClient client, Tuple... expected) {
         assertThat(client.effects.losses)
-                .extracting(Drop::cause, Drop::limit, Drop::count)
+                .extracting(DropReport::cause, DropReport::limit, DropReport::count)
                 .containsExactly(expected);
     }
 

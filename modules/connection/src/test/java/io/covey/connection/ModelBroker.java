@@ -115,7 +115,7 @@ final class ModelBroker {
             assertThat(handed.remove(sequence))
                     .as("sequence %d, done twice?", sequence)
                     .isNotNull();
-            connection.handed(handOut(), nowMillis);
+            connection.dispatched(handOut(), nowMillis);
         });
     }
 
@@ -128,7 +128,7 @@ final class ModelBroker {
     }
 
     void fetch(long fromSequence) {
-        lane.add(connection -> connection.handed(entries(fromSequence), nowMillis));
+        lane.add(connection -> connection.dispatched(entries(fromSequence), nowMillis));
     }
 
     // What happens by itself.
@@ -199,14 +199,14 @@ final class ModelBroker {
         return from.isEmpty() ? connection -> {} : from.remove(random.nextInt(from.size()));
     }
 
-    Result.Opened open(boolean cleanStart) {
+    Result.SessionOpened open(boolean cleanStart) {
         boolean present = !cleanStart && openedBefore;
         openedBefore = true;
         connected = true;
         handOut();
-        List<Result.Receipt> received = new ArrayList<>();
-        receipts.forEach((packetId, number) -> received.add(new Result.Receipt(packetId, number)));
-        return new Result.Opened(1, 1, present, List.of(), entries(0), nextSequence, received, List.<Subscription>of());
+        List<Result.PendingPubrel> received = new ArrayList<>();
+        receipts.forEach((packetId, number) -> received.add(new Result.PendingPubrel(packetId, number)));
+        return new Result.SessionOpened(1, 1, present, List.of(), entries(0), nextSequence, received, List.<Subscription>of());
     }
 
     /**

@@ -6,7 +6,7 @@ import static io.covey.connection.TestClient.publish;
 import static io.covey.connection.TestClient.subscribe;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.covey.bucket.Drop;
+import io.covey.bucket.DropReport;
 import io.covey.protocol.Auth;
 import io.covey.protocol.ConnAck;
 import io.covey.protocol.Connect;
@@ -167,7 +167,7 @@ class PermissionsTest {
         }
 
         @Override
-        public boolean endsRefusedPublisher() {
+        public boolean disconnectsOnDeniedPublish() {
             return ends;
         }
 
@@ -199,8 +199,8 @@ class PermissionsTest {
                 .filteredOn(ConnectionEvent.DROPPED_NOT_AUTHORIZED::equals)
                 .hasSize(3);
         assertThat(client.effects.losses)
-                .extracting(Drop::cause)
-                .containsExactly(Drop.Cause.NOT_AUTHORIZED, Drop.Cause.NOT_AUTHORIZED);
+                .extracting(DropReport::cause)
+                .containsExactly(DropReport.Cause.NOT_AUTHORIZED, DropReport.Cause.NOT_AUTHORIZED);
         assertThat(client.connection.view().inFlight()).isEqualTo(1);
     }
 

@@ -21,7 +21,7 @@ class PublishQuotaTest {
     private final TestSettings settings = new TestSettings();
 
     private TestClient client(int messagesPerSecond, int bytesPerSecond) {
-        settings.refusedBeyond = new SessionSettings.Rate(messagesPerSecond, bytesPerSecond);
+        settings.refusedBeyond = new SessionSettings.RateLimit(messagesPerSecond, bytesPerSecond);
         return new TestClient(settings).connected();
     }
 
@@ -117,7 +117,7 @@ class PublishQuotaTest {
 
     @Test
     void earlierClientsCannotBeToldAndAreNotRefused() {
-        settings.refusedBeyond = new SessionSettings.Rate(1, 0);
+        settings.refusedBeyond = new SessionSettings.RateLimit(1, 0);
         TestClient client = new TestClient(settings).version(V3_1_1).connected();
 
         client.send(publish(1, 1, "a")).send(publish(1, 2, "a")).send(publish(0, 0, "a"));

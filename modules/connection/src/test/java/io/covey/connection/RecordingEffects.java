@@ -1,6 +1,6 @@
 package io.covey.connection;
 
-import io.covey.bucket.Drop;
+import io.covey.bucket.DropReport;
 import io.covey.protocol.Auth;
 import io.covey.protocol.Connect;
 import io.covey.protocol.ControlPacket;
@@ -49,9 +49,9 @@ class RecordingEffects implements ConnectionEffects, PacketOutput, PublishHandle
     final List<Long> received = new ArrayList<>();
     final List<Long> fetches = new ArrayList<>();
     final List<Long> wakes = new ArrayList<>();
-    final List<Drop> losses = new ArrayList<>();
+    final List<DropReport> losses = new ArrayList<>();
     final List<Report> reports = new ArrayList<>();
-    final List<EndOfConnection> ends = new ArrayList<>();
+    final List<DisconnectInfo> ends = new ArrayList<>();
 
     @Nullable
     Connect authenticating;
@@ -114,7 +114,7 @@ class RecordingEffects implements ConnectionEffects, PacketOutput, PublishHandle
     }
 
     @Override
-    public void authenticateFurther(Auth packet) {
+    public void continueAuthentication(Auth packet) {
         furtherAuths.add(packet);
     }
 
@@ -139,7 +139,7 @@ class RecordingEffects implements ConnectionEffects, PacketOutput, PublishHandle
     }
 
     @Override
-    public boolean isSurplus(Message message) {
+    public boolean isDuplicateRetained(Message message) {
         return surplus.contains(message);
     }
 
@@ -169,7 +169,7 @@ class RecordingEffects implements ConnectionEffects, PacketOutput, PublishHandle
     }
 
     @Override
-    public void letGo(Message message) {
+    public void releaseMemory(Message message) {
         if (!held.remove(message)) {
             throw new AssertionError("not held: " + message);
         }
@@ -181,7 +181,7 @@ class RecordingEffects implements ConnectionEffects, PacketOutput, PublishHandle
     }
 
     @Override
-    public void ended(EndOfConnection end) {
+    public void ended(DisconnectInfo end) {
         if (!ends.isEmpty()) {
             throw new AssertionError("ended twice");
         }
@@ -189,7 +189,7 @@ class RecordingEffects implements ConnectionEffects, PacketOutput, PublishHandle
     }
 
     @Override
-    public void reportLoss(Drop drop) {
+    public void reportLoss(DropReport drop) {
         losses.add(drop);
     }
 

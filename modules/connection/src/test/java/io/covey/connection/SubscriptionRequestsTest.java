@@ -143,8 +143,8 @@ class SubscriptionRequestsTest {
     @DisplayName("S5: 0x97 for the filter that exceeds the limit of subscriptions")
     void subscriptionBeyondTheLimitIsRefusedWith0x97() {
         settings.subscriptionsMax = 3;
-        Result.Opened present =
-                new Result.Opened(7, 1, true, List.of(), List.of(), 1, List.of(), List.of(subscription("old")));
+        Result.SessionOpened present =
+                new Result.SessionOpened(7, 1, true, List.of(), List.of(), 1, List.of(), List.of(subscription("old")));
         TestClient client = new TestClient(settings).persistent().connected(present);
 
         client.send(subscribe(1, "a", "old", "b", "c"));
@@ -197,7 +197,7 @@ class SubscriptionRequestsTest {
         answer(client, 0, ReasonCode.GRANTED_QOS_2, ReasonCode.GRANTED_QOS_2);
         assertThat(client.wire()).isEmpty();
 
-        Result.Opened present = new Result.Opened(
+        Result.SessionOpened present = new Result.SessionOpened(
                 7, 1, true, List.of(), List.of(), 1, List.of(), List.of(subscription(own), subscription("news/#")));
         assertThat(new TestClient(settings).persistent().connected(present).effects.subscribes)
                 .as("the session has them already")

@@ -91,7 +91,7 @@ final class TestClient {
         return connected(opened(false, 1));
     }
 
-    TestClient connected(Result.Opened opened) {
+    TestClient connected(Result.SessionOpened opened) {
         sendConnect();
         authenticated();
         open(opened);
@@ -109,13 +109,13 @@ final class TestClient {
         return this;
     }
 
-    TestClient open(Result.Opened opened) {
+    TestClient open(Result.SessionOpened opened) {
         connection.opened(opened, nowMillis);
         return this;
     }
 
-    static Result.Opened opened(boolean sessionPresent, long nextSequence, QueueEntry... entries) {
-        return new Result.Opened(7, 1, sessionPresent, List.of(), List.of(entries), nextSequence, List.of(), List.of());
+    static Result.SessionOpened opened(boolean sessionPresent, long nextSequence, QueueEntry... entries) {
+        return new Result.SessionOpened(7, 1, sessionPresent, List.of(), List.of(entries), nextSequence, List.of(), List.of());
     }
 
     // What else it sends.
@@ -238,7 +238,7 @@ final class TestClient {
     }
 
     TestClient handed(QueueEntry... entries) {
-        connection.handed(List.of(entries), nowMillis);
+        connection.dispatched(List.of(entries), nowMillis);
         return this;
     }
 

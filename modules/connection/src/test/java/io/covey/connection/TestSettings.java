@@ -26,7 +26,7 @@ final class TestSettings {
     long transientQueueBytesMax = 8 << 20;
     long unreadBytesMax = 16 << 20;
     QueueOverflow queueOverflow = QueueOverflow.DROP_NEWEST;
-    SessionSettings.Rate refusedBeyond = SessionSettings.Rate.UNLIMITED;
+    SessionSettings.RateLimit refusedBeyond = SessionSettings.RateLimit.UNLIMITED;
     int pendingPublishesMax = 1024;
     long pendingPublishBytesMax = 4 << 20;
     String responseInformation = "";
@@ -35,20 +35,20 @@ final class TestSettings {
 
     SessionSettings build() {
         return new SessionSettings(
-                new SessionSettings.Times(connectTimeoutSeconds, keepAliveMaxSeconds),
+                new SessionSettings.Timeouts(connectTimeoutSeconds, keepAliveMaxSeconds),
                 new SessionSettings.Expiry(
                         sessionExpiryMaxSeconds, sessionExpiryDefaultSeconds, messageExpiryMaxSeconds),
-                new SessionSettings.Packets(
+                new SessionSettings.PacketLimits(
                         maximumPacketBytes, clientIdBytesMax, topicBytesMax, topicLevelsMax, payloadFormatChecked),
                 new SessionSettings.TopicAliases(topicAliasMaximum, topicAliasesOut, topicAliasCharactersMax),
                 new SessionSettings.InFlight(
                         receiveMaximum, receiveMaximumOfV3, pendingPublishesMax, pendingPublishBytesMax),
                 refusedBeyond,
-                new SessionSettings.Queue(
+                new SessionSettings.QueueSettings(
                         transientQueueMessagesMax, transientQueueBytesMax, unreadBytesMax, queueOverflow),
                 subscriptionsMax,
                 retainAsPublished,
                 automaticFilters,
-                new SessionSettings.Information(responseInformation, serverReference));
+                new SessionSettings.ServerInformation(responseInformation, serverReference));
     }
 }

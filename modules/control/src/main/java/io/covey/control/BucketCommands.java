@@ -20,7 +20,7 @@ public interface BucketCommands {
     long excessBytes(int partition);
 
     /** Returns whether a session in the bucket exceeds limits that have been lowered. */
-    boolean isBeyondLimits(int partition);
+    boolean exceedsLimits(int partition);
 
     /** Returns the cluster time at which the bucket next needs a {@link Command.Tick}; 0 if immediately or unknown. */
     long tickDueMillis(int partition);

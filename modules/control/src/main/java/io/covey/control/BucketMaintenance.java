@@ -29,26 +29,26 @@ final class BucketMaintenance {
     static final int OUTBOX_GRACE_MILLIS = 2_000;
 
     /** The maximum number of concurrent outbox deliveries per bucket. Further entries are picked up by later ticks. */
-    static final int OUTBOX_IN_WORK_MAX = 128;
+    static final int OUTBOX_IN_FLIGHT_MAX = 128;
 
     /** The maximum number of departed nodes to track. Older departures have long since reached every bucket. */
     static final int DEPARTED_MAX = 256;
 
     /** The interval at which each bucket is polled for the nodes that it references. */
-    static final int NODES_MILLIS = 5_000;
+    static final int NODE_POLL_MILLIS = 5_000;
 
     /**
      * How long a bucket may reference a non-member node before that node is declared departed. This is longer than a
      * lease, and longer than a join takes to propagate, since a new member's first batch can arrive before the
      * membership update.
      */
-    static final int STRANGE_MILLIS = 10_000;
+    static final int UNKNOWN_NODE_TIMEOUT_MILLIS = 10_000;
 
     /**
      * The maximum interval between ticks of an idle bucket. Between ticks, its time does not advance and a lagging
      * backup goes unnoticed.
      */
-    static final int REST_MILLIS = 5_000;
+    static final int IDLE_TICK_MILLIS = 5_000;
 
     /**
      * For this long after a change of membership or partition ownership, idle buckets are ticked as often as busy ones.
@@ -57,38 +57,38 @@ final class BucketMaintenance {
 
     private final int tickMillis;
     private final BucketCommands buckets;
-    private final Partition[] partitions;
+    private final PartitionState[] partitions;
     private final Set<Long> departed = new LinkedHashSet<>();
     private final Set<Long> present = new HashSet<>();
 
     /**
      * For each node that is neither a member nor known to have departed, the time at which a bucket first reported it.
      */
-    private final Map<Long, Long> strangeSinceMillis = new HashMap<>();
+    private final Map<Long, Long> unknownSinceMillis = new HashMap<>();
 
     private long changedMillis;
 
-    private static final class Partition {
+    private static final class PartitionState {
         private boolean owned;
         private boolean ticking;
         private long dueMillis;
         private long tickedMillis;
-        private boolean asking;
-        private long askDueMillis;
+        private boolean polling;
+        private long pollDueMillis;
         /** The departed nodes reported to the bucket since this node became its owner. */
-        private final Set<Long> told = new HashSet<>();
+        private final Set<Long> notified = new HashSet<>();
         /** The number of Tick results that have listed each unfinished outbox entry. */
         private final Map<Long, Integer> seen = new HashMap<>();
         /** The outbox entries whose delivery or removal is in progress. */
-        private final Set<Long> inWork = new HashSet<>();
+        private final Set<Long> inFlight = new HashSet<>();
     }
 
     BucketMaintenance(int tickMillis, BucketCommands buckets) {
         this.tickMillis = tickMillis;
         this.buckets = buckets;
-        this.partitions = new Partition[buckets.partitionCount()];
+        this.partitions = new PartitionState[buckets.partitionCount()];
         for (int i = 0; i < partitions.length; i++) {
-            partitions[i] = new Partition();
+            partitions[i] = new PartitionState();
         }
     }
 
@@ -99,14 +99,14 @@ final class BucketMaintenance {
             isOwned[partition] = true;
         }
         for (int i = 0; i < partitions.length; i++) {
-            Partition partition = partitions[i];
+            PartitionState partition = partitions[i];
             if (isOwned[i] && !partition.owned) {
-                partition.told.clear();
+                partition.notified.clear();
                 partition.seen.clear();
                 changedMillis = nowMillis;
                 // Stagger the buckets' deadlines over the period to avoid a burst of batches.
                 partition.dueMillis = nowMillis + (long) tickMillis * i / partitions.length;
-                partition.askDueMillis = nowMillis + (long) NODES_MILLIS * i / partitions.length;
+                partition.pollDueMillis = nowMillis + (long) NODE_POLL_MILLIS * i / partitions.length;
             }
             partition.owned = isOwned[i];
         }
@@ -117,17 +117,17 @@ final class BucketMaintenance {
         changedMillis = nowMillis;
         present.clear();
         present.addAll(nodes);
-        strangeSinceMillis.keySet().removeAll(present);
+        unknownSinceMillis.keySet().removeAll(present);
     }
 
     /** Records that a node has permanently left the cluster. */
     void departed(long node) {
-        strangeSinceMillis.remove(node);
+        unknownSinceMillis.remove(node);
         if (departed.add(node) && departed.size() > DEPARTED_MAX) {
             long oldest = departed.iterator().next();
             departed.remove(oldest);
-            for (Partition partition : partitions) {
-                partition.told.remove(oldest);
+            for (PartitionState partition : partitions) {
+                partition.notified.remove(oldest);
             }
         }
     }
@@ -139,11 +139,11 @@ final class BucketMaintenance {
 
     /** Submits the commands that are due. While the node is serving, call it at least once per tick interval. */
     void tick(long nowMillis, long clusterMillis) {
-        boolean isRestOver = isRestOver(nowMillis);
+        boolean isIdleTickDue = isIdleTickDue(nowMillis);
         for (int i = 0; i < partitions.length; i++) {
             if (partitions[i].owned) {
-                tellDeparted(i);
-                tick(i, nowMillis, clusterMillis, isRestOver);
+                notifyDepartures(i);
+                tick(i, nowMillis, clusterMillis, isIdleTickDue);
             }
         }
     }
@@ -152,10 +152,10 @@ final class BucketMaintenance {
      * Returns whether an idle bucket is due for its periodic tick. All buckets are then ticked together, so that one
      * message per member carries all the ticks.
      */
-    private boolean isRestOver(long nowMillis) {
+    private boolean isIdleTickDue(long nowMillis) {
         return isSettled(nowMillis)
                 && Arrays.stream(partitions)
-                        .anyMatch(each -> each.owned && !each.ticking && nowMillis - each.tickedMillis >= REST_MILLIS);
+                        .anyMatch(each -> each.owned && !each.ticking && nowMillis - each.tickedMillis >= IDLE_TICK_MILLIS);
     }
 
     private boolean isSettled(long nowMillis) {
@@ -166,16 +166,16 @@ final class BucketMaintenance {
      * Polls a bucket for the nodes that it references. If every node that saw a member leave fails before notifying the
      * buckets, only the buckets still know of that member.
      */
-    private void askForNodes(int index, long nowMillis) {
-        Partition partition = partitions[index];
-        if (partition.asking || nowMillis < partition.askDueMillis) {
+    private void pollNodes(int index, long nowMillis) {
+        PartitionState partition = partitions[index];
+        if (partition.polling || nowMillis < partition.pollDueMillis) {
             return;
         }
-        partition.asking = true;
-        partition.askDueMillis = nowMillis + NODES_MILLIS;
+        partition.polling = true;
+        partition.pollDueMillis = nowMillis + NODE_POLL_MILLIS;
         buckets.submit(index, new Command.ReadNodes(), false, result -> {
-            partition.asking = false;
-            if (result instanceof Result.Nodes known) {
+            partition.polling = false;
+            if (result instanceof Result.NodeList known) {
                 known.nodes().forEach(node -> known(node, nowMillis));
             }
         });
@@ -190,53 +190,53 @@ final class BucketMaintenance {
         if (present.contains(node) || departed.contains(node)) {
             return;
         }
-        long sinceMillis = strangeSinceMillis.computeIfAbsent(node, first -> askedMillis);
-        if (askedMillis - sinceMillis >= STRANGE_MILLIS) {
+        long sinceMillis = unknownSinceMillis.computeIfAbsent(node, first -> askedMillis);
+        if (askedMillis - sinceMillis >= UNKNOWN_NODE_TIMEOUT_MILLIS) {
             departed(node);
         }
     }
 
-    private void tellDeparted(int index) {
-        Partition partition = partitions[index];
-        if (partition.told.size() == departed.size()) {
+    private void notifyDepartures(int index) {
+        PartitionState partition = partitions[index];
+        if (partition.notified.size() == departed.size()) {
             return;
         }
         for (long node : departed) {
-            if (partition.told.add(node)) {
-                buckets.submit(index, new Command.NodeGone(node), true, result -> {});
+            if (partition.notified.add(node)) {
+                buckets.submit(index, new Command.NodeDeparted(node), true, result -> {});
             }
         }
     }
 
-    private void tick(int index, long nowMillis, long clusterMillis, boolean isRestOver) {
-        Partition partition = partitions[index];
-        if (partition.ticking || nowMillis < partition.dueMillis && !isRestOver) {
+    private void tick(int index, long nowMillis, long clusterMillis, boolean isIdleTickDue) {
+        PartitionState partition = partitions[index];
+        if (partition.ticking || nowMillis < partition.dueMillis && !isIdleTickDue) {
             return;
         }
         partition.dueMillis = Math.max(partition.dueMillis + tickMillis, nowMillis);
-        if (!isRestOver && isSettled(nowMillis) && clusterMillis < buckets.tickDueMillis(index)) {
+        if (!isIdleTickDue && isSettled(nowMillis) && clusterMillis < buckets.tickDueMillis(index)) {
             return;
         }
-        askForNodes(index, nowMillis); // sent in the same batch as the tick
+        pollNodes(index, nowMillis); // sent in the same batch as the tick
         partition.ticking = true;
         partition.tickedMillis = nowMillis;
         buckets.submit(index, new Command.Tick(), false, result -> {
             partition.ticking = false;
-            if (result instanceof Result.Ticked ticked) {
+            if (result instanceof Result.TickResult ticked) {
                 ticked(index, ticked.outbox());
             }
         });
     }
 
     private void ticked(int index, List<OutboxEntry> outbox) {
-        Partition partition = partitions[index];
+        PartitionState partition = partitions[index];
         Set<Long> listed = new HashSet<>();
         for (OutboxEntry entry : outbox) {
             long number = entry.number();
             listed.add(number);
             boolean left = partition.seen.merge(number, 1, Integer::sum) > OUTBOX_GRACE_MILLIS / tickMillis;
-            if (left && partition.inWork.size() < OUTBOX_IN_WORK_MAX && partition.inWork.add(number)) {
-                buckets.publish(index, entry, () -> partition.inWork.remove(number));
+            if (left && partition.inFlight.size() < OUTBOX_IN_FLIGHT_MAX && partition.inFlight.add(number)) {
+                buckets.publish(index, entry, () -> partition.inFlight.remove(number));
             }
         }
         partition.seen.keySet().retainAll(listed);

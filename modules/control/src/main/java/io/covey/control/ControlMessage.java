@@ -18,15 +18,15 @@ public sealed interface ControlMessage extends NodeMessage {
     /**
      * Grants a lease request.
      *
-     * @param heardTerm the highest term that the granter had seen before the request
+     * @param seenTerm the highest term that the granter had seen before the request
      * @param clusterMillis the granter's cluster time, or {@link #NOT_SERVING} while its clock may still jump
      */
-    record LeaseGrant(long from, long round, long heardTerm, long clusterMillis) implements ControlMessage {
+    record LeaseGrant(long from, long round, long seenTerm, long clusterMillis) implements ControlMessage {
         public static final long NOT_SERVING = Long.MIN_VALUE;
     }
 
     /** Releases the lease: the sender has shut down gracefully and will not serve clients again in this incarnation. */
-    record LeaseReturned(long from) implements ControlMessage {}
+    record LeaseRelease(long from) implements ControlMessage {}
 
     /**
      * Route changes of partitions and shards, numbered by the sending node. A batch without deltas only requests a
@@ -45,15 +45,15 @@ public sealed interface ControlMessage extends NodeMessage {
      * Confirms that the sender has every version in the {@link RouteBatch} with the given number.
      *
      * @param witness whether {@code backed} is complete, including grants made by the sender's earlier incarnations
-     * @param backed the nodes whose lease from the sender may still be valid or has only just expired
+     * @param leaseHolders the nodes whose lease from the sender may still be valid or has only just expired
      */
-    record RouteConfirm(long from, long number, boolean witness, List<Backed> backed) implements ControlMessage {
+    record RouteConfirm(long from, long number, boolean witness, List<LeaseHolder> leaseHolders) implements ControlMessage {
         /**
          * A node to which the sender has granted a lease.
          *
          * @param endedMillisAgo a lower bound on the time since the lease expired, or 0 if it may still be valid
          */
-        public record Backed(long node, int endedMillisAgo) {}
+        public record LeaseHolder(long node, int endedMillisAgo) {}
     }
 
     /** Requests all routes of a node's shards. */

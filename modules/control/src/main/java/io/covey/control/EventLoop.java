@@ -26,10 +26,10 @@ public interface EventLoop {
      * Returns whether many connections are active right now. Commands then linger for a few milliseconds to form larger
      * batches.
      */
-    boolean isCrowded();
+    boolean isBusy();
 
     /** Wakes the loop if it is pausing to batch more tasks. Thread-safe. */
-    default void endRest() {}
+    default void wakeUp() {}
 
     /** Returns the cluster time ({@link SteadyClock}) in epoch milliseconds. Thread-safe. */
     long clusterMillis();

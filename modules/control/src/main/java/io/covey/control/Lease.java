@@ -1,6 +1,6 @@
 package io.covey.control;
 
-import io.covey.control.ControlMessage.RouteConfirm.Backed;
+import io.covey.control.ControlMessage.RouteConfirm.LeaseHolder;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -20,7 +20,7 @@ import java.util.Set;
  *
  * <p><em>Quorum.</em> The quorum is a majority of the largest cluster seen, or of the configured size if that is
  * larger, so at most one side of a network partition has it. A node on the minority side may keep its lease for a
- * while. Its granters list it in {@link #backed}, and a subscription becomes active only once that node knows it too. A
+ * while. Its granters list it in {@link #leaseHolders}, and a subscription becomes active only once that node knows it too. A
  * new incarnation does not know the grants of earlier ones, so at first it is not a {@link #isWitness witness}.
  *
  * <p><em>Views.</em> A request is denied if the requester's membership view lacks a node that the granter sees. For
@@ -35,10 +35,10 @@ import java.util.Set;
  */
 final class Lease {
     /**
-     * How long {@link #backed} keeps listing a node after its lease has expired. {@link RouteBroadcast} combines lists
+     * How long {@link #leaseHolders} keeps listing a node after its lease has expired. {@link RouteBroadcast} combines lists
      * that are up to this far apart, since overloaded nodes reply late.
      */
-    static final int BACKED_LINGER_MILLIS = 2_000;
+    static final int HOLDER_LINGER_MILLIS = 2_000;
 
     /** Returned by {@link #requested} if the request is denied. */
     static final long NOT_GRANTED = -1;
@@ -60,23 +60,23 @@ final class Lease {
     /** The agreed cluster size, or 0 while it is unknown. */
     private int agreedSize;
     /** The members that have requested a lease since the newest member joined. */
-    private final Set<Long> askedSinceGrowth = new HashSet<>();
+    private final Set<Long> requestedSinceJoin = new HashSet<>();
     /**
      * The members that have requested a lease since this incarnation started, and so are known to be alive. A view can
      * list dead members for a while.
      */
     private final Set<Long> heard = new HashSet<>();
     /** The largest size that {@link #heard} has had. */
-    private int heardMost;
+    private int maxHeard;
 
     /** Members that have granted a request of this incarnation. */
     private final Set<Long> granters = new HashSet<>();
 
     private long round;
-    private final Round[] rounds = new Round[ROUNDS_MAX];
+    private final RequestRound[] rounds = new RequestRound[ROUNDS_MAX];
     private long validUntilMillis = Long.MIN_VALUE;
     private boolean acquired;
-    private boolean lapsed;
+    private boolean expired;
     /** The last round sent before the most recent member departure. */
     private long departureRound;
 
@@ -87,7 +87,7 @@ final class Lease {
     private long highestTerm;
 
     /** One lease request to all members, and the grants received for it. */
-    private static final class Round {
+    private static final class RequestRound {
         private long sentMillis;
         private long term;
         private final Set<Long> granters = new HashSet<>();
@@ -103,14 +103,14 @@ final class Lease {
         this.settings = settings;
         this.startedMillis = nowMillis;
         for (int i = 0; i < ROUNDS_MAX; i++) {
-            rounds[i] = new Round();
+            rounds[i] = new RequestRound();
         }
     }
 
     /** Handles a membership change. */
     void members(List<Long> nodes) {
         if (!view.containsAll(nodes)) {
-            askedSinceGrowth.clear();
+            requestedSinceJoin.clear();
         }
         if (!nodes.containsAll(view)) {
             departureRound = round;
@@ -119,8 +119,8 @@ final class Lease {
         view = Set.copyOf(nodes);
         heard.retainAll(view);
         granters.retainAll(view);
-        askedSinceGrowth.retainAll(view);
-        measure();
+        requestedSinceJoin.retainAll(view);
+        updateLargestView();
     }
 
     /**
@@ -128,8 +128,8 @@ final class Lease {
      * newest one joined: a restarted node can be listed twice for a while, and counting both incarnations would raise
      * the quorum permanently.
      */
-    private void measure() {
-        if (askedSinceGrowth.size() + 1 >= view.size()) {
+    private void updateLargestView() {
+        if (requestedSinceJoin.size() + 1 >= view.size()) {
             largestView = Math.max(largestView, view.size());
         }
     }
@@ -147,7 +147,7 @@ final class Lease {
             largestView = 0;
         }
         agreedSize = nodes;
-        measure();
+        updateLargestView();
     }
 
     /** Returns the expected cluster size, including this node. */
@@ -161,14 +161,14 @@ final class Lease {
     }
 
     /**
-     * Returns whether {@link #backed} is complete. Earlier incarnations of this node may have granted leases that it
+     * Returns whether {@link #leaseHolders} is complete. Earlier incarnations of this node may have granted leases that it
      * does not know about, so the list is complete only once every node has sent a request, or all such leases have
      * expired. It stays complete when a node leaves.
      */
     boolean isWitness(long nowMillis) {
         return settings.single()
-                || heardMost + 1 >= clusterSize()
-                || nowMillis - startedMillis >= settings.leaseMillis() + BACKED_LINGER_MILLIS;
+                || maxHeard + 1 >= clusterSize()
+                || nowMillis - startedMillis >= settings.leaseMillis() + HOLDER_LINGER_MILLIS;
     }
 
     /**
@@ -177,9 +177,9 @@ final class Lease {
      * @param clockMillis epoch milliseconds, roughly the same on all nodes
      */
     long request(long nowMillis, long clockMillis) {
-        checkLapse(nowMillis);
+        checkExpiry(nowMillis);
         round++;
-        Round asked = rounds[(int) (round % ROUNDS_MAX)];
+        RequestRound asked = rounds[(int) (round % ROUNDS_MAX)];
         asked.sentMillis = nowMillis;
         asked.granters.clear();
         asked.agreeing.clear();
@@ -230,9 +230,9 @@ final class Lease {
             return NOT_GRANTED;
         }
         heard.add(from);
-        heardMost = Math.max(heardMost, heard.size());
-        askedSinceGrowth.add(from);
-        measure();
+        maxHeard = Math.max(maxHeard, heard.size());
+        requestedSinceJoin.add(from);
+        updateLargestView();
         grantedUntilMillis.put(from, nowMillis + settings.leaseMillis());
         return before;
     }
@@ -242,36 +242,36 @@ final class Lease {
         return grantedUntilMillis.getOrDefault(node, Long.MIN_VALUE) > nowMillis;
     }
 
-    /** Removes a node from {@link #backed} because it has released its lease or its process has exited. */
-    void returned(long from) {
+    /** Removes a node from {@link #leaseHolders} because it has released its lease or its process has exited. */
+    void released(long from) {
         grantedUntilMillis.remove(from);
     }
 
     /**
      * Handles a grant, which may be for an earlier round.
      *
-     * @param heardTerm the highest term that the granter had seen before
+     * @param seenTerm the highest term that the granter had seen before
      * @return whether the proposed term was too low, in which case the caller should immediately retry with a higher
      *     one
      */
-    boolean granted(long from, long ofRound, long heardTerm, long nowMillis) {
-        checkLapse(nowMillis);
+    boolean granted(long from, long ofRound, long seenTerm, long nowMillis) {
+        checkExpiry(nowMillis);
         if (from == self || !view.contains(from)) {
             return false;
         }
-        highestTerm = Math.max(highestTerm, heardTerm);
+        highestTerm = Math.max(highestTerm, seenTerm);
         granters.add(from);
-        grantedBy(from, ofRound, heardTerm, nowMillis);
-        return !agreed && ofRound == round && heardTerm >= requestedTerm();
+        grantedBy(from, ofRound, seenTerm, nowMillis);
+        return !agreed && ofRound == round && seenTerm >= requestedTerm();
     }
 
-    private void grantedBy(long from, long ofRound, long heardTerm, long nowMillis) {
-        if (ofRound > round || ofRound <= round - ROUNDS_MAX || lapsed) {
+    private void grantedBy(long from, long ofRound, long seenTerm, long nowMillis) {
+        if (ofRound > round || ofRound <= round - ROUNDS_MAX || expired) {
             return;
         }
-        Round asked = rounds[(int) (ofRound % ROUNDS_MAX)];
+        RequestRound asked = rounds[(int) (ofRound % ROUNDS_MAX)];
         asked.granters.add(from);
-        if (heardTerm < asked.term) {
+        if (seenTerm < asked.term) {
             asked.agreeing.add(from);
         }
         long until = settings.single() ? Long.MAX_VALUE : asked.sentMillis + settings.leaseMillis();
@@ -299,20 +299,20 @@ final class Lease {
         return term;
     }
 
-    private void checkLapse(long nowMillis) {
-        lapsed |= acquired && nowMillis >= validUntilMillis;
+    private void checkExpiry(long nowMillis) {
+        expired |= acquired && nowMillis >= validUntilMillis;
     }
 
     /** Returns whether this node holds the lease at this moment. */
     boolean isHeld(long nowMillis) {
-        checkLapse(nowMillis);
-        return acquired && !lapsed;
+        checkExpiry(nowMillis);
+        return acquired && !expired;
     }
 
     /** Returns whether this node's lease has expired, which is permanent for this incarnation. */
-    boolean hasLapsed(long nowMillis) {
-        checkLapse(nowMillis);
-        return lapsed;
+    boolean hasExpired(long nowMillis) {
+        checkExpiry(nowMillis);
+        return expired;
     }
 
     /** Returns the expiry time of this node's lease, or {@link Long#MIN_VALUE} before it is first acquired. */
@@ -322,12 +322,12 @@ final class Lease {
 
     /**
      * Returns the nodes to which this node has granted a lease that was valid within the last
-     * {@link #BACKED_LINGER_MILLIS}.
+     * {@link #HOLDER_LINGER_MILLIS}.
      */
-    List<Backed> backed(long nowMillis) {
-        grantedUntilMillis.values().removeIf(until -> until + BACKED_LINGER_MILLIS <= nowMillis);
-        List<Backed> backed = new ArrayList<>();
-        grantedUntilMillis.forEach((node, until) -> backed.add(new Backed(node, (int) Math.max(0, nowMillis - until))));
-        return backed;
+    List<LeaseHolder> leaseHolders(long nowMillis) {
+        grantedUntilMillis.values().removeIf(until -> until + HOLDER_LINGER_MILLIS <= nowMillis);
+        List<LeaseHolder> leaseHolders = new ArrayList<>();
+        grantedUntilMillis.forEach((node, until) -> leaseHolders.add(new LeaseHolder(node, (int) Math.max(0, nowMillis - until))));
+        return leaseHolders;
     }
 }

@@ -28,12 +28,12 @@ import org.jspecify.annotations.Nullable;
  * expires, a bucket declares the node departed, the cluster evicts it, quorum is lost, or it shuts down</td></tr>
  * </table>
  */
-public final class NodeControl implements Control {
+public final class NodeControl implements ControlPlane {
     /** The timer interval while the control is waiting for other nodes. */
-    static final int TURN_MILLIS = 20;
+    static final int ACTIVE_TIMER_MILLIS = 20;
 
     /** The timer interval while the control is idle. */
-    static final int REST_MILLIS = 500;
+    static final int IDLE_TIMER_MILLIS = 500;
 
     /** How long route changes linger to form a batch. A full batch is sent immediately. */
     static final int FLUSH_MICROS = 1_000;
@@ -42,25 +42,25 @@ public final class NodeControl implements Control {
      * How long to wait for confirmation that departed members have exited before declaring quorum lost. Confirmation
      * takes milliseconds, because their hosts refuse connections.
      */
-    static final int DOUBT_MICROS = 250_000;
+    static final int QUORUM_LOSS_GRACE_MICROS = 250_000;
 
     /** The retry interval for a lease request that was not granted. */
-    static final int ASK_AGAIN_MILLIS = 200;
+    static final int LEASE_RETRY_MILLIS = 200;
 
     /**
      * The retry interval for lease requests while no term is agreed after a member departure. The node cannot modify
      * buckets until then.
      */
-    static final int ASK_SOON_MILLIS = 50;
+    static final int TERM_RETRY_MILLIS = 50;
 
     /**
      * Up to this cluster size, a rejected term proposal is retried immediately, because the contention resolves
      * quickly.
      */
-    private static final int FEW_NODES = 5;
+    private static final int SMALL_CLUSTER_NODES = 5;
 
     /** The backoff slot per node in larger clusters, long enough for the replies to a term proposal to arrive. */
-    private static final int MOMENT_MILLIS = 4;
+    private static final int BACKOFF_SLOT_MILLIS = 4;
 
     /** The interval between anti-entropy comparisons of the nodes' routes. */
     static final int DIGEST_MILLIS = 10_000;
@@ -75,43 +75,43 @@ public final class NodeControl implements Control {
         HALTED
     }
 
-    private final Ports ports;
+    private final Dependencies ports;
     private final long self;
     private final EventLoop loop;
     private final Lease lease;
     private final PeerClock peerClock = new PeerClock();
     private final RouteTableWriter writer = new RouteTableWriter();
-    private final RouteUpdateReceiver intake;
+    private final RouteUpdateReceiver receiver;
     private final RouteBroadcast broadcast;
-    private final BucketMaintenance ticker;
-    private final QueueEvictor room;
+    private final BucketMaintenance maintenance;
+    private final QueueEvictor evictor;
 
     private Phase phase = Phase.JOINING;
     private MembershipView view;
-    /** A newer view that is held back while this node may have lost quorum; see {@link #mayBeCutOff}. */
-    private @Nullable MembershipView doubtful;
+    /** A newer view that is held back while this node may have lost quorum; see {@link #mayBeIsolated}. */
+    private @Nullable MembershipView pendingView;
 
-    private long askedMillis = Long.MIN_VALUE / 2;
+    private long requestedMillis = Long.MIN_VALUE / 2;
     private long comparedMillis;
-    private int turns;
+    private int timerGeneration;
     private boolean flushing;
-    private boolean bidding;
+    private boolean proposalScheduled;
     private boolean stopping;
 
     /** Creates the control for one incarnation of the node. */
-    public NodeControl(Ports ports) {
+    public NodeControl(Dependencies ports) {
         this.ports = ports;
         this.self = ports.state().node();
         this.loop = ports.loops().get(0);
         this.view = new MembershipView(0, List.of(), List.of());
         this.lease = new Lease(self, ports.membership(), loop.monotonicMillis());
-        this.intake = new RouteUpdateReceiver(ports.buckets().partitionCount(), writer, new IntakeOutput());
+        this.receiver = new RouteUpdateReceiver(ports.buckets().partitionCount(), writer, new ReceiverOutput());
         this.broadcast = new RouteBroadcast(self, lease, new BroadcastOutput());
-        this.ticker = new BucketMaintenance(ports.tickMillis(), ports.buckets());
-        this.room = new QueueEvictor(ports.buckets(), ports.sessionExpirySecondsMax());
+        this.maintenance = new BucketMaintenance(ports.tickMillis(), ports.buckets());
+        this.evictor = new QueueEvictor(ports.buckets(), ports.sessionExpirySecondsMax());
     }
 
-    private final class IntakeOutput implements RouteUpdateReceiver.Output {
+    private final class ReceiverOutput implements RouteUpdateReceiver.Output {
         @Override
         public void confirm(long to, long number) {
             NodeControl.this.confirm(to, number);
@@ -149,67 +149,67 @@ public final class NodeControl implements Control {
     @Override
     public void start(MembershipView first) {
         members(first);
-        turn();
+        onTimer();
     }
 
-    private void turn() {
+    private void onTimer() {
         if (phase == Phase.HALTED) {
             return;
         }
         try {
-            doWhatIsDue(loop.monotonicMillis());
+            runDueTasks(loop.monotonicMillis());
         } finally {
-            turnLater(isResting() ? REST_MILLIS : TURN_MILLIS);
+            scheduleTimer(isIdle() ? IDLE_TIMER_MILLIS : ACTIVE_TIMER_MILLIS);
         }
     }
 
-    private void turnLater(int millis) {
-        int number = ++turns;
+    private void scheduleTimer(int millis) {
+        int number = ++timerGeneration;
         loop.schedule(millis * 1_000L, () -> {
-            if (number == turns) { // otherwise this timer was superseded by a newer one
-                turn();
+            if (number == timerGeneration) { // otherwise this timer was superseded by a newer one
+                onTimer();
             }
         });
     }
 
-    private boolean isResting() {
+    private boolean isIdle() {
         return phase == Phase.SERVING && !stopping && isGranted() && lease.isAgreed() && broadcast.isSettled();
     }
 
     /** Returns whether the latest lease request was granted. */
     private boolean isGranted() {
-        return lease.validUntilMillis() >= askedMillis + ports.membership().leaseMillis();
+        return lease.validUntilMillis() >= requestedMillis + ports.membership().leaseMillis();
     }
 
-    private void doWhatIsDue(long now) {
-        if (lease.hasLapsed(now)) {
-            incarnationOver("lost quorum: the lease expired");
+    private void runDueTasks(long now) {
+        if (lease.hasExpired(now)) {
+            endIncarnation("lost quorum: the lease expired");
             return;
         }
         ports.state().setMembersNeeded(lease.quorum(), lease.expected());
         boolean held = lease.isHeld(now);
         int askAgainMillis = lease.isAgreed()
-                ? ASK_AGAIN_MILLIS
-                : Math.max(ASK_SOON_MILLIS, 2 * MOMENT_MILLIS * view.nodes().size());
-        if (now - askedMillis >= (isGranted() ? ports.membership().leaseRenewMillis() : askAgainMillis)) {
-            ask(now);
+                ? LEASE_RETRY_MILLIS
+                : Math.max(TERM_RETRY_MILLIS, 2 * BACKOFF_SLOT_MILLIS * view.nodes().size());
+        if (now - requestedMillis >= (isGranted() ? ports.membership().leaseRenewMillis() : askAgainMillis)) {
+            requestLease(now);
         }
         broadcast.tick(now);
         if (held) {
-            intake.tick(now);
+            receiver.tick(now);
         }
         serveWhenCaughtUp();
         if (phase == Phase.SERVING) {
             if (!stopping) {
-                ticker.tick(now, loop.clusterMillis());
-                room.tick(now);
+                maintenance.tick(now, loop.clusterMillis());
+                evictor.tick(now);
             }
             compare(now);
         }
     }
 
-    private void ask(long now) {
-        askedMillis = now;
+    private void requestLease(long now) {
+        requestedMillis = now;
         lease.request(now, loop.clusterMillis());
         for (long node : view.nodes()) {
             if (node != self) {
@@ -227,16 +227,16 @@ public final class NodeControl implements Control {
      * Proposes a higher term, after a random backoff in large clusters. Many nodes retrying at the same time would
      * outbid each other indefinitely, and each proposal is a broadcast.
      */
-    private void askHigher(long now) {
+    private void proposeHigherTerm(long now) {
         int nodes = view.nodes().size();
-        if (nodes <= FEW_NODES) {
-            ask(now);
-        } else if (!bidding) {
-            bidding = true;
-            loop.schedule(Math.floorMod(loop.uniqueLong(), 1_000L * MOMENT_MILLIS * nodes), () -> {
-                bidding = false;
+        if (nodes <= SMALL_CLUSTER_NODES) {
+            requestLease(now);
+        } else if (!proposalScheduled) {
+            proposalScheduled = true;
+            loop.schedule(Math.floorMod(loop.uniqueLong(), 1_000L * BACKOFF_SLOT_MILLIS * nodes), () -> {
+                proposalScheduled = false;
                 if (phase != Phase.HALTED && !lease.isAgreed()) {
-                    ask(loop.monotonicMillis());
+                    requestLease(loop.monotonicMillis());
                 }
             });
         }
@@ -246,18 +246,18 @@ public final class NodeControl implements Control {
         if (!lease.isHeld(now)) {
             return;
         }
-        tellAgreed();
+        publishTerm();
         ports.state().setLeaseUntil(lease.validUntilMillis());
         if (phase == Phase.JOINING) {
             phase = Phase.CATCHING_UP;
             ports.events().lease(true);
             List<Long> others = new ArrayList<>(view.nodes());
             others.remove(self);
-            intake.catchUp(others, now);
+            receiver.catchUp(others, now);
         }
     }
 
-    private void tellAgreed() {
+    private void publishTerm() {
         if (lease.isAgreed()) {
             ports.state().setAgreed(view.number(), lease.term());
         } else {
@@ -266,7 +266,7 @@ public final class NodeControl implements Control {
     }
 
     private void serveWhenCaughtUp() {
-        if (phase == Phase.CATCHING_UP && intake.isCaughtUp()) {
+        if (phase == Phase.CATCHING_UP && receiver.isCaughtUp()) {
             phase = Phase.SERVING;
             publishRoutes();
             comparedMillis = loop.monotonicMillis();
@@ -282,34 +282,34 @@ public final class NodeControl implements Control {
             return;
         }
         if (!newest.nodes().contains(self)) {
-            incarnationOver("the other members removed this node from the cluster");
+            endIncarnation("the other members removed this node from the cluster");
             return;
         }
         long now = loop.monotonicMillis();
-        if (mayBeCutOff(newest, now)) {
-            doubtful = newest;
-            loop.schedule(DOUBT_MICROS, () -> {
-                if (doubtful != null && doubtful.number() == newest.number()) {
-                    incarnationOver("lost quorum: fewer than a majority of the members are reachable");
+        if (mayBeIsolated(newest, now)) {
+            pendingView = newest;
+            loop.schedule(QUORUM_LOSS_GRACE_MICROS, () -> {
+                if (pendingView != null && pendingView.number() == newest.number()) {
+                    endIncarnation("lost quorum: fewer than a majority of the members are reachable");
                 }
             });
             return;
         }
-        doubtful = null;
+        pendingView = null;
         MembershipView before = view;
         view = newest;
         lease.members(newest.nodes());
-        ticker.members(newest.nodes(), now);
-        tellAgreed();
+        maintenance.members(newest.nodes(), now);
+        publishTerm();
         for (long node : before.nodes()) {
             if (!newest.nodes().contains(node)) {
-                intake.departed(node);
+                receiver.departed(node);
             }
         }
         newest.departed().forEach(this::departed);
         for (long node : newest.nodes()) {
             if (phase == Phase.CATCHING_UP && !before.nodes().contains(node)) {
-                intake.joined(node, now);
+                receiver.joined(node, now);
             }
         }
         broadcast.members(newest.nodes(), now);
@@ -318,8 +318,8 @@ public final class NodeControl implements Control {
         // Request a lease now. After a departure this node cannot modify buckets until a quorum agrees on a term, and a
         // new member becomes a witness only once every node has sent it a request.
         if (!lease.isAgreed() || !before.nodes().containsAll(newest.nodes())) {
-            ask(now);
-            hurry();
+            requestLease(now);
+            shortenTimer();
         }
     }
 
@@ -328,23 +328,23 @@ public final class NodeControl implements Control {
      * discard the majority's subscriptions, and this node would acknowledge publishes that those subscribers never
      * receive.
      */
-    private boolean mayBeCutOff(MembershipView newest, long now) {
+    private boolean mayBeIsolated(MembershipView newest, long now) {
         return lease.isHeld(now)
                 && newest.nodes().size() < lease.quorum()
                 && view.nodes().stream().anyMatch(node -> !newest.nodes().contains(node) && lease.mayHold(node, now));
     }
 
     /** Switches the timer from the idle interval to the short one. */
-    private void hurry() {
-        if (turns > 0) {
-            turnLater(TURN_MILLIS);
+    private void shortenTimer() {
+        if (timerGeneration > 0) {
+            scheduleTimer(ACTIVE_TIMER_MILLIS);
         }
     }
 
     private void departed(long node) {
         if (!view.nodes().contains(node)) {
-            ticker.departed(node);
-            intake.departed(node);
+            maintenance.departed(node);
+            receiver.departed(node);
         }
     }
 
@@ -354,24 +354,24 @@ public final class NodeControl implements Control {
     }
 
     @Override
-    public void processEnded(long node) {
+    public void processExited(long node) {
         if (phase != Phase.HALTED) {
             withoutLease(node, loop.monotonicMillis());
         }
     }
 
     private void withoutLease(long node, long now) {
-        lease.returned(node);
-        broadcast.returned(node, now);
-        if (doubtful != null) {
-            members(doubtful);
+        lease.released(node);
+        broadcast.released(node, now);
+        if (pendingView != null) {
+            members(pendingView);
         }
     }
 
     @Override
     public void ownedPartitions(int[] partitions) {
-        ticker.owned(partitions, loop.monotonicMillis());
-        room.owned(partitions);
+        maintenance.owned(partitions, loop.monotonicMillis());
+        evictor.owned(partitions);
     }
 
     // Message handling.
@@ -382,8 +382,8 @@ public final class NodeControl implements Control {
             return;
         }
         long now = loop.monotonicMillis();
-        if (lease.hasLapsed(now)) {
-            incarnationOver(
+        if (lease.hasExpired(now)) {
+            endIncarnation(
                     "lost quorum: the lease expired"); // a node that was paused past its lease must not act on queued
             // messages
             return;
@@ -392,12 +392,12 @@ public final class NodeControl implements Control {
             requested(request, now);
         } else if (message instanceof ControlMessage.LeaseGrant grant) {
             peerClock.record(grant, now);
-            boolean tooLow = lease.granted(grant.from(), grant.round(), grant.heardTerm(), now);
+            boolean tooLow = lease.granted(grant.from(), grant.round(), grant.seenTerm(), now);
             leaseMayHaveChanged(now);
             if (tooLow) {
-                askHigher(now);
+                proposeHigherTerm(now);
             }
-        } else if (message instanceof ControlMessage.LeaseReturned returned) {
+        } else if (message instanceof ControlMessage.LeaseRelease returned) {
             withoutLease(returned.from(), now);
         } else if (message instanceof ControlMessage.RouteConfirm confirm) {
             broadcast.confirmed(confirm, now);
@@ -429,7 +429,7 @@ public final class NodeControl implements Control {
             }
         } else if (message instanceof ControlMessage.RouteSet set) {
             if (isMember(set.shard().node())) {
-                intake.set(set, now);
+                receiver.set(set, now);
                 publishRoutes();
                 serveWhenCaughtUp();
             }
@@ -448,9 +448,9 @@ public final class NodeControl implements Control {
 
     private void batch(ControlMessage.RouteBatch batch, long now) {
         if (phase == Phase.JOINING) {
-            intake.batchWithoutLease(batch, now);
+            receiver.batchWithoutLease(batch, now);
         } else {
-            intake.batch(batch, now);
+            receiver.batch(batch, now);
         }
         publishRoutes();
     }
@@ -462,7 +462,7 @@ public final class NodeControl implements Control {
         if (to == self) {
             broadcast.confirmedBySelf(number, now);
         } else {
-            send(to, new ControlMessage.RouteConfirm(self, number, lease.isWitness(now), lease.backed(now)));
+            send(to, new ControlMessage.RouteConfirm(self, number, lease.isWitness(now), lease.leaseHolders(now)));
         }
     }
 
@@ -471,8 +471,8 @@ public final class NodeControl implements Control {
     }
 
     private void read(int partition, Result result) {
-        if (phase != Phase.HALTED && result instanceof Result.Routes routes) {
-            intake.partitionRead(partition, routes, loop.monotonicMillis());
+        if (phase != Phase.HALTED && result instanceof Result.RouteList routes) {
+            receiver.partitionRead(partition, routes, loop.monotonicMillis());
             publishRoutes();
             serveWhenCaughtUp();
         }
@@ -509,7 +509,7 @@ public final class NodeControl implements Control {
             ShardAddress shard = new ShardAddress(self, index);
             shards.add(new ShardDigest(shard, writer.version(shard), writer.digest(shard)));
         }
-        NodeMessage digest = new ControlMessage.RouteDigest(self, partitions, shards, ticker.departed());
+        NodeMessage digest = new ControlMessage.RouteDigest(self, partitions, shards, maintenance.departed());
         for (long node : view.nodes()) {
             if (node != self) {
                 send(node, digest);
@@ -519,7 +519,7 @@ public final class NodeControl implements Control {
 
     private void digest(ControlMessage.RouteDigest digest, long now) {
         digest.departed().forEach(this::departed);
-        int differing = intake.digest(digest, now);
+        int differing = receiver.digest(digest, now);
         if (differing > 0) {
             ports.events().lifecycle("route table differs from another node's, reloading; sources=" + differing);
         }
@@ -583,7 +583,7 @@ public final class NodeControl implements Control {
     // Shutdown.
 
     @Override
-    public void incarnationOver(String reason) {
+    public void endIncarnation(String reason) {
         if (phase == Phase.HALTED) {
             return;
         }
@@ -607,7 +607,7 @@ public final class NodeControl implements Control {
         halt();
         for (long node : view.nodes()) {
             if (held && node != self) {
-                send(node, new ControlMessage.LeaseReturned(self)); // safe, because the shards have already stopped
+                send(node, new ControlMessage.LeaseRelease(self)); // safe, because the shards have already stopped
             }
         }
     }

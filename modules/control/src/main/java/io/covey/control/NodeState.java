@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 
 /**
  * The routes, lease and membership that a node's control publishes to its shards. Written only by the control, except
- * for {@link #setStorageFull} and {@link #setReturned}.
+ * for {@link #setStorageFull} and {@link #setBridgeLoopDetector}.
  */
 public final class NodeState {
     /** Returned by {@link #bucketTerm} while the node must not modify buckets. */
@@ -16,21 +16,21 @@ public final class NodeState {
     /** The value for {@link #setLeaseUntil} when the node has no lease. */
     public static final long NO_LEASE = Long.MIN_VALUE;
 
-    private static final Agreement NOTHING_AGREED = new Agreement(-1, NO_TERM);
+    private static final AgreedTerm NOTHING_AGREED = new AgreedTerm(-1, NO_TERM);
 
     private final long node;
     private volatile RouteTable routes = RouteTable.EMPTY;
     private volatile long leaseUntilMillis = NO_LEASE;
-    private volatile Agreement agreement = NOTHING_AGREED;
+    private volatile AgreedTerm agreement = NOTHING_AGREED;
     private volatile boolean serving;
     private volatile MembershipView members;
     private volatile boolean storageFull;
-    private volatile Predicate<Properties> returned = properties -> false;
+    private volatile Predicate<Properties> bridgeLoopDetector = properties -> false;
     private volatile int membersNeeded;
     private volatile int membersExpected;
 
     /** The term that a quorum has agreed on, and the latest membership view whose departures it covers. */
-    private record Agreement(long view, long term) {}
+    private record AgreedTerm(long view, long term) {}
 
     /** Creates the state of an incarnation that has not joined yet. */
     public NodeState(long node, MembershipView members) {
@@ -65,7 +65,7 @@ public final class NodeState {
      *     control may not have seen yet
      */
     public long bucketTerm(long monotonicMillis, long departureView) {
-        Agreement known = agreement;
+        AgreedTerm known = agreement;
         return known.view >= departureView && holdsLease(monotonicMillis) ? known.term : NO_TERM;
     }
 
@@ -90,13 +90,13 @@ public final class NodeState {
      * Detects bridge loops: returns whether a message with these properties left this cluster over a bridge and came
      * back over another broker's bridge.
      */
-    public boolean hasReturned(Properties properties) {
-        return !properties.isEmpty() && returned.test(properties);
+    public boolean isBridgeLoop(Properties properties) {
+        return !properties.isEmpty() && bridgeLoopDetector.test(properties);
     }
 
-    /** Sets the predicate that {@link #hasReturned} uses to detect bridge loops. */
-    public void setReturned(Predicate<Properties> now) {
-        returned = now;
+    /** Sets the predicate that {@link #isBridgeLoop} uses to detect bridge loops. */
+    public void setBridgeLoopDetector(Predicate<Properties> now) {
+        bridgeLoopDetector = now;
     }
 
     /** Returns the quorum size for the agreed cluster size, or 0 before the node has started. */
@@ -130,7 +130,7 @@ public final class NodeState {
     }
 
     void setAgreed(long viewNumber, long term) {
-        agreement = new Agreement(viewNumber, term);
+        agreement = new AgreedTerm(viewNumber, term);
     }
 
     void setNothingAgreed() {

@@ -11,17 +11,17 @@ import java.util.Arrays;
  */
 final class QueueEvictor {
     /** The interval between checks of each bucket. A full node rejects messages until the next check. */
-    static final int LOOK_MILLIS = 50;
+    static final int CHECK_MILLIS = 50;
 
     /** The backoff after a bucket had nothing to evict. */
-    static final int VAIN_MILLIS = 10_000;
+    static final int BACKOFF_MILLIS = 10_000;
 
     private final BucketCommands buckets;
     private final long expirySecondsMax;
     private final boolean[] owned;
     private final boolean[] working;
     private final long[] notBeforeMillis;
-    private long lookedMillis = Long.MIN_VALUE / 2;
+    private long checkedMillis = Long.MIN_VALUE / 2;
 
     /**
      * Creates an evictor that owns no partitions yet.
@@ -46,23 +46,23 @@ final class QueueEvictor {
 
     /** Submits the commands that are due. Call it every few milliseconds while the node is serving. */
     void tick(long nowMillis) {
-        if (nowMillis - lookedMillis < LOOK_MILLIS) {
+        if (nowMillis - checkedMillis < CHECK_MILLIS) {
             return;
         }
-        lookedMillis = nowMillis;
+        checkedMillis = nowMillis;
         for (int partition = 0; partition < owned.length; partition++) {
             if (owned[partition] && !working[partition] && nowMillis >= notBeforeMillis[partition]) {
-                look(partition, nowMillis);
+                check(partition, nowMillis);
             }
         }
     }
 
-    private void look(int partition, long nowMillis) {
+    private void check(int partition, long nowMillis) {
         long excess = buckets.excessBytes(partition);
         if (excess > 0) {
-            submit(partition, new MaintenanceCommand.MakeRoom(excess), nowMillis);
-        } else if (buckets.isBeyondLimits(partition)) {
-            submit(partition, new MaintenanceCommand.KeepToLimits(expirySecondsMax), nowMillis);
+            submit(partition, new MaintenanceCommand.EvictMessages(excess), nowMillis);
+        } else if (buckets.exceedsLimits(partition)) {
+            submit(partition, new MaintenanceCommand.EnforceLimits(expirySecondsMax), nowMillis);
         }
     }
 
@@ -70,8 +70,8 @@ final class QueueEvictor {
         working[partition] = true;
         buckets.submit(partition, command, true, result -> {
             working[partition] = false;
-            if (result instanceof Result.RoomMade made && made.messages() == 0) {
-                notBeforeMillis[partition] = nowMillis + VAIN_MILLIS;
+            if (result instanceof Result.MessagesDropped made && made.messages() == 0) {
+                notBeforeMillis[partition] = nowMillis + BACKOFF_MILLIS;
             }
         });
     }

@@ -2,7 +2,7 @@ package io.covey.control;
 
 import io.covey.control.ControlMessage.RouteBatch.PartitionDelta;
 import io.covey.control.ControlMessage.RouteBatch.ShardDelta;
-import io.covey.control.ControlMessage.RouteConfirm.Backed;
+import io.covey.control.ControlMessage.RouteConfirm.LeaseHolder;
 import io.covey.routing.ShardAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ import java.util.TreeMap;
  * </ol>
  *
  * <p>Proof sketch: let t be the send time of the oldest of those batches. A node that held a lease at t got it from a
- * quorum, so some witness lists it; witnesses keep a node listed for {@link Lease#BACKED_LINGER_MILLIS} after its lease
+ * quorum, so some witness lists it; witnesses keep a node listed for {@link Lease#HOLDER_LINGER_MILLIS} after its lease
  * expires. A node without a lease at t loads all routes after acquiring one, and so sees the change too.
  */
 final class RouteBroadcast {
@@ -42,10 +42,10 @@ final class RouteBroadcast {
      * The maximum age of a witness's list of lease holders. Must not exceed the time for which an expired lease stays
      * listed.
      */
-    static final int LIST_FRESH_MILLIS = Lease.BACKED_LINGER_MILLIS;
+    static final int LIST_FRESH_MILLIS = Lease.HOLDER_LINGER_MILLIS;
 
     /** A generous bound on the clock drift between two nodes during {@link #LIST_FRESH_MILLIS}. */
-    private static final int CLOCKS_MILLIS = 50;
+    private static final int CLOCK_DRIFT_MILLIS = 50;
 
     /** The timeout after which an unconfirmed batch is resent. */
     static final int RESEND_MILLIS = 200;
@@ -77,7 +77,7 @@ final class RouteBroadcast {
 
     private final Map<ShardAddress, Long> sentShards = new LinkedHashMap<>();
 
-    private final Deque<Sent> kept = new ArrayDeque<>();
+    private final Deque<SentBatch> kept = new ArrayDeque<>();
     private int keptChanges;
     private final Map<Long, Peer> peers = new LinkedHashMap<>();
     private Set<Long> view = Set.of();
@@ -85,7 +85,7 @@ final class RouteBroadcast {
      * Members that have released their lease or exited. They serve no clients, so no change waits for their
      * confirmation.
      */
-    private final Set<Long> returned = new HashSet<>();
+    private final Set<Long> released = new HashSet<>();
 
     private final Deque<Waiter> waiters = new ArrayDeque<>();
     private long probedMillis = Long.MIN_VALUE;
@@ -101,18 +101,18 @@ final class RouteBroadcast {
         void live(int shard, Runnable live);
     }
 
-    private record Sent(ControlMessage.RouteBatch batch, int changes, long sentMillis) {
+    private record SentBatch(ControlMessage.RouteBatch batch, int changes, long sentMillis) {
         private long number() {
             return batch.number();
         }
     }
 
     /** A batch that a peer has not confirmed. */
-    private static final class Pending {
-        private final Sent sent;
+    private static final class UnconfirmedBatch {
+        private final SentBatch sent;
         private long lastSentMillis;
 
-        private Pending(Sent sent) {
+        private UnconfirmedBatch(SentBatch sent) {
             this.sent = sent;
             this.lastSentMillis = sent.sentMillis;
         }
@@ -126,20 +126,20 @@ final class RouteBroadcast {
     private static final class Peer {
         private final long node;
         /** The batches that the peer has not confirmed, by number. */
-        private final TreeMap<Long, Pending> unconfirmed = new TreeMap<>();
+        private final TreeMap<Long, UnconfirmedBatch> unconfirmed = new TreeMap<>();
         /** The number of the unconfirmed summary that replaces all earlier batches, or 0 if there is none. */
         private long summary;
 
         private long summaryFirstSentMillis;
         private long summarySentMillis;
         /** The peer's latest list of lease holders. */
-        private List<Backed> backed = List.of();
+        private List<LeaseHolder> leaseHolders = List.of();
         /** Whether the peer's list of lease holders is complete. */
         private boolean witness;
         /** The send time of the batch whose confirmation carried the list of lease holders. */
         private long listAnswersMillis = Long.MIN_VALUE;
 
-        private long listCameMillis = Long.MIN_VALUE;
+        private long listReceivedMillis = Long.MIN_VALUE;
 
         private Peer(long node) {
             this.node = node;
@@ -165,9 +165,9 @@ final class RouteBroadcast {
      * only while a member lists it as a lease holder.
      */
     void members(List<Long> nodes, long nowMillis) {
-        returned.retainAll(nodes);
+        released.retainAll(nodes);
         view = new LinkedHashSet<>(nodes);
-        view.removeAll(returned);
+        view.removeAll(released);
         peers.values().removeIf(peer -> peer.node != self && !view.contains(peer.node));
         dropConfirmed();
         for (long node : view) {
@@ -177,9 +177,9 @@ final class RouteBroadcast {
     }
 
     /** Stops waiting for a node that has released its lease or exited, since it serves no clients. */
-    void returned(long node, long nowMillis) {
+    void released(long node, long nowMillis) {
         if (node != self && view.contains(node)) {
-            returned.add(node);
+            released.add(node);
             view.remove(node);
             peers.remove(node);
             dropConfirmed();
@@ -265,7 +265,7 @@ final class RouteBroadcast {
         number++;
         ControlMessage.RouteBatch batch =
                 new ControlMessage.RouteBatch(self, number, List.copyOf(openPartitions), List.copyOf(openShards));
-        Sent sent = new Sent(batch, openChanges, nowMillis);
+        SentBatch sent = new SentBatch(batch, openChanges, nowMillis);
         batch.partitions().forEach(delta -> sentPartitions.merge(delta.partition(), delta.version(), Math::max));
         batch.shards().forEach(delta -> sentShards.merge(delta.shard(), delta.version(), Math::max));
         openPartitions = new ArrayList<>();
@@ -276,7 +276,7 @@ final class RouteBroadcast {
         kept.add(sent);
         keptChanges += sent.changes;
         for (Peer peer : peers.values()) {
-            peer.unconfirmed.put(number, new Pending(sent));
+            peer.unconfirmed.put(number, new UnconfirmedBatch(sent));
         }
         for (Peer peer : List.copyOf(peers.values())) {
             output.send(peer.node, batch);
@@ -287,7 +287,7 @@ final class RouteBroadcast {
     }
 
     private void dropOldest(long nowMillis) {
-        Sent oldest = kept.removeFirst();
+        SentBatch oldest = kept.removeFirst();
         keptChanges -= oldest.changes;
         for (Peer peer : peers.values()) {
             if (peer.unconfirmed.containsKey(oldest.number())) {
@@ -312,7 +312,7 @@ final class RouteBroadcast {
             peer.summary = 0;
             takeList(peer, confirm, peer.summaryFirstSentMillis, nowMillis);
         } else {
-            Pending pending = peer.unconfirmed.remove(ofNumber);
+            UnconfirmedBatch pending = peer.unconfirmed.remove(ofNumber);
             if (pending == null) {
                 return; // duplicate confirmation
             }
@@ -324,10 +324,10 @@ final class RouteBroadcast {
 
     private static void takeList(Peer peer, ControlMessage.RouteConfirm confirm, long answersMillis, long nowMillis) {
         if (answersMillis >= peer.listAnswersMillis) {
-            peer.backed = confirm.backed();
+            peer.leaseHolders = confirm.leaseHolders();
             peer.witness = confirm.witness();
             peer.listAnswersMillis = answersMillis;
-            peer.listCameMillis = nowMillis;
+            peer.listReceivedMillis = nowMillis;
         }
     }
 
@@ -364,13 +364,13 @@ final class RouteBroadcast {
     }
 
     private long newestSentMillis() {
-        Sent newest = kept.peekLast();
+        SentBatch newest = kept.peekLast();
         return newest == null ? Long.MIN_VALUE / 2 : newest.sentMillis;
     }
 
     private void resend(Peer peer, long nowMillis) {
         int budget = RESEND_BATCHES_MAX;
-        for (Pending pending : List.copyOf(peer.unconfirmed.values())) {
+        for (UnconfirmedBatch pending : List.copyOf(peer.unconfirmed.values())) {
             if (nowMillis - pending.lastSentMillis >= RESEND_MILLIS) {
                 pending.lastSentMillis = nowMillis;
                 output.send(peer.node, pending.sent.batch);
@@ -398,9 +398,9 @@ final class RouteBroadcast {
             return;
         }
         boolean fresh = nowMillis - LIST_FRESH_MILLIS <= earliestMillis;
-        Set<Long> named = named(fresh ? earliestMillis : Long.MIN_VALUE, nowMillis);
-        peers.values().removeIf(peer -> peer.node != self && !view.contains(peer.node) && !named.contains(peer.node));
-        for (long node : named) {
+        Set<Long> leaseHoldersSince = leaseHoldersSince(fresh ? earliestMillis : Long.MIN_VALUE, nowMillis);
+        peers.values().removeIf(peer -> peer.node != self && !view.contains(peer.node) && !leaseHoldersSince.contains(peer.node));
+        for (long node : leaseHoldersSince) {
             peer(node, nowMillis);
         }
         if (!fresh) {
@@ -419,25 +419,25 @@ final class RouteBroadcast {
     /**
      * Returns the nodes that, according to the members' lists, may have held a lease at or after {@code sinceMillis}.
      */
-    private Set<Long> named(long sinceMillis, long nowMillis) {
-        Set<Long> named = new LinkedHashSet<>();
-        addNamed(named, lease.backed(nowMillis), nowMillis, sinceMillis);
+    private Set<Long> leaseHoldersSince(long sinceMillis, long nowMillis) {
+        Set<Long> leaseHoldersSince = new LinkedHashSet<>();
+        addLeaseHolders(leaseHoldersSince, lease.leaseHolders(nowMillis), nowMillis, sinceMillis);
         for (long node : view) {
             Peer peer = peer(node, nowMillis);
-            addNamed(named, peer.backed, peer.listCameMillis, sinceMillis);
+            addLeaseHolders(leaseHoldersSince, peer.leaseHolders, peer.listReceivedMillis, sinceMillis);
         }
-        named.removeAll(returned);
-        return named;
+        leaseHoldersSince.removeAll(released);
+        return leaseHoldersSince;
     }
 
     /**
      * Adds the listed nodes whose lease may have been valid at or after {@code sinceMillis}. Ages in a list are
      * relative to its creation, which precedes its arrival, so using the arrival time errs on the safe side.
      */
-    private static void addNamed(Set<Long> named, List<Backed> list, long cameMillis, long sinceMillis) {
-        for (Backed backed : list) {
-            if (backed.endedMillisAgo() == 0 || cameMillis - backed.endedMillisAgo() + CLOCKS_MILLIS >= sinceMillis) {
-                named.add(backed.node());
+    private static void addLeaseHolders(Set<Long> leaseHoldersSince, List<LeaseHolder> list, long receivedMillis, long sinceMillis) {
+        for (LeaseHolder leaseHolders : list) {
+            if (leaseHolders.endedMillisAgo() == 0 || receivedMillis - leaseHolders.endedMillisAgo() + CLOCK_DRIFT_MILLIS >= sinceMillis) {
+                leaseHoldersSince.add(leaseHolders.node());
             }
         }
     }

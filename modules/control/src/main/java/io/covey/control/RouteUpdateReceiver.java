@@ -5,7 +5,7 @@ import io.covey.control.ControlMessage.RouteBatch.PartitionDelta;
 import io.covey.control.ControlMessage.RouteBatch.ShardDelta;
 import io.covey.control.ControlMessage.RouteDigest.PartitionDigest;
 import io.covey.control.ControlMessage.RouteDigest.ShardDigest;
-import io.covey.routing.RouteChange;
+import io.covey.routing.RouteChangeOutcome;
 import io.covey.routing.RouteTableWriter;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.ShardRoute;
@@ -30,10 +30,10 @@ final class RouteUpdateReceiver {
     static final int GAP_WAIT_MILLIS = 100;
 
     /** The timeout after which a request for a node's shard routes is retried. */
-    static final int PULL_AGAIN_MILLIS = 300;
+    static final int PULL_RETRY_MILLIS = 300;
 
     /** The maximum number of out-of-order changes buffered per origin. */
-    static final int EARLY_MAX = 1024;
+    static final int OUT_OF_ORDER_MAX = 1024;
 
     /**
      * The maximum number of batches waiting for missing versions. Further batches are not tracked, and their senders
@@ -45,8 +45,8 @@ final class RouteUpdateReceiver {
     private final Output output;
     private final PartitionGap[] partitionGaps;
     private final Map<ShardAddress, ShardGap> shardGaps = new LinkedHashMap<>();
-    private final Map<Long, Pull> pulls = new LinkedHashMap<>();
-    private final Map<BatchId, Demand> unconfirmed = new LinkedHashMap<>();
+    private final Map<Long, PendingPull> pulls = new LinkedHashMap<>();
+    private final Map<BatchId, RequiredVersions> unconfirmed = new LinkedHashMap<>();
     private boolean changed;
 
     /** The callbacks through which the receiver sends messages and reads routes. */
@@ -70,20 +70,20 @@ final class RouteUpdateReceiver {
      * The versions that the table must reach before a batch is confirmed. Those before index {@code next} are already
      * reached.
      */
-    private static final class Demand {
+    private static final class RequiredVersions {
         private final List<PartitionDelta> partitions;
         private final List<ShardDelta> shards;
         private int next;
 
-        private Demand(ControlMessage.RouteBatch batch) {
+        private RequiredVersions(ControlMessage.RouteBatch batch) {
             this.partitions = batch.partitions();
             this.shards = batch.shards();
         }
     }
 
     /** Tracks the missing versions of one origin, and buffers its out-of-order changes. */
-    private abstract static class Gap<D> {
-        final TreeMap<Long, D> early = new TreeMap<>();
+    private abstract static class VersionGap<D> {
+        final TreeMap<Long, D> outOfOrder = new TreeMap<>();
         long required;
         long sinceMillis;
 
@@ -99,19 +99,19 @@ final class RouteUpdateReceiver {
         }
 
         void keep(long version, D delta) {
-            if (early.size() < EARLY_MAX) {
-                early.put(version, delta);
+            if (outOfOrder.size() < OUT_OF_ORDER_MAX) {
+                outOfOrder.put(version, delta);
             }
         }
     }
 
-    private static final class PartitionGap extends Gap<PartitionDelta> {
+    private static final class PartitionGap extends VersionGap<PartitionDelta> {
         private boolean reading;
         /** Whether the partition has not been read since the catch-up began. */
         private boolean behind;
     }
 
-    private static final class ShardGap extends Gap<ShardDelta> {
+    private static final class ShardGap extends VersionGap<ShardDelta> {
         /** The chunks received so far of the full route set at {@code partsVersion}. */
         private final TreeMap<Integer, List<ShardRoute>> parts = new TreeMap<>();
 
@@ -119,7 +119,7 @@ final class RouteUpdateReceiver {
     }
 
     /** A request for all routes of a node's shards. */
-    private static final class Pull {
+    private static final class PendingPull {
         private final BitSet arrived = new BitSet();
         private int shards = Integer.MAX_VALUE;
         private long askedMillis;
@@ -183,7 +183,7 @@ final class RouteUpdateReceiver {
     void batch(ControlMessage.RouteBatch batch, long nowMillis) {
         take(batch, nowMillis);
         if (unconfirmed.size() < UNCONFIRMED_MAX) {
-            unconfirmed.putIfAbsent(new BatchId(batch.from(), batch.number()), new Demand(batch));
+            unconfirmed.putIfAbsent(new BatchId(batch.from(), batch.number()), new RequiredVersions(batch));
         }
         changed = true;
         settle();
@@ -216,23 +216,23 @@ final class RouteUpdateReceiver {
         if (delta.added().isEmpty() && delta.removed().isEmpty()) {
             return;
         }
-        if (apply(delta) == RouteChange.GAP) {
+        if (apply(delta) == RouteChangeOutcome.GAP) {
             gap.keep(delta.version(), delta);
         } else {
             drain(gap, partition, nowMillis);
         }
     }
 
-    private RouteChange apply(PartitionDelta delta) {
+    private RouteChangeOutcome apply(PartitionDelta delta) {
         return writer.applyDelta(delta.partition(), delta.version(), delta.added(), delta.removed());
     }
 
     private void drain(PartitionGap gap, int partition, long nowMillis) {
         changed = true;
         gap.sinceMillis = nowMillis; // progress was made, so restart the timeout for the missing versions
-        gap.early.headMap(writer.version(partition), true).clear();
-        while (!gap.early.isEmpty() && apply(gap.early.firstEntry().getValue()) != RouteChange.GAP) {
-            gap.early.pollFirstEntry();
+        gap.outOfOrder.headMap(writer.version(partition), true).clear();
+        while (!gap.outOfOrder.isEmpty() && apply(gap.outOfOrder.firstEntry().getValue()) != RouteChangeOutcome.GAP) {
+            gap.outOfOrder.pollFirstEntry();
         }
     }
 
@@ -243,28 +243,28 @@ final class RouteUpdateReceiver {
         if (delta.changed().isEmpty()) {
             return;
         }
-        if (apply(delta) == RouteChange.GAP) {
+        if (apply(delta) == RouteChangeOutcome.GAP) {
             gap.keep(delta.version(), delta);
         } else {
             drain(gap, shard, nowMillis);
         }
     }
 
-    private RouteChange apply(ShardDelta delta) {
+    private RouteChangeOutcome apply(ShardDelta delta) {
         return writer.applyDelta(delta.shard(), delta.version(), delta.changed());
     }
 
     private void drain(ShardGap gap, ShardAddress shard, long nowMillis) {
         changed = true;
         gap.sinceMillis = nowMillis;
-        gap.early.headMap(writer.version(shard), true).clear();
-        while (!gap.early.isEmpty() && apply(gap.early.firstEntry().getValue()) != RouteChange.GAP) {
-            gap.early.pollFirstEntry();
+        gap.outOfOrder.headMap(writer.version(shard), true).clear();
+        while (!gap.outOfOrder.isEmpty() && apply(gap.outOfOrder.firstEntry().getValue()) != RouteChangeOutcome.GAP) {
+            gap.outOfOrder.pollFirstEntry();
         }
     }
 
     /** Replaces all routes of a partition with the result of {@link Output#readRoutes}. */
-    void partitionRead(int partition, Result.Routes routes, long nowMillis) {
+    void partitionRead(int partition, Result.RouteList routes, long nowMillis) {
         PartitionGap gap = partitionGaps[partition];
         gap.reading = false;
         gap.behind = false;
@@ -285,12 +285,12 @@ final class RouteUpdateReceiver {
         }
         gap.parts.put(set.part(), set.routes());
         if (gap.parts.size() == set.parts()) {
-            whole(set, gap, nowMillis);
+            applyFullSet(set, gap, nowMillis);
             settle();
         }
     }
 
-    private void whole(ControlMessage.RouteSet set, ShardGap gap, long nowMillis) {
+    private void applyFullSet(ControlMessage.RouteSet set, ShardGap gap, long nowMillis) {
         ShardAddress shard = set.shard();
         List<ShardRoute> routes = new ArrayList<>();
         gap.parts.values().forEach(routes::addAll);
@@ -298,7 +298,7 @@ final class RouteUpdateReceiver {
         gap.parts.clear();
         writer.replaceAll(shard, set.version(), routes);
         drain(gap, shard, nowMillis);
-        Pull pull = pulls.get(shard.node());
+        PendingPull pull = pulls.get(shard.node());
         if (pull != null) {
             pull.shards = set.shards();
             pull.arrived.set(shard.shard());
@@ -354,7 +354,7 @@ final class RouteUpdateReceiver {
             }
         });
         pulls.forEach((node, pull) -> {
-            if (nowMillis - pull.askedMillis >= PULL_AGAIN_MILLIS) {
+            if (nowMillis - pull.askedMillis >= PULL_RETRY_MILLIS) {
                 pull.askedMillis = nowMillis;
                 output.pull(node);
             }
@@ -371,7 +371,7 @@ final class RouteUpdateReceiver {
 
     private void pull(long node, long nowMillis) {
         if (!pulls.containsKey(node)) {
-            Pull pull = new Pull();
+            PendingPull pull = new PendingPull();
             pull.askedMillis = nowMillis;
             pulls.put(node, pull);
             output.pull(node);
@@ -384,9 +384,9 @@ final class RouteUpdateReceiver {
             return;
         }
         changed = false;
-        Iterator<Map.Entry<BatchId, Demand>> waiting = unconfirmed.entrySet().iterator();
+        Iterator<Map.Entry<BatchId, RequiredVersions>> waiting = unconfirmed.entrySet().iterator();
         while (waiting.hasNext()) {
-            Map.Entry<BatchId, Demand> entry = waiting.next();
+            Map.Entry<BatchId, RequiredVersions> entry = waiting.next();
             if (isMet(entry.getValue())) {
                 waiting.remove();
                 output.confirm(entry.getKey().from(), entry.getKey().number());
@@ -394,7 +394,7 @@ final class RouteUpdateReceiver {
         }
     }
 
-    private boolean isMet(Demand demand) {
+    private boolean isMet(RequiredVersions demand) {
         int partitions = demand.partitions.size();
         for (; demand.next < partitions; demand.next++) {
             PartitionDelta delta = demand.partitions.get(demand.next);

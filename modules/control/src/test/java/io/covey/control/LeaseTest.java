@@ -86,7 +86,7 @@ class LeaseTest {
         Lease lease = lease(1, THREE, 1L, 2L, 3L);
         granted(lease, 2, request(lease, LEASE), LEASE + 1);
         long renewal = request(lease, LEASE + 4_000);
-        assertThat(lease.hasLapsed(2 * LEASE)).isTrue();
+        assertThat(lease.hasExpired(2 * LEASE)).isTrue();
 
         granted(lease, 2, renewal, 2 * LEASE + 1);
         granted(lease, 3, request(lease, 2 * LEASE + 2), 2 * LEASE + 3);
@@ -103,7 +103,7 @@ class LeaseTest {
 
         granted(lease, 2, old, 2 * LEASE);
         assertThat(lease.isHeld(2 * LEASE)).isFalse();
-        assertThat(lease.hasLapsed(2 * LEASE)).isFalse();
+        assertThat(lease.hasExpired(2 * LEASE)).isFalse();
     }
 
     @Test
@@ -150,10 +150,10 @@ class LeaseTest {
         assertThat(requested(lease, 2, EVERYBODY, 100)).isTrue();
         assertThat(requested(lease, 3, EVERYBODY, 200)).isTrue();
         assertThat(names(lease, 200)).containsExactly(2L, 3L);
-        assertThat(lease.isWitness(LEASE + Lease.BACKED_LINGER_MILLIS - 1))
+        assertThat(lease.isWitness(LEASE + Lease.HOLDER_LINGER_MILLIS - 1))
                 .as("three of four")
                 .isFalse();
-        assertThat(lease.isWitness(LEASE + Lease.BACKED_LINGER_MILLIS)).isTrue();
+        assertThat(lease.isWitness(LEASE + Lease.HOLDER_LINGER_MILLIS)).isTrue();
 
         Lease complete = lease(1, THREE, 1L, 2L, 3L);
         hear(complete, 2);
@@ -202,8 +202,8 @@ class LeaseTest {
     }
 
     private static List<Long> names(Lease lease, long nowMillis) {
-        return lease.backed(nowMillis).stream()
-                .map(ControlMessage.RouteConfirm.Backed::node)
+        return lease.leaseHolders(nowMillis).stream()
+                .map(ControlMessage.RouteConfirm.LeaseHolder::node)
                 .toList();
     }
 
@@ -314,14 +314,14 @@ class LeaseTest {
         lease.members(List.of(1L, 3L));
         requested(lease, 3, EVERYBODY, LEASE + 1_000);
 
-        assertThat(lease.backed(2 * LEASE + 300))
+        assertThat(lease.leaseHolders(2 * LEASE + 300))
                 .containsExactly(
-                        new ControlMessage.RouteConfirm.Backed(2, 300), new ControlMessage.RouteConfirm.Backed(3, 0));
-        int linger = Lease.BACKED_LINGER_MILLIS;
+                        new ControlMessage.RouteConfirm.LeaseHolder(2, 300), new ControlMessage.RouteConfirm.LeaseHolder(3, 0));
+        int linger = Lease.HOLDER_LINGER_MILLIS;
         assertThat(names(lease, 2 * LEASE + linger - 1)).containsExactly(2L, 3L);
         assertThat(names(lease, 2 * LEASE + linger)).containsExactly(3L);
 
-        lease.returned(3);
+        lease.released(3);
         assertThat(names(lease, 2 * LEASE + linger)).isEmpty();
     }
 
@@ -434,7 +434,7 @@ class LeaseTest {
         private void ask(Machine machine) {
             if (machine.frozenUntil <= now) {
                 boolean alone = !machine.isHeld() && now - machine.bootedAt > 2 * LEASE;
-                if (machine.lease.hasLapsed(machine.time()) || alone) {
+                if (machine.lease.hasExpired(machine.time()) || alone) {
                     machine.boot();
                     look(machine);
                 }

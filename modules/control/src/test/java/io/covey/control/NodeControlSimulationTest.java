@@ -94,11 +94,11 @@ class NodeControlSimulationTest {
         List<Long> all = alone.state.members().nodes();
 
         alone.tell(List.of(alone.node), 0);
-        nodes.run(NodeControl.DOUBT_MICROS / 2_000);
+        nodes.run(NodeControl.QUORUM_LOSS_GRACE_MICROS / 2_000);
         assertThat(alone.state.members().nodes())
                 .as("clients of the others do not count as gone")
                 .isEqualTo(all);
-        nodes.run(NodeControl.DOUBT_MICROS / 1_000);
+        nodes.run(NodeControl.QUORUM_LOSS_GRACE_MICROS / 1_000);
 
         assertThat(alone.mayServe()).isFalse();
         assertThat(nodes.machines.get(1).process.mayServe()).isTrue();
@@ -115,8 +115,8 @@ class NodeControlSimulationTest {
 
         stays.tell(List.of(stays.node), 0);
         nodes.run(5);
-        stays.control.processEnded(ended);
-        nodes.run(2 * NodeControl.DOUBT_MICROS / 1_000);
+        stays.control.processExited(ended);
+        nodes.run(2 * NodeControl.QUORUM_LOSS_GRACE_MICROS / 1_000);
 
         assertThat(stays.state.members().nodes()).containsExactly(stays.node);
         assertThat(stays.mayServe()).isTrue();

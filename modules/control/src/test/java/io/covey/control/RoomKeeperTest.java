@@ -37,7 +37,7 @@ class RoomKeeperTest {
                 }
 
                 @Override
-                public boolean isBeyondLimits(int partition) {
+                public boolean exceedsLimits(int partition) {
                     return beyond[partition];
                 }
 
@@ -61,7 +61,7 @@ class RoomKeeperTest {
     }
 
     private void answer(int messages) {
-        submitted.remove(0).confirmed.accept(new Result.RoomMade(messages));
+        submitted.remove(0).confirmed.accept(new Result.MessagesDropped(messages));
     }
 
     @Test
@@ -71,7 +71,7 @@ class RoomKeeperTest {
         excess[2] = 7;
         later(500);
         assertThat(submitted).extracting(Submitted::partition).containsExactly(1);
-        assertThat(submitted.get(0).command).isEqualTo(new MaintenanceCommand.MakeRoom(7));
+        assertThat(submitted.get(0).command).isEqualTo(new MaintenanceCommand.EvictMessages(7));
 
         answer(3);
         later(100);
@@ -90,7 +90,7 @@ class RoomKeeperTest {
         later(100);
         answer(0);
 
-        later(QueueEvictor.VAIN_MILLIS - 200);
+        later(QueueEvictor.BACKOFF_MILLIS - 200);
         assertThat(submitted).isEmpty();
         later(300);
 
@@ -104,6 +104,6 @@ class RoomKeeperTest {
 
         later(100);
 
-        assertThat(submitted).extracting(Submitted::command).containsExactly(new MaintenanceCommand.KeepToLimits(600));
+        assertThat(submitted).extracting(Submitted::command).containsExactly(new MaintenanceCommand.EnforceLimits(600));
     }
 }

@@ -83,7 +83,7 @@ class RouteIntakeTest {
         later(400);
         assertThat(out).containsExactly("read 0");
 
-        intake.partitionRead(0, new Result.Routes(2, List.of("a", "b")), now);
+        intake.partitionRead(0, new Result.RouteList(2, List.of("a", "b")), now);
 
         assertThat(writer.version(0)).isEqualTo(3);
         assertThat(writer.current().filters()).isEqualTo(3);
@@ -99,7 +99,7 @@ class RouteIntakeTest {
         later(200);
         assertThat(out).contains("read 0");
 
-        intake.partitionRead(0, new Result.Routes(2, List.of("a", "b")), now);
+        intake.partitionRead(0, new Result.RouteList(2, List.of("a", "b")), now);
 
         assertThat(out).contains("confirm 3 to 2");
     }
@@ -126,14 +126,14 @@ class RouteIntakeTest {
         assertThat(out).containsExactly("read 0", "read 1", "read 2", "read 3", "pull 2", "pull 3");
         for (int partition = 0; partition < PARTITIONS; partition++) {
             assertThat(intake.isCaughtUp()).isFalse();
-            intake.partitionRead(partition, new Result.Routes(0, List.of()), now);
+            intake.partitionRead(partition, new Result.RouteList(0, List.of()), now);
         }
         intake.set(new RouteSet(SHARD, 2, 5, 0, 2, List.of(new ShardRoute("a", 3))), now);
         intake.set(new RouteSet(new ShardAddress(2, 1), 2, 0, 0, 1, List.of()), now);
         intake.departed(3);
         assertThat(intake.isCaughtUp()).as("a part is missing").isFalse();
 
-        later(RouteUpdateReceiver.PULL_AGAIN_MILLIS);
+        later(RouteUpdateReceiver.PULL_RETRY_MILLIS);
         assertThat(out).endsWith("pull 2");
         intake.set(new RouteSet(SHARD, 2, 5, 1, 2, List.of(new ShardRoute("b", 3))), now);
 

@@ -4,7 +4,7 @@ import io.covey.bucket.Command;
 import io.covey.bucket.OutboxEntry;
 import io.covey.bucket.Result;
 import io.covey.bucket.RouteDelta;
-import io.covey.routing.Matches;
+import io.covey.routing.MatchScratch;
 import io.covey.routing.RouteSink;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.ShardRoute;
@@ -58,7 +58,7 @@ final class SimulatedNodes {
     private final Set<Long> members = new LinkedHashSet<>();
 
     private long viewNumber;
-    private final Matches scratch = new Matches();
+    private final MatchScratch scratch = new MatchScratch();
 
     private record Event(long atMicros, long order, Runnable action) {}
 
@@ -164,7 +164,7 @@ final class SimulatedNodes {
             for (int i = 0; i < SHARDS; i++) {
                 loops.add(new Loop(this));
             }
-            control = new NodeControl(new Control.Ports(
+            control = new NodeControl(new ControlPlane.Dependencies(
                     settings,
                     TICK_MILLIS,
                     SESSION_EXPIRY_SECONDS_MAX,
@@ -275,7 +275,7 @@ final class SimulatedNodes {
         }
 
         @Override
-        public boolean isCrowded() {
+        public boolean isBusy() {
             return true;
         }
 
@@ -412,7 +412,7 @@ final class SimulatedNodes {
             if (other.started && random.nextDouble() >= unnoticedEndRate) {
                 other.execute(
                         Math.max(other.viewDueMicros, nowMicros) + between(0, 150 * MILLI),
-                        () -> other.control.processEnded(ended.node));
+                        () -> other.control.processExited(ended.node));
             }
         }
     }
@@ -474,7 +474,7 @@ final class SimulatedNodes {
         }
 
         @Override
-        public boolean isBeyondLimits(int partition) {
+        public boolean exceedsLimits(int partition) {
             return false;
         }
 
@@ -492,7 +492,7 @@ final class SimulatedNodes {
         public void submit(int partition, Command command, boolean urgent, Consumer<Result> confirmed) {
             if (command instanceof Command.ReadRoutes) {
                 apply(process, partition, bucket -> {
-                    Result.Routes routes = new Result.Routes(bucket.version, List.copyOf(bucket.filters));
+                    Result.RouteList routes = new Result.RouteList(bucket.version, List.copyOf(bucket.filters));
                     process.execute(nowMicros + between(200, 5 * MILLI), () -> confirmed.accept(routes));
                 });
             }

@@ -32,7 +32,7 @@ class TickerTest {
         }
 
         @Override
-        public boolean isBeyondLimits(int partition) {
+        public boolean exceedsLimits(int partition) {
             return false;
         }
 
@@ -81,9 +81,9 @@ class TickerTest {
         List<OutboxEntry> entries = new ArrayList<>();
         Message will = new Message("t", new byte[0], QoS.AT_LEAST_ONCE, false, Properties.EMPTY, 0, Message.NEVER);
         for (long number : outbox) {
-            entries.add(new OutboxEntry(number, 1, new OutboxEffect.Publish("c", will)));
+            entries.add(new OutboxEntry(number, 1, new OutboxEffect.PublishWill("c", will)));
         }
-        take(Command.Tick.class).forEach(tick -> tick.confirmed.accept(new Result.Ticked(entries)));
+        take(Command.Tick.class).forEach(tick -> tick.confirmed.accept(new Result.TickResult(entries)));
     }
 
     @Test
@@ -114,7 +114,7 @@ class TickerTest {
             answerTicks();
         }
 
-        later(BucketMaintenance.REST_MILLIS - 2 * TICK);
+        later(BucketMaintenance.IDLE_TICK_MILLIS - 2 * TICK);
         assertThat(ticks()).isEmpty();
         later(2 * TICK);
         assertThat(ticks()).hasSize(1);
@@ -139,7 +139,7 @@ class TickerTest {
         tickDue = Message.NEVER;
         ticker.owned(new int[] {0, 1, 2, 3}, now);
         while (ticks().isEmpty()
-                || now < 10_000 + BucketMaintenance.SETTLED_MILLIS + 2 * BucketMaintenance.REST_MILLIS) {
+                || now < 10_000 + BucketMaintenance.SETTLED_MILLIS + 2 * BucketMaintenance.IDLE_TICK_MILLIS) {
             answerTicks();
             later(20);
         }
@@ -153,25 +153,25 @@ class TickerTest {
         ticker.departed(7);
         ticker.departed(7);
         later(TICK);
-        List<Submitted> told = take(Command.NodeGone.class);
-        assertThat(told).extracting(Submitted::command).containsExactly(new Command.NodeGone(7));
+        List<Submitted> told = take(Command.NodeDeparted.class);
+        assertThat(told).extracting(Submitted::command).containsExactly(new Command.NodeDeparted(7));
 
         ticker.departed(8);
         ticker.owned(new int[] {0, 1}, now);
         later(TICK);
 
-        told = take(Command.NodeGone.class);
+        told = take(Command.NodeDeparted.class);
         assertThat(told)
                 .extracting(Submitted::partition, Submitted::command)
                 .containsExactlyInAnyOrder(
-                        tuple(0, new Command.NodeGone(8)),
-                        tuple(1, new Command.NodeGone(7)),
-                        tuple(1, new Command.NodeGone(8)));
+                        tuple(0, new Command.NodeDeparted(8)),
+                        tuple(1, new Command.NodeDeparted(7)),
+                        tuple(1, new Command.NodeDeparted(8)));
     }
 
     private void answerNodes(Long... nodes) {
         answerTicks();
-        take(Command.ReadNodes.class).forEach(asked -> asked.confirmed.accept(new Result.Nodes(List.of(nodes))));
+        take(Command.ReadNodes.class).forEach(asked -> asked.confirmed.accept(new Result.NodeList(List.of(nodes))));
     }
 
     /** As where its owner saw the node leave, and ended before it could tell. */
@@ -180,19 +180,19 @@ class TickerTest {
         ticker.members(List.of(1L, 2L), now);
         ticker.owned(new int[] {0}, now);
         for (int round = 0; round < 2; round++) {
-            later(BucketMaintenance.NODES_MILLIS);
+            later(BucketMaintenance.NODE_POLL_MILLIS);
             answerNodes(1L, 7L);
         }
-        later(BucketMaintenance.NODES_MILLIS - 20);
-        assertThat(take(Command.NodeGone.class)).isEmpty();
+        later(BucketMaintenance.NODE_POLL_MILLIS - 20);
+        assertThat(take(Command.NodeDeparted.class)).isEmpty();
 
         later(20);
         answerNodes(1L, 7L);
         later(20);
 
-        assertThat(take(Command.NodeGone.class))
+        assertThat(take(Command.NodeDeparted.class))
                 .extracting(Submitted::command)
-                .containsExactly(new Command.NodeGone(7));
+                .containsExactly(new Command.NodeDeparted(7));
         assertThat(ticker.departed()).containsExactly(7L);
     }
 
@@ -201,19 +201,19 @@ class TickerTest {
     void aNodeThatIsAMemberMeanwhileIsNotGone() {
         ticker.members(List.of(1L), now);
         ticker.owned(new int[] {0}, now);
-        later(2 * BucketMaintenance.NODES_MILLIS);
+        later(2 * BucketMaintenance.NODE_POLL_MILLIS);
         answerNodes(1L, 7L);
         ticker.members(List.of(1L, 7L), now);
         for (int round = 0; round < 5; round++) {
-            later(BucketMaintenance.NODES_MILLIS);
+            later(BucketMaintenance.NODE_POLL_MILLIS);
             answerNodes(1L, 7L);
         }
         ticker.members(List.of(1L), now);
-        later(BucketMaintenance.NODES_MILLIS);
+        later(BucketMaintenance.NODE_POLL_MILLIS);
         answerNodes(1L, 7L);
         later(20);
 
-        assertThat(take(Command.NodeGone.class)).isEmpty();
+        assertThat(take(Command.NodeDeparted.class)).isEmpty();
     }
 
     @Test
@@ -227,7 +227,7 @@ class TickerTest {
         assertThat(ticker.departed())
                 .hasSize(BucketMaintenance.DEPARTED_MAX)
                 .endsWith(3L * BucketMaintenance.DEPARTED_MAX - 1);
-        assertThat(take(Command.NodeGone.class)).hasSize(3 * BucketMaintenance.DEPARTED_MAX);
+        assertThat(take(Command.NodeDeparted.class)).hasSize(3 * BucketMaintenance.DEPARTED_MAX);
     }
 
     @Test
@@ -281,12 +281,12 @@ class TickerTest {
             later(TICK);
             answerTicks(numbers);
         }
-        assertThat(published).hasSize(BucketMaintenance.OUTBOX_IN_WORK_MAX);
+        assertThat(published).hasSize(BucketMaintenance.OUTBOX_IN_FLIGHT_MAX);
 
         published.get(0).done.run();
         later(TICK);
         answerTicks(numbers);
 
-        assertThat(published).hasSize(BucketMaintenance.OUTBOX_IN_WORK_MAX + 1);
+        assertThat(published).hasSize(BucketMaintenance.OUTBOX_IN_FLIGHT_MAX + 1);
     }
 }

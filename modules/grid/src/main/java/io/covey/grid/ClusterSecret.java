@@ -89,10 +89,10 @@ public final class ClusterSecret {
     /**
      * Verifies a MAC. Returns the secret that produced it (the current or the previous one), or null if it is invalid.
      */
-    public @Nullable ClusterSecret provedBy(byte[] mac, byte purpose, byte[]... parts) {
+    public @Nullable ClusterSecret verify(byte[] mac, byte purpose, byte[]... parts) {
         if (MessageDigest.isEqual(mac, mac(purpose, parts))) {
             return this;
         }
-        return former == null ? null : former.provedBy(mac, purpose, parts);
+        return former == null ? null : former.verify(mac, purpose, parts);
     }
 }

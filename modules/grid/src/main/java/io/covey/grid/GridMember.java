@@ -97,7 +97,7 @@ public final class GridMember {
      * Cancels a Hazelcast task that wakes two threads ten times a second, even when idle. The task only serves
      * Hazelcast's management tools, for which Covey opens no port.
      */
-    void endPolling() {
+    void cancelManagementPolling() {
         ExecutionServiceImpl executions = (ExecutionServiceImpl) engine().getExecutionService();
         for (Runnable task : executions.getScheduledExecutorService().getQueue()) {
             if (task instanceof Future<?> future && task.toString().contains("CompletableFutureTask")) {
@@ -147,7 +147,7 @@ public final class GridMember {
     }
 
     /** Registers a task that runs, on any thread, whenever a connection to a member closes. */
-    public void whenDisconnected(Runnable task) {
+    public void onDisconnect(Runnable task) {
         node.getServer()
                 .getConnectionManager(EndpointQualifier.MEMBER)
                 .addConnectionListener(new ConnectionListener<ServerConnection>() {
@@ -171,7 +171,7 @@ public final class GridMember {
      * Hazelcast checks for that only every five seconds. Does nothing unless this member is the master. Call on the
      * cluster thread.
      */
-    public void giveUpMissed() {
+    public void cancelClaimsToSuspects() {
         if (!cluster.isMaster()) {
             return; // a master removes suspects immediately, so it has some only while it claims mastership
         }
@@ -207,7 +207,7 @@ public final class GridMember {
     }
 
     /** Returns this member's replica index for a partition: 0 for the owner, -1 if it holds no replica. */
-    public int replicaHere(int partition) {
+    public int localReplicaIndex(int partition) {
         return partition(partition).getReplicaIndex(PartitionReplica.from(node.getLocalMember()));
     }
 
@@ -217,7 +217,7 @@ public final class GridMember {
     }
 
     /** Returns whether a replica of the partition is being migrated. */
-    public boolean isMoving(int partition) {
+    public boolean isMigrating(int partition) {
         return partition(partition).isMigrating();
     }
 
@@ -246,7 +246,7 @@ public final class GridMember {
      * Publishes the partition table to all members now, instead of at Hazelcast's 15 s interval. Does nothing unless
      * this member is the master.
      */
-    public void tellPartitions() {
+    public void publishPartitionTable() {
         if (!partitions.isLocalMemberMaster()) {
             return;
         }
@@ -265,8 +265,8 @@ public final class GridMember {
      * Triggers a full resync of this member's backup of a map partition from its owner. Does nothing if this member
      * holds no backup, the partition is migrating, or a resync is already running. Call on the partition thread.
      */
-    public void copyAnew(String map, int partition) {
-        int replica = replicaHere(partition);
+    public void resyncBackup(String map, int partition) {
+        int replica = localReplicaIndex(partition);
         if (replica > 0) {
             partitions
                     .getReplicaManager()
@@ -275,51 +275,51 @@ public final class GridMember {
     }
 
     /** Resumes migrations, which Hazelcast pauses after a failed one. Does nothing unless this member is the master. */
-    public void resumeMoves() {
+    public void resumeMigrations() {
         if (partitions.isLocalMemberMaster()) {
             partitions.resumeMigration();
         }
     }
 
     /** Registers a listener for the replica migrations that this member coordinates as the master. */
-    public void watchMoves(ReplicaMoveListener moves) {
+    public void setMigrationListener(ReplicaMigrationListener moves) {
         partitions.setMigrationInterceptor(new MigrationInterceptor() {
             @Override
             public void onMigrationStart(MigrationParticipant participant, MigrationInfo migration) {
                 if (participant == MigrationParticipant.MASTER) {
-                    moves.begins();
+                    moves.beforeMigration();
                 }
             }
 
             @Override
             public void onMigrationCommit(MigrationParticipant participant, MigrationInfo migration) {
                 if (participant == MigrationParticipant.MASTER) {
-                    moves.ended();
+                    moves.afterMigration();
                 }
             }
 
             @Override
             public void onMigrationRollback(MigrationParticipant participant, MigrationInfo migration) {
                 if (participant == MigrationParticipant.MASTER) {
-                    moves.ended();
+                    moves.afterMigration();
                 }
             }
         });
     }
 
     /** Sends a request to a member. The response is an object or its serialized form (see {@link #toObject}). */
-    public CompletableFuture<Object> ask(Address member, MemberOperation question) {
-        return builder(member, question).invoke();
+    public CompletableFuture<Object> invoke(Address member, MemberOperation request) {
+        return builder(member, request).invoke();
     }
 
-    /** Like {@link #ask}, but does not retry if the first attempt fails. */
-    public CompletableFuture<Object> askOnce(Address member, MemberOperation question) {
-        return builder(member, question).setTryCount(1).setAsync().invoke();
+    /** Like {@link #invoke}, but does not retry if the first attempt fails. */
+    public CompletableFuture<Object> invokeOnce(Address member, MemberOperation request) {
+        return builder(member, request).setTryCount(1).setAsync().invoke();
     }
 
-    private InvocationBuilder builder(Address member, MemberOperation question) {
+    private InvocationBuilder builder(Address member, MemberOperation request) {
         return operations
-                .createInvocationBuilder(MapService.SERVICE_NAME, question, member)
+                .createInvocationBuilder(MapService.SERVICE_NAME, request, member)
                 .setResultDeserialized(false);
     }
 

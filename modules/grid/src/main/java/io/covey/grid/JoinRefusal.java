@@ -43,14 +43,14 @@ final class JoinRefusal implements LogListener {
 
     /** Adds the cluster's reason for the rejection to a startup failure, if there is one. */
     IllegalStateException explain(IllegalStateException failure) {
-        String told = reason;
-        if (told == null) {
+        String reported = reason;
+        if (reported == null) {
             return failure;
         }
-        if (told.contains(OTHER_VERSION) && !told.endsWith(REMEDY)) {
-            told = told.replaceFirst(" \\(.*", "")
+        if (reported.contains(OTHER_VERSION) && !reported.endsWith(REMEDY)) {
+            reported = reported.replaceFirst(" \\(.*", "")
                     + REMEDY; // drops Hazelcast's advertisement for its enterprise edition
         }
-        return new IllegalStateException("the cluster rejected this node: " + told, failure);
+        return new IllegalStateException("the cluster rejected this node: " + reported, failure);
     }
 }

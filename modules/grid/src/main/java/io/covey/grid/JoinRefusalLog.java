@@ -11,12 +11,12 @@ import java.util.concurrent.TimeUnit;
  */
 final class JoinRefusalLog {
     private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
-    private static final int KNOWN_MAX = 100;
+    private static final int RECENT_LINES_MAX = 100;
     private static final int CLASS_NAME_CHARS_MAX = 200;
 
     private final ILogger log;
     private final RefusedMembers counts;
-    private final Map<String, Long> told = new LinkedHashMap<>();
+    private final Map<String, Long> reported = new LinkedHashMap<>();
 
     JoinRefusalLog(ILogger log, RefusedMembers counts) {
         this.log = log;
@@ -27,7 +27,7 @@ final class JoinRefusalLog {
         counts.count(reason);
     }
 
-    void tell(String address, String what) {
+    void log(String address, String what) {
         warn("the node at " + address + " " + what);
     }
 
@@ -47,7 +47,7 @@ final class JoinRefusalLog {
     }
 
     private synchronized boolean isNew(String text, long nowNanos) {
-        told.values().removeIf(at -> nowNanos - at > PAUSE_NANOS);
-        return told.size() < KNOWN_MAX && told.putIfAbsent(text, nowNanos) == null;
+        reported.values().removeIf(at -> nowNanos - at > PAUSE_NANOS);
+        return reported.size() < RECENT_LINES_MAX && reported.putIfAbsent(text, nowNanos) == null;
     }
 }

@@ -17,21 +17,21 @@ public abstract class MemberOperation extends Operation implements IdentifiedDat
         setValidateTarget(false);
     }
 
-    /** Executes the request on the target member. Must eventually call {@link #answer}. */
+    /** Executes the request on the target member. Must eventually call {@link #respond}. */
     protected abstract void begin();
 
     /** Sends the response. Call exactly once, from any thread. */
-    public final void answer(Object value) {
+    public final void respond(Object value) {
         sendResponse(value);
     }
 
     /** Returns whether the caller is the local member, in which case the response is not serialized. */
-    public final boolean isAskedHere() {
+    public final boolean isLocalCall() {
         return executedLocally();
     }
 
     /** Returns the member on which this operation runs. */
-    public final HazelcastInstance here() {
+    public final HazelcastInstance localMember() {
         return getNodeEngine().getHazelcastInstance();
     }
 

@@ -26,10 +26,10 @@
  * <tr><td>{@link FastLeaderFailover}</td><td>a new master pauses migrations until the member list is agreed, and before
  * resuming notifies the hot restart service of each departed member; the thread that assigns partitions sleeps for 250
  * ms when it sees a pause</td></tr>
- * <tr><td>{@link GuardedMember}</td><td>the node extension creates the connection handlers</td></tr>
+ * <tr><td>{@link SecureMemberFactory}</td><td>the node extension creates the connection handlers</td></tr>
  * <tr><td>{@link RestrictedSerialization}</td><td>it configures what {@code DefaultNodeExtension} configures, and every
  * serializer that loads a class by name uses the service's class loader</td></tr>
- * <tr><td>{@link MemberGate}</td><td>the first packet in each direction is Hazelcast's own handshake, and nothing else
+ * <tr><td>{@link MemberAuthenticator}</td><td>the first packet in each direction is Hazelcast's own handshake, and nothing else
  * is sent before its response; a second handshake and any trailing bytes are ignored</td></tr>
  * <tr><td>{@link MemberEncoder}</td><td>an input thread that writes does not wake the connection's output thread for
  * the remainder: queued packets, or bytes waiting for the socket to become writable</td></tr>

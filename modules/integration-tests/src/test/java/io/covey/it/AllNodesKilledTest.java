@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** All three nodes are killed at once under load, and started again: whatever was acknowledged is there [acknowledged means kept, exactly once, order is kept]. */
+/** All three nodes are killed at once under load, and started again: whatever was acknowledged is there [durable before ack, exactly once, message ordering]. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @BesideOthers
 class AllNodesKilledTest {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What one client or one address does too much of costs itself time, and no other client [everything is bounded]. */
+/** What one client or one address does too much of costs itself time, and no other client [bounded resources]. */
 @Timeout(120)
 @BesideOthers
 class ClientLimitsTest {

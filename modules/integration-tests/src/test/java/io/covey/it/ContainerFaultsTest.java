@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 /**
  * Three containers under one steady load at QoS 1 and 2: a node is killed, paused, and cut off from the others, and in the end all are cut off from
  * each other. Who is in the minority acknowledges nothing and lets nobody in, the others go on, everything heals by itself, nothing acknowledged
- * is missing, nothing at QoS 2 comes twice, order is kept, no client id has two owners [acknowledged means kept, one owner, exactly once, order is kept, serves while it belongs].
+ * is missing, nothing at QoS 2 comes twice, order is kept, no client id has two owners [durable before ack, single session owner, exactly once, message ordering, lease required to serve].
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

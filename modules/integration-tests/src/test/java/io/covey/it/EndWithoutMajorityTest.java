@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Nodes that have lost the others: they let go of their clients and say why, and SIGTERM ends them in order within 30 s, whether the others are dead or
- * only do not answer [serves while it belongs].
+ * only do not answer [lease required to serve].
  */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 @BesideOthers

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Devices that wait for no answer, and return to any node while their old connection still stands [later takes effect later]. */
+/** Devices that wait for no answer, and return to any node while their old connection still stands [per-client ordering]. */
 @Timeout(240)
 @ExtendWith(HealthyCluster.class)
 class HastyDevicesTest {

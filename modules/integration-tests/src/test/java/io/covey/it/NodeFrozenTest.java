@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * One of three nodes stands still (SIGSTOP) for as long as its lease lasts and for longer than the others wait for it, with PUBLISHes in its socket
  * buffers, and goes on as if nothing had been. The others serve on; what the thawed node finds in its buffers it acknowledges only after it belongs
- * again; nothing acknowledged is missing, nothing at QoS 2 comes twice, order is kept, no client id has two owners [acknowledged means kept, one owner, exactly once, order is kept, serves while it belongs].
+ * again; nothing acknowledged is missing, nothing at QoS 2 comes twice, order is kept, no client id has two owners [durable before ack, single session owner, exactly once, message ordering, lease required to serve].
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class NodeFrozenTest {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Nodes are killed with SIGKILL in the middle of steady publishing. Nothing acknowledged may be missing, nothing at QoS 2 may come twice, the order
- * of each publisher is kept, and the wills of the dead nodes' clients are published once [acknowledged means kept, exactly once, order is kept].
+ * of each publisher is kept, and the wills of the dead nodes' clients are published once [durable before ack, exactly once, message ordering].
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class NodeKilledTest {

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /**
  * Publishers that number their messages, at QoS 1 and 2, and subscribers with persistent sessions that note what they got: in the end nothing
- * acknowledged may be missing, nothing at QoS 2 may have come twice, and the order of each publisher is kept [acknowledged means kept, exactly once, order is kept].
+ * acknowledged may be missing, nothing at QoS 2 may have come twice, and the order of each publisher is kept [durable before ack, exactly once, message ordering].
  */
 final class NumberedTraffic implements AutoCloseable {
     /** The level above the publishers' topics. */

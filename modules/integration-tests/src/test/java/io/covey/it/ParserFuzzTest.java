@@ -7,7 +7,7 @@ import io.covey.auth.PasswordFileException;
 import io.covey.config.ConfigurationException;
 import io.covey.config.ConfigurationLoader;
 import io.covey.protocol.TopicFilters;
-import io.covey.routing.Subscribed;
+import io.covey.routing.FilterEntry;
 import io.covey.routing.TopicTrie;
 import io.covey.testkit.Fuzz;
 import java.io.IOException;
@@ -176,7 +176,7 @@ class ParserFuzzTest {
         });
     }
 
-    private record Filter(String filter) implements Subscribed {
+    private record Filter(String filter) implements FilterEntry {
         @Override
         public int wants() {
             return 0;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** SUBACK means live: what any node accepts after it reaches the subscription [SUBACK means live]. */
+/** SUBACK means live: what any node accepts after it reaches the subscription [routes active before SUBACK]. */
 @Timeout(240)
 @ExtendWith(HealthyCluster.class)
 class SubscriptionsLiveTest {

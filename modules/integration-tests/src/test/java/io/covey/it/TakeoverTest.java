@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A client id has one connection in the whole cluster, the newest; what was on its way to the one before is sent again [one owner]. */
+/** A client id has one connection in the whole cluster, the newest; what was on its way to the one before is sent again [single session owner]. */
 @Timeout(240)
 @ExtendWith(HealthyCluster.class)
 class TakeoverTest {

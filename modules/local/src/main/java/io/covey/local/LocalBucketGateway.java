@@ -26,15 +26,15 @@ final class LocalBucketGateway implements BucketGateway {
     private final Runnable wake = this::wake;
 
     /** Whether a wake-up is scheduled for the end of this iteration. Confined to the shard's event loop. */
-    private boolean wakeComes;
+    private boolean wakeScheduled;
 
     /** The results of the current iteration. Confined to the bucket thread. */
-    private List<Answered> answered = new ArrayList<>();
+    private List<PendingReply> replies = new ArrayList<>();
 
-    private record Answered(Answer answer, @Nullable BatchOutcome outcome) {
-        void tell(boolean written) {
-            if (outcome instanceof BatchOutcome.Refused refused) {
-                answer.refused(refused.refusal());
+    private record PendingReply(BatchCallback answer, @Nullable BatchOutcome outcome) {
+        void deliver(boolean written) {
+            if (outcome instanceof BatchOutcome.Rejected refused) {
+                answer.refused(refused.rejection());
             } else if (written && outcome instanceof BatchOutcome.Applied applied) {
                 answer.confirmed(applied.result());
             } else {
@@ -59,8 +59,8 @@ final class LocalBucketGateway implements BucketGateway {
     }
 
     @Override
-    public boolean isBeyondLimits(int partition) {
-        return buckets.load().isBeyondLimits(partition);
+    public boolean exceedsLimits(int partition) {
+        return buckets.load().exceedsLimits(partition);
     }
 
     @Override
@@ -69,19 +69,19 @@ final class LocalBucketGateway implements BucketGateway {
     }
 
     @Override
-    public void submit(int partition, Batch batch, Answer answer) {
-        if (!buckets.offer(new LocalBuckets.Work(this, partition, batch, answer))) {
+    public void submit(int partition, Batch batch, BatchCallback answer) {
+        if (!buckets.offer(new LocalBuckets.ApplyTask(this, partition, batch, answer))) {
             loop.submit(() -> answer.unknown("the bucket thread is overloaded"));
         } else if (batch.commands().size() >= LARGE_BATCH_COMMANDS) {
             buckets.wake();
-        } else if (!wakeComes) {
-            wakeComes = true;
+        } else if (!wakeScheduled) {
+            wakeScheduled = true;
             loop.atEndOfTurn(wake);
         }
     }
 
     private void wake() {
-        wakeComes = false;
+        wakeScheduled = false;
         buckets.wake();
     }
 
@@ -89,8 +89,8 @@ final class LocalBucketGateway implements BucketGateway {
      * Adds a result to the current iteration. Call it on the bucket thread. The outcome is null if the journal could
      * not store the batch.
      */
-    void add(Answer answer, @Nullable BatchOutcome outcome) {
-        answered.add(new Answered(answer, outcome));
+    void add(BatchCallback answer, @Nullable BatchOutcome outcome) {
+        replies.add(new PendingReply(answer, outcome));
     }
 
     /**
@@ -100,11 +100,11 @@ final class LocalBucketGateway implements BucketGateway {
      */
     @Nullable
     Consumer<Boolean> endTurn() {
-        if (answered.isEmpty()) {
+        if (replies.isEmpty()) {
             return null;
         }
-        List<Answered> turn = answered;
-        answered = new ArrayList<>();
-        return written -> loop.submit(() -> turn.forEach(each -> each.tell(written)));
+        List<PendingReply> turn = replies;
+        replies = new ArrayList<>();
+        return written -> loop.submit(() -> turn.forEach(each -> each.deliver(written)));
     }
 }

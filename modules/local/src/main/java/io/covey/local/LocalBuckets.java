@@ -37,7 +37,7 @@ public final class LocalBuckets implements AutoCloseable {
     static final int WAITING_MAX = 8192;
 
     /** The maximum number of batches per group commit. */
-    private static final int TURN_MAX = 256;
+    private static final int GROUP_COMMIT_MAX = 256;
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalBuckets.class);
 
@@ -45,12 +45,12 @@ public final class LocalBuckets implements AutoCloseable {
 
     private final Bucket[] buckets;
     private final BucketJournal journal;
-    private final BucketLoad load;
+    private final BucketMemoryTracker load;
     private final LongSupplier clusterMillis;
     private final HaltSwitch haltSwitch;
     private final BlockingQueue<Task> waiting = new ArrayBlockingQueue<>(WAITING_MAX);
     private final Semaphore woken = new Semaphore(0);
-    private final Incarnations incarnations = new Incarnations();
+    private final MembershipTracker incarnations = new MembershipTracker();
 
     /** The buffer for serializing batches. Confined to the bucket thread. */
     private final SplicedBytes encoded = new SplicedBytes(ENCODED_BYTES);
@@ -63,10 +63,10 @@ public final class LocalBuckets implements AutoCloseable {
     sealed interface Task {}
 
     /** A batch to apply, with the callback for its result. */
-    record Work(LocalBucketGateway gateway, int partition, Batch batch, BucketGateway.Answer answer) implements Task {}
+    record ApplyTask(LocalBucketGateway gateway, int partition, Batch batch, BucketGateway.BatchCallback answer) implements Task {}
 
     /** A read-only access to a bucket. */
-    private record Look(int partition, Consumer<Bucket> reader) implements Task {}
+    private record ReadTask(int partition, Consumer<Bucket> reader) implements Task {}
 
     /**
      * Creates empty in-memory buckets and starts their thread.
@@ -77,7 +77,7 @@ public final class LocalBuckets implements AutoCloseable {
     public LocalBuckets(
             int partitionCount,
             BucketLimits limits,
-            BucketLoad load,
+            BucketMemoryTracker load,
             LongSupplier clusterMillis,
             HaltSwitch haltSwitch) {
         this(emptyBuckets(partitionCount, limits), BucketJournal.NONE, load, clusterMillis, haltSwitch);
@@ -93,7 +93,7 @@ public final class LocalBuckets implements AutoCloseable {
     public LocalBuckets(
             List<Bucket> buckets,
             BucketJournal journal,
-            BucketLoad load,
+            BucketMemoryTracker load,
             LongSupplier clusterMillis,
             HaltSwitch haltSwitch) {
         this.buckets = buckets.toArray(new Bucket[0]);
@@ -159,7 +159,7 @@ public final class LocalBuckets implements AutoCloseable {
         close(5_000);
     }
 
-    BucketLoad load() {
+    BucketMemoryTracker load() {
         return load;
     }
 
@@ -171,7 +171,7 @@ public final class LocalBuckets implements AutoCloseable {
      * Queues a batch without waking the thread (see {@link #wake}). Returns false if the queue is full or the thread is
      * stopping.
      */
-    boolean offer(Work work) {
+    boolean offer(ApplyTask work) {
         return !closed && waiting.offer(work);
     }
 
@@ -185,8 +185,8 @@ public final class LocalBuckets implements AutoCloseable {
     /** Runs the reader on the bucket thread. No batches are applied while it runs. */
     public <T> CompletableFuture<T> read(int partition, Function<Bucket, T> reader) {
         CompletableFuture<T> answer = new CompletableFuture<>();
-        Look look = new Look(partition, bucket -> answer.complete(reader.apply(bucket)));
-        if (closed || !waiting.offer(look)) {
+        ReadTask read = new ReadTask(partition, bucket -> answer.complete(reader.apply(bucket)));
+        if (closed || !waiting.offer(read)) {
             answer.completeExceptionally(new IllegalStateException("the bucket thread is overloaded or has stopped"));
         }
         wake();
@@ -199,18 +199,18 @@ public final class LocalBuckets implements AutoCloseable {
     }
 
     private void run() {
-        List<Task> turn = new ArrayList<>(TURN_MAX);
-        List<Work> batches = new ArrayList<>(TURN_MAX);
+        List<Task> turn = new ArrayList<>(GROUP_COMMIT_MAX);
+        List<ApplyTask> batches = new ArrayList<>(GROUP_COMMIT_MAX);
         while (!closed || !waiting.isEmpty()) {
-            if (waiting.drainTo(turn, TURN_MAX) == 0) {
+            if (waiting.drainTo(turn, GROUP_COMMIT_MAX) == 0) {
                 woken.acquireUninterruptibly();
                 continue;
             }
             for (Task task : turn) {
-                if (task instanceof Look look) {
-                    look.reader.accept(buckets[look.partition]);
+                if (task instanceof ReadTask read) {
+                    read.reader.accept(buckets[read.partition]);
                 } else {
-                    batches.add((Work) task);
+                    batches.add((ApplyTask) task);
                 }
             }
             work(batches);
@@ -219,24 +219,24 @@ public final class LocalBuckets implements AutoCloseable {
         }
     }
 
-    private void work(List<Work> turn) {
-        for (Work work : turn) {
+    private void work(List<ApplyTask> turn) {
+        for (ApplyTask work : turn) {
             @Nullable BatchOutcome outcome;
             try {
                 outcome = apply(work);
-            } catch (RuntimeException | Error defect) {
+            } catch (RuntimeException | Error failure) {
                 LOG.error(
                         "internal error while applying a batch, halting the node; partition={}",
                         work.partition,
-                        defect);
-                haltSwitch.halt("bucket " + work.partition + " failed while applying a batch", defect);
+                        failure);
+                haltSwitch.halt("bucket " + work.partition + " failed while applying a batch", failure);
                 return;
             }
             work.gateway.add(work.answer, outcome);
         }
         boolean written = journal.flush();
         List<Consumer<Boolean>> deliveries = new ArrayList<>();
-        for (Work work : turn) {
+        for (ApplyTask work : turn) {
             Consumer<Boolean> delivery = work.gateway.endTurn();
             if (delivery != null) {
                 deliveries.add(delivery);
@@ -246,30 +246,30 @@ public final class LocalBuckets implements AutoCloseable {
     }
 
     /** Applies a batch. Returns null if the journal cannot store it, in which case its lane must retry. */
-    private @Nullable BatchOutcome apply(Work work) {
+    private @Nullable BatchOutcome apply(ApplyTask work) {
         Bucket bucket = buckets[work.partition];
         if (!journal.isWritable(work.partition, bucket)) {
             return null;
         }
         long self = incarnation;
-        ApplyContext standing = new ApplyContext(
+        ApplyContext context = new ApplyContext(
                 self,
-                ApplyContext.ALONE,
+                ApplyContext.STANDALONE_TERM,
                 true,
                 node -> node == self,
                 clusterMillis.getAsLong(),
-                load.room(work.partition, work.batch),
-                load.watch());
-        BatchOutcome outcome = bucket.apply(work.batch, standing);
+                load.pressure(work.partition, work.batch),
+                load.observer());
+        BatchOutcome outcome = bucket.apply(work.batch, context);
         load.applied(work.partition, bucket);
         return outcome instanceof BatchOutcome.Applied applied
                         && journal.isEnabled()
-                        && !keep(work, bucket, applied.step())
+                        && !appendToJournal(work, bucket, applied.step())
                 ? null
                 : outcome;
     }
 
-    private boolean keep(Work work, Bucket bucket, ReplicationStep step) {
+    private boolean appendToJournal(ApplyTask work, Bucket bucket, ReplicationStep step) {
         ByteWriter out = encoded.writer();
         BatchCodec.write(work.batch.at(step.timeOf(work.batch)).forLog(), out);
         boolean kept = encoded.splicedBytes() == 0

@@ -106,7 +106,7 @@ final class SharedPayloads {
      * its length.
      */
     static long heapBytes(byte[] payload) {
-        return heapBytes(payload.length, Regions.BYTES);
+        return heapBytes(payload.length, G1Regions.BYTES);
     }
 
     static long heapBytes(int length, long regionBytes) {
@@ -119,7 +119,7 @@ final class SharedPayloads {
     /**
      * A lazy holder, initialized by the first large payload because loading the management beans slows down startup.
      */
-    private static final class Regions {
+    private static final class G1Regions {
         /** The size of G1's regions; 0 with another collector. */
         static final long BYTES = Long.parseLong(ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
                 .getVMOption("G1HeapRegionSize")

@@ -10,7 +10,7 @@ import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketLimits;
 import io.covey.bucket.BucketStatistics;
 import io.covey.bucket.Command;
-import io.covey.bucket.NodeCapacity;
+import io.covey.bucket.MemoryPressure;
 import io.covey.bucket.Result;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
@@ -29,12 +29,12 @@ class BucketLoadTest {
 
     private final Map<DropReason, Integer> dropped = new EnumMap<>(DropReason.class);
     private final AtomicLong expired = new AtomicLong();
-    private final BucketLoad load = new BucketLoad(
+    private final BucketMemoryTracker load = new BucketMemoryTracker(
             3,
             40_000,
             (reason, count) -> dropped.merge(reason, count, Integer::sum),
             expired::addAndGet,
-            new BucketLoad.Upkeep(true, losses -> {}, 20_000, 600));
+            new BucketMemoryTracker.EvictionPolicy(true, losses -> {}, 20_000, 600));
     private final Bucket bucket = new Bucket(new BucketLimits(2, 1 << 20, 1 << 20, 2));
     private long sequence;
 
@@ -43,7 +43,7 @@ class BucketLoadTest {
     private Result run(Command command) {
         Batch batch = new Batch(SHARD, ++sequence, nowMillis, List.of(command));
         ApplyContext standing =
-                new ApplyContext(1, ApplyContext.ALONE, true, node -> true, nowMillis, NodeCapacity.ALL);
+                new ApplyContext(1, ApplyContext.STANDALONE_TERM, true, node -> true, nowMillis, MemoryPressure.ALL);
         BatchOutcome.Applied applied = (BatchOutcome.Applied) bucket.apply(batch, standing);
         return applied.result().results().get(0);
     }
@@ -53,36 +53,36 @@ class BucketLoadTest {
     }
 
     private void queueOf(String clientId) {
-        Result.Opened opened = (Result.Opened)
-                run(new Command.OpenSession(clientId, SHARD, false, 60, 1, null, Command.OpenSession.AT_ONCE));
+        Result.SessionOpened opened = (Result.SessionOpened)
+                run(new Command.OpenSession(clientId, SHARD, false, 60, 1, null, Command.OpenSession.IMMEDIATE));
         Subscription all = new Subscription("a", QoS.AT_LEAST_ONCE, false, false, 0, 0);
         run(new Command.Subscribe(clientId, opened.epoch(), List.of(all)));
     }
 
     @Test
     void roomEndsForMessagesFirstAndThenForSessions() {
-        BucketLoad load = new BucketLoad(3, 40_000, (reason, count) -> {}); // without eviction
+        BucketMemoryTracker load = new BucketMemoryTracker(3, 40_000, (reason, count) -> {}); // without eviction
         queueOf("c");
-        assertThat(load.room(0)).isEqualTo(NodeCapacity.ALL);
+        assertThat(load.pressure(0)).isEqualTo(MemoryPressure.ALL);
         run(new Command.Append(message(15_000), "p", null));
 
         load.applied(0, bucket);
-        assertThat(load.room(0)).isEqualTo(NodeCapacity.ALL);
+        assertThat(load.pressure(0)).isEqualTo(MemoryPressure.ALL);
         load.replicated(1, bucket);
         load.replicated(1, bucket);
-        assertThat(load.bytes()).isEqualTo(2 * bucket.figures().bytes());
-        assertThat(load.room(0)).isEqualTo(NodeCapacity.ALL);
+        assertThat(load.bytes()).isEqualTo(2 * bucket.statistics().bytes());
+        assertThat(load.pressure(0)).isEqualTo(MemoryPressure.ALL);
         run(new Command.Append(message(10_000), "p", null));
         load.applied(0, bucket);
-        assertThat(load.room(0)).isEqualTo(NodeCapacity.SESSIONS);
+        assertThat(load.pressure(0)).isEqualTo(MemoryPressure.SESSIONS);
         load.applied(2, bucket);
-        assertThat(load.room(0)).isEqualTo(NodeCapacity.NOTHING);
+        assertThat(load.pressure(0)).isEqualTo(MemoryPressure.NOTHING);
 
-        load.gone(2);
-        load.gone(2);
-        load.gone(1);
-        assertThat(load.room(0)).isEqualTo(NodeCapacity.ALL);
-        assertThat(load.bytes()).isEqualTo(bucket.figures().bytes());
+        load.removed(2);
+        load.removed(2);
+        load.removed(1);
+        assertThat(load.pressure(0)).isEqualTo(MemoryPressure.ALL);
+        assertThat(load.bytes()).isEqualTo(bucket.statistics().bytes());
     }
 
     @Test
@@ -96,7 +96,7 @@ class BucketLoadTest {
         load.applied(0, bucket);
         assertThat(load.excessBytes(0))
                 .as("down to 80 % of what one bucket may hold")
-                .isEqualTo(bucket.figures().bytes() - 16_000);
+                .isEqualTo(bucket.statistics().bytes() - 16_000);
         load.replicated(0, bucket);
         assertThat(load.excessBytes(0))
                 .as("that of a backup is its owner's affair")
@@ -124,33 +124,33 @@ class BucketLoadTest {
         run(new Command.Append(message(17_500), "p", null));
         load.applied(0, bucket);
 
-        assertThat(load.room(0)).as("this bucket is nearly full").isEqualTo(NodeCapacity.TIGHT);
-        assertThat(load.room(1)).isEqualTo(NodeCapacity.ALL);
+        assertThat(load.pressure(0)).as("this bucket is nearly full").isEqualTo(MemoryPressure.TIGHT);
+        assertThat(load.pressure(1)).isEqualTo(MemoryPressure.ALL);
         load.replicated(1, bucket);
         load.replicated(2, bucket);
-        assertThat(load.room(1)).as("the node is full").isEqualTo(NodeCapacity.NOTHING);
+        assertThat(load.pressure(1)).as("the node is full").isEqualTo(MemoryPressure.NOTHING);
         load.replicated(2, new Bucket(new BucketLimits(2, 1 << 20, 1 << 20, 2)));
         assertThat(load.bytes()).isBetween(36_000L, 39_999L);
-        assertThat(load.room(2)).as("the node is nearly full").isEqualTo(NodeCapacity.TIGHT);
+        assertThat(load.pressure(2)).as("the node is nearly full").isEqualTo(MemoryPressure.TIGHT);
     }
 
     @Test
     void sessionsBeyondTheLimitsOfTodayAreNoticed() {
-        Result.Opened opened = (Result.Opened)
-                run(new Command.OpenSession("c", SHARD, false, 3_600, 1, null, Command.OpenSession.AT_ONCE));
+        Result.SessionOpened opened = (Result.SessionOpened)
+                run(new Command.OpenSession("c", SHARD, false, 3_600, 1, null, Command.OpenSession.IMMEDIATE));
         run(new Command.CloseSession("c", opened.epoch(), -1, false, -1));
 
         load.applied(0, bucket);
 
-        assertThat(load.isBeyondLimits(0)).isTrue();
+        assertThat(load.exceedsLimits(0)).isTrue();
         load.replicated(0, bucket);
-        assertThat(load.isBeyondLimits(0)).isFalse();
+        assertThat(load.exceedsLimits(0)).isFalse();
     }
 
     @Test
     void sessionsThatExpireAreTold() {
-        Result.Opened opened = (Result.Opened)
-                run(new Command.OpenSession("c", SHARD, false, 60, 1, null, Command.OpenSession.AT_ONCE));
+        Result.SessionOpened opened = (Result.SessionOpened)
+                run(new Command.OpenSession("c", SHARD, false, 60, 1, null, Command.OpenSession.IMMEDIATE));
         run(new Command.CloseSession("c", opened.epoch(), -1, false, -1));
         load.applied(0, bucket);
         nowMillis += 61_000;
@@ -167,13 +167,13 @@ class BucketLoadTest {
         queueOf("c");
         load.applied(0, bucket);
         load.replicated(1, bucket);
-        assertThat(load.owned()).isEqualTo(bucket.figures());
+        assertThat(load.owned()).isEqualTo(bucket.statistics());
         assertThat(load.owned().subscriptions().plain()).isEqualTo(1);
 
         load.applied(1, bucket);
-        assertThat(load.owned()).isEqualTo(bucket.figures().plus(bucket.figures()));
+        assertThat(load.owned()).isEqualTo(bucket.statistics().plus(bucket.statistics()));
         load.replicated(0, bucket);
-        load.gone(1);
+        load.removed(1);
         assertThat(load.owned()).isEqualTo(BucketStatistics.NONE);
     }
 
@@ -192,7 +192,7 @@ class BucketLoadTest {
         assertThat(load.oldestQueuedAtMillis()).isEqualTo(700);
         load.applied(2, new Bucket(new BucketLimits(2, 1 << 20, 1 << 20, 2)));
         assertThat(load.oldestQueuedAtMillis()).as("an empty bucket has none").isEqualTo(700);
-        load.gone(0);
+        load.removed(0);
         assertThat(load.oldestQueuedAtMillis()).isEqualTo(-1);
     }
 
@@ -214,7 +214,7 @@ class BucketLoadTest {
         run(new Command.Append(message(1), "p", null));
         load.replicated(0, bucket); // which another node has told
         load.applied(0, bucket);
-        load.gone(0);
+        load.removed(0);
         load.applied(0, bucket); // what came with the bucket is not new
         assertThat(dropped).containsExactly(Map.entry(DropReason.QUEUE_FULL, 3));
     }

@@ -8,7 +8,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class IncarnationsTest {
-    private final Incarnations incarnations = new Incarnations();
+    private final MembershipTracker incarnations = new MembershipTracker();
 
     /** The buckets would publish the wills of clients that it still serves. */
     @Test

@@ -21,7 +21,7 @@ import io.covey.storage.Durability;
 import io.covey.storage.StorageDirectory;
 import io.covey.storage.StorageEvents;
 import io.covey.storage.StorageSettings;
-import io.covey.testkit.Answers;
+import io.covey.testkit.GatewayResponse;
 import io.covey.testkit.TestLoop;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -68,7 +68,7 @@ class LocalBucketsOnDiskTest {
         List<Bucket> empty = Stream.generate(() -> new Bucket(BucketLimits.DEFAULT))
                 .limit(PARTITIONS)
                 .toList();
-        BucketLoad load = new BucketLoad(PARTITIONS, Long.MAX_VALUE / 2, (reason, count) -> {});
+        BucketMemoryTracker load = new BucketMemoryTracker(PARTITIONS, Long.MAX_VALUE / 2, (reason, count) -> {});
         LocalBuckets buckets = new LocalBuckets(empty, journal, load, System::currentTimeMillis, (reason, cause) -> {
             throw new AssertionError(reason, cause);
         });
@@ -82,9 +82,9 @@ class LocalBucketsOnDiskTest {
     }
 
     private List<Result> confirm(BucketGateway gateway, int partition, List<Command> commands) {
-        Answers answer = Answers.of(gateway, loop, partition, batch(partition, commands));
-        assertThat(answer).isInstanceOf(Answers.Confirmed.class);
-        return ((Answers.Confirmed) answer).result().results();
+        GatewayResponse answer = GatewayResponse.of(gateway, loop, partition, batch(partition, commands));
+        assertThat(answer).isInstanceOf(GatewayResponse.Confirmed.class);
+        return ((GatewayResponse.Confirmed) answer).result().results();
     }
 
     private static Command append() {
@@ -102,11 +102,11 @@ class LocalBucketsOnDiskTest {
     }
 
     private long open(BucketGateway gateway, int partition) {
-        Result.Opened opened = (Result.Opened) confirm(
+        Result.SessionOpened opened = (Result.SessionOpened) confirm(
                         gateway,
                         partition,
                         List.of(new Command.OpenSession(
-                                "c", new ShardAddress(1, 0), false, 3_600, BACKLOG, null, Command.OpenSession.AT_ONCE)))
+                                "c", new ShardAddress(1, 0), false, 3_600, BACKLOG, null, Command.OpenSession.IMMEDIATE)))
                 .get(0);
         Subscription subscription = new Subscription("t", QoS.AT_LEAST_ONCE, false, false, 0, 0);
         confirm(gateway, partition, List.of(new Command.Subscribe("c", opened.epoch(), List.of(subscription))));
@@ -162,7 +162,7 @@ class LocalBucketsOnDiskTest {
             }
             largest = Math.max(largest, directoryBytes());
             // Nobody publishes faster for hours than the disk can be tidied; buckets get their ticks.
-            while (journal.figures().logBytes() > LIVE_BYTES + (1 << 20)) {
+            while (journal.statistics().logBytes() > LIVE_BYTES + (1 << 20)) {
                 for (int partition = 0; partition < PARTITIONS; partition++) {
                     confirm(gateway, partition, List.of(new Command.Tick()));
                 }
@@ -197,7 +197,7 @@ class LocalBucketsOnDiskTest {
         }
 
         @Override
-        public boolean writeWhole(int partition, Bucket bucket) {
+        public boolean writeSnapshot(int partition, Bucket bucket) {
             return true;
         }
 
@@ -229,18 +229,18 @@ class LocalBucketsOnDiskTest {
     void aDiskThatDoesNotAnswerHoldsUpAnswersAndNotTheLoop() {
         Stuck stuck = new Stuck();
         BucketGateway gateway = gateway(stuck);
-        CompletableFuture<Answers> first = Answers.submit(gateway, loop, 0, batch(0, List.of(new Command.Tick())));
-        List<CompletableFuture<Answers>> more = new ArrayList<>();
+        CompletableFuture<GatewayResponse> first = GatewayResponse.submit(gateway, loop, 0, batch(0, List.of(new Command.Tick())));
+        List<CompletableFuture<GatewayResponse>> more = new ArrayList<>();
         for (int i = 0; i < LocalBuckets.WAITING_MAX + 600; i++) {
-            more.add(Answers.submit(gateway, loop, 1, batch(1, List.of(new Command.Tick()))));
+            more.add(GatewayResponse.submit(gateway, loop, 1, batch(1, List.of(new Command.Tick()))));
         }
 
         // The loop goes on, and what there is no room for is answered at once: its lane tries it again.
-        assertThat(more.get(more.size() - 1).join()).isInstanceOf(Answers.Unknown.class);
+        assertThat(more.get(more.size() - 1).join()).isInstanceOf(GatewayResponse.Unknown.class);
         assertThat(loop.call(() -> first.isDone() || more.get(0).isDone())).isFalse();
 
         stuck.free.countDown();
-        assertThat(first.join()).isInstanceOf(Answers.Confirmed.class);
-        assertThat(more.get(0).join()).isInstanceOf(Answers.Confirmed.class);
+        assertThat(first.join()).isInstanceOf(GatewayResponse.Confirmed.class);
+        assertThat(more.get(0).join()).isInstanceOf(GatewayResponse.Confirmed.class);
     }
 }

@@ -14,7 +14,7 @@ import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
 import io.covey.routing.ShardAddress;
-import io.covey.testkit.Answers;
+import io.covey.testkit.GatewayResponse;
 import io.covey.testkit.TestLoop;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,7 +29,7 @@ class LocalBucketsTest {
     private final AtomicInteger halts = new AtomicInteger();
     private final CompletableFuture<Throwable> halted = new CompletableFuture<>();
     private final TestLoop loop = new TestLoop("shard-0");
-    private final BucketLoad load = new BucketLoad(7, 20_000, (reason, count) -> {});
+    private final BucketMemoryTracker load = new BucketMemoryTracker(7, 20_000, (reason, count) -> {});
     private final LocalBuckets buckets =
             new LocalBuckets(7, BucketLimits.DEFAULT, load, System::currentTimeMillis, (reason, cause) -> {
                 halts.incrementAndGet();
@@ -63,8 +63,8 @@ class LocalBucketsTest {
 
         for (int partition = 0; partition < 7; partition++) {
             for (int sequence = 1; sequence <= 3; sequence++) {
-                Answers answer = Answers.of(gateway, loop, partition, tick(1, sequence));
-                assertThat(answer).isInstanceOf(Answers.Confirmed.class);
+                GatewayResponse answer = GatewayResponse.of(gateway, loop, partition, tick(1, sequence));
+                assertThat(answer).isInstanceOf(GatewayResponse.Confirmed.class);
             }
         }
         assertThat(halts).hasValue(0);
@@ -79,7 +79,7 @@ class LocalBucketsTest {
             List<Command> ticks =
                     Collections.nCopies(1 + sequence % LocalBucketGateway.LARGE_BATCH_COMMANDS, new Command.Tick());
             Batch batch = new Batch(new ShardAddress(1, 0), sequence, System.currentTimeMillis(), ticks);
-            assertThat(Answers.of(gateway, loop, 0, batch)).isInstanceOf(Answers.Confirmed.class);
+            assertThat(GatewayResponse.of(gateway, loop, 0, batch)).isInstanceOf(GatewayResponse.Confirmed.class);
         }
     }
 
@@ -92,8 +92,8 @@ class LocalBucketsTest {
         List<QuotaReason> refusals = new ArrayList<>();
         for (int partition = 0; partition < 4; partition++) {
             Batch batch = new Batch(
-                    new ShardAddress(1, 0), 1, System.currentTimeMillis(), List.of(new Command.Retain(message, null)));
-            Answers.Confirmed confirmed = (Answers.Confirmed) Answers.of(gateway, loop, partition, batch);
+                    new ShardAddress(1, 0), 1, System.currentTimeMillis(), List.of(new Command.StoreRetained(message, null)));
+            GatewayResponse.Confirmed confirmed = (GatewayResponse.Confirmed) GatewayResponse.of(gateway, loop, partition, batch);
             refusals.add(((Result.RetainedStored) confirmed.result().results().get(0)).refused());
         }
 
@@ -107,9 +107,9 @@ class LocalBucketsTest {
         buckets.begin(1);
         buckets.begin(2);
 
-        Answers answer = Answers.of(buckets.gateway(loop), loop, 0, tick(1, 1));
+        GatewayResponse answer = GatewayResponse.of(buckets.gateway(loop), loop, 0, tick(1, 1));
 
-        assertThat(answer).isEqualTo(new Answers.Refused(BatchRejection.SENDER_NOT_MEMBER));
+        assertThat(answer).isEqualTo(new GatewayResponse.Refused(BatchRejection.SENDER_NOT_MEMBER));
     }
 
     @Test
@@ -118,7 +118,7 @@ class LocalBucketsTest {
         Batch broken =
                 new Batch(new ShardAddress(1, 0), 1, System.currentTimeMillis(), Collections.singletonList(null));
 
-        CompletableFuture<Answers> answer = Answers.submit(buckets.gateway(loop), loop, 0, broken);
+        CompletableFuture<GatewayResponse> answer = GatewayResponse.submit(buckets.gateway(loop), loop, 0, broken);
 
         halted.get(TestLoop.WAIT_SECONDS, TimeUnit.SECONDS);
         assertThat(loop.call(answer::isDone)).isFalse();
@@ -129,9 +129,9 @@ class LocalBucketsTest {
         buckets.begin(1);
         buckets.close();
 
-        Answers answer = Answers.of(buckets.gateway(loop), loop, 0, tick(1, 1));
+        GatewayResponse answer = GatewayResponse.of(buckets.gateway(loop), loop, 0, tick(1, 1));
 
-        assertThat(answer).isInstanceOf(Answers.Unknown.class);
+        assertThat(answer).isInstanceOf(GatewayResponse.Unknown.class);
         assertThat(halts).hasValue(0);
     }
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class SharedPayloadsTest {
     private static final int BYTES = 100_000;
     private static final int PARTITIONS = 10;
-    private final BucketLoad load = new BucketLoad(PARTITIONS, 5 * BYTES / 2, (reason, count) -> {});
+    private final BucketMemoryTracker load = new BucketMemoryTracker(PARTITIONS, 5 * BYTES / 2, (reason, count) -> {});
     private final List<Bucket> buckets = Stream.generate(() -> new Bucket(BucketLimits.DEFAULT))
             .limit(PARTITIONS)
             .toList();
@@ -31,9 +31,9 @@ class SharedPayloadsTest {
     private QuotaReason retain(int partition, String topic, byte[] payload) {
         Message message = new Message(topic, payload, QoS.AT_LEAST_ONCE, true, Properties.EMPTY, 0, Message.NEVER);
         Batch batch = new Batch(
-                new ShardAddress(1, 0), ++sequences[partition], 1, List.of(new Command.Retain(message, null)));
+                new ShardAddress(1, 0), ++sequences[partition], 1, List.of(new Command.StoreRetained(message, null)));
         ApplyContext standing =
-                new ApplyContext(1, ApplyContext.ALONE, true, node -> true, 1, load.room(partition, batch));
+                new ApplyContext(1, ApplyContext.STANDALONE_TERM, true, node -> true, 1, load.pressure(partition, batch));
         BatchOutcome.Applied applied =
                 (BatchOutcome.Applied) buckets.get(partition).apply(batch, standing);
         load.applied(partition, buckets.get(partition));
@@ -66,7 +66,7 @@ class SharedPayloadsTest {
         load.replicated(1, new Bucket(BucketLimits.DEFAULT));
         assertThat(load.bytes()).isGreaterThan(BYTES);
 
-        load.gone(2);
+        load.removed(2);
         assertThat(load.bytes()).isZero();
         load.replicated(2, buckets.get(2));
         assertThat(load.bytes()).isGreaterThan(BYTES);

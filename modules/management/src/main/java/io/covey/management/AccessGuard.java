@@ -37,7 +37,7 @@ final class AccessGuard {
     private final RefusalLog log = new RefusalLog(LOG::info, System.nanoTime(), Metric.MANAGEMENT_REFUSED.id());
 
     /** The reason why a request was denied. The lower-case names are metric label values. */
-    private enum Reason {
+    private enum DenialReason {
         NO_CREDENTIALS,
         WRONG_CREDENTIALS,
         ROLE,
@@ -88,30 +88,30 @@ final class AccessGuard {
         context.response().putHeader("cache-control", "no-store").putHeader("x-content-type-options", "nosniff");
         String authorization = request.getHeader(HttpHeaders.AUTHORIZATION);
         AuthorizationHeader given = authorization == null ? null : AuthorizationHeader.of(authorization);
-        boolean checksCredentials = authorization != null && access.operators().areNamed();
+        boolean checksCredentials = authorization != null && access.operators().hasCredentials();
         boolean local = LocalRequest.isFromThisHost(request);
         context.put(LOCAL_TRUST_WARNING, access.needsLocalTrustWarning());
-        if (CsrfCheck.isOfForeignPage(request, access.hosts(), checksCredentials)) {
+        if (CsrfCheck.isCrossSite(request, access.hosts(), checksCredentials)) {
             refuse(
                     context,
                     FORBIDDEN,
-                    Reason.FOREIGN_PAGE,
+                    DenialReason.FOREIGN_PAGE,
                     "cross-site requests are not allowed; for the dashboard behind a proxy,"
                             + " forward the Host header or add the proxy's name to management.allowed-hosts");
         } else if (local && isLocalToken(given)) {
             context.put(USER, "the local token");
             context.next();
         } else if (checksCredentials) {
-            identify(context, given);
+            authenticate(context, given);
         } else if (!local) {
-            demandCredentials(context);
+            requireCredentials(context);
         } else if (access.localTrust() == ManagementAccess.LocalTrust.UNTRUSTED) {
-            demandLocalCredentials(context);
+            requireLocalCredentials(context);
         } else if (!LocalRequest.hasNameOfThisHost(request, access.hosts())) {
             refuse(
                     context,
                     FORBIDDEN,
-                    Reason.HOST,
+                    DenialReason.HOST,
                     "without credentials, the host must be localhost, an IP address or a name in"
                             + " management.allowed-hosts");
         } else {
@@ -123,49 +123,49 @@ final class AccessGuard {
         return given != null && given.user() == null && access.operators().isLocalToken(given.secret());
     }
 
-    private void demandLocalCredentials(RoutingContext context) {
-        boolean named = access.operators().areNamed();
+    private void requireLocalCredentials(RoutingContext context) {
+        boolean named = access.operators().hasCredentials();
         if (named) {
-            ask(context);
+            challenge(context);
         }
         refuse(
                 context,
                 named ? UNAUTHORIZED : FORBIDDEN,
-                Reason.NO_CREDENTIALS,
+                DenialReason.NO_CREDENTIALS,
                 "credentials are required, since management.trust-local is false; "
                         + (named ? "send a user or a token" : "set management.users-file or management.tokens-file")
                         + ", or run covey commands as the node's user and with its storage.directory");
     }
 
-    private void demandCredentials(RoutingContext context) {
-        if (access.operators().areNamed()) {
-            ask(context);
+    private void requireCredentials(RoutingContext context) {
+        if (access.operators().hasCredentials()) {
+            challenge(context);
             refuse(
                     context,
                     UNAUTHORIZED,
-                    Reason.NO_CREDENTIALS,
+                    DenialReason.NO_CREDENTIALS,
                     "remote requests need a user name and password, or a token");
         } else {
             refuse(
                     context,
                     FORBIDDEN,
-                    Reason.NO_CREDENTIALS,
+                    DenialReason.NO_CREDENTIALS,
                     "remote access is disabled; to enable it, set management.users-file or"
                             + " management.tokens-file");
         }
     }
 
-    private static void ask(RoutingContext context) {
+    private static void challenge(RoutingContext context) {
         context.response().putHeader("www-authenticate", "Basic realm=\"covey\", charset=\"UTF-8\"");
     }
 
-    private void identify(RoutingContext context, @Nullable AuthorizationHeader given) {
+    private void authenticate(RoutingContext context, @Nullable AuthorizationHeader given) {
         if (given == null) {
-            ask(context);
+            challenge(context);
             refuse(
                     context,
                     UNAUTHORIZED,
-                    Reason.WRONG_CREDENTIALS,
+                    DenialReason.WRONG_CREDENTIALS,
                     "the Authorization header must use the Basic or Bearer scheme");
             return;
         }
@@ -177,31 +177,31 @@ final class AccessGuard {
             refuse(
                     context,
                     TOO_MANY,
-                    Reason.WAITS,
+                    DenialReason.WAITS,
                     "too many wrong passwords for this user; try again in " + seconds + " s");
             return;
         }
         Context own = context.vertx().getOrCreateContext();
         access.operators()
-                .identify(
+                .authenticate(
                         given.user(),
                         given.secret(),
-                        answer -> own.runOnContext(back -> identified(context, given, who, answer)));
+                        answer -> own.runOnContext(back -> authenticated(context, given, who, answer)));
     }
 
-    private void identified(RoutingContext context, AuthorizationHeader given, String who, Operators.Answer answer) {
+    private void authenticated(RoutingContext context, AuthorizationHeader given, String who, ManagementAuthenticator.Result answer) {
         switch (answer) {
             case OPERATE, READ -> {
                 failures.succeeded(who);
                 context.put(USER, given.user() == null ? "a token" : given.user());
-                context.put(READS_ONLY, answer == Operators.Answer.READ);
-                if (answer == Operators.Answer.OPERATE || CsrfCheck.isRead(context.request())) {
+                context.put(READS_ONLY, answer == ManagementAuthenticator.Result.READ);
+                if (answer == ManagementAuthenticator.Result.OPERATE || CsrfCheck.isRead(context.request())) {
                     context.next();
                 } else {
                     refuse(
                             context,
                             FORBIDDEN,
-                            Reason.ROLE,
+                            DenialReason.ROLE,
                             "these credentials are read-only; add the user to management.operators, or use a token"
                                     + " with the operate role in management.tokens-file");
                 }
@@ -219,24 +219,24 @@ final class AccessGuard {
                 refuse(
                         context,
                         UNAVAILABLE,
-                        Reason.BUSY,
+                        DenialReason.BUSY,
                         "too many password checks are in progress; try again in a second");
         }
     }
 
     private void refuseWrong(RoutingContext context, String why) {
         if (!context.response().closed()) {
-            ask(context);
-            refuse(context, UNAUTHORIZED, Reason.WRONG_CREDENTIALS, why);
+            challenge(context);
+            refuse(context, UNAUTHORIZED, DenialReason.WRONG_CREDENTIALS, why);
         }
     }
 
-    private void refuse(RoutingContext context, int status, Reason reason, String why) {
+    private void refuse(RoutingContext context, int status, DenialReason reason, String why) {
         metrics.meters()
                 .counter(Metric.MANAGEMENT_REFUSED, reason.name().toLowerCase(Locale.ROOT))
                 .increment();
         String address = address(context.request());
-        log.tell(
+        log.log(
                 address + " " + reason,
                 "denied a management request; reason=" + reason.name().toLowerCase(Locale.ROOT),
                 "denied a management request; address=" + address + " reason="
@@ -245,11 +245,11 @@ final class AccessGuard {
         if (AccessDeniedPage.isWanted(context.request())) {
             page(status, reason).send(context, status);
         } else {
-            Responses.refuse(context, status, why);
+            Responses.error(context, status, why);
         }
     }
 
-    private AccessDeniedPage page(int status, Reason reason) {
+    private AccessDeniedPage page(int status, DenialReason reason) {
         return switch (reason) {
             case NO_CREDENTIALS ->
                 status == UNAUTHORIZED

@@ -1,7 +1,7 @@
 package io.covey.management;
 
 import io.covey.rpc.ClusterRpc;
-import io.covey.rpc.ClusterRpc.Answers;
+import io.covey.rpc.ClusterRpc.RpcResult;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -110,7 +110,7 @@ final class AuditLog implements Routes {
         });
     }
 
-    private static List<JsonObject> merged(Answers answers) {
+    private static List<JsonObject> merged(RpcResult answers) {
         List<JsonObject> all = new ArrayList<>();
         for (JsonObject answer : answers.all()) {
             answer.getJsonArray("changes")

@@ -91,7 +91,7 @@ public final class BackupRoutes implements Routes {
             context.response().reset();
             context.request().connection().close();
         } else {
-            Responses.refuse(context, UNAVAILABLE, "partition " + partition + " is unavailable; check /health/ready");
+            Responses.error(context, UNAVAILABLE, "partition " + partition + " is unavailable; check /health/ready");
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.covey.management;
 
-import io.covey.rpc.ClusterRpc.Answers;
+import io.covey.rpc.ClusterRpc.RpcResult;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
@@ -23,7 +23,7 @@ record ChangeResult(List<JsonObject> applied, List<JsonObject> failed, List<Stri
     private static final Logger LOG = LoggerFactory.getLogger(ChangeResult.class);
     private static final int CONFLICT = 409;
 
-    static ChangeResult of(Answers answers, List<String> down) {
+    static ChangeResult of(RpcResult answers, List<String> down) {
         List<JsonObject> applied = new ArrayList<>();
         List<JsonObject> failed = new ArrayList<>();
         for (JsonObject reply : answers.all()) {
@@ -40,7 +40,7 @@ record ChangeResult(List<JsonObject> applied, List<JsonObject> failed, List<Stri
 
     /** Responds with {@code json} and the skipped nodes. The status is an error if no node has applied the change. */
     void send(RoutingContext context, JsonObject json) {
-        json.put("failed", new JsonArray(failed)).put("missing", Responses.missing(new Answers(List.of(), missing), 0));
+        json.put("failed", new JsonArray(failed)).put("missing", Responses.missing(new RpcResult(List.of(), missing), 0));
         if (applied.isEmpty()) {
             Responses.json(context, failed.isEmpty() ? RunningBroker.UNAVAILABLE : CONFLICT, json.put(ERROR, error()));
             return;

@@ -37,12 +37,12 @@ record ClientAction(Kind kind, @Nullable SubscriptionChange change, String to) {
     /** Parses a request body. Throws {@link ApiException} if it is invalid. */
     static ClientAction of(@Nullable JsonObject body) {
         String word = body == null ? "" : MessageJson.text(body, "action", "").toLowerCase(Locale.ROOT);
-        List<String> words = Arrays.stream(Kind.values()).map(Kind::word).toList();
-        if (body == null || !words.contains(word)) {
+        List<String> describe = Arrays.stream(Kind.values()).map(Kind::word).toList();
+        if (body == null || !describe.contains(word)) {
             throw new ApiException("the body must be a JSON object with one of these actions: "
-                    + String.join(", ", words) + "; not '" + word + "'");
+                    + String.join(", ", describe) + "; not '" + word + "'");
         }
-        Kind kind = Kind.values()[words.indexOf(word)];
+        Kind kind = Kind.values()[describe.indexOf(word)];
         return switch (kind) {
             case SUBSCRIBE -> new ClientAction(kind, new SubscriptionChange(request(body), false), "");
             case UNSUBSCRIBE -> new ClientAction(kind, SubscriptionChange.remove(filter(body)), "");
@@ -105,7 +105,7 @@ record ClientAction(Kind kind, @Nullable SubscriptionChange change, String to) {
     }
 
     /** Describes the action for the audit log. */
-    String words() {
+    String describe() {
         return switch (kind) {
             case SUBSCRIBE, UNSUBSCRIBE ->
                 kind.word() + " " + Objects.requireNonNull(change).request().filter() + " on behalf";

@@ -29,7 +29,7 @@ final class ClientActions {
     private static final String CLIENTS = "clients";
 
     /** The number of clients that are processed concurrently. */
-    private static final int AT_ONCE = 50;
+    private static final int CONCURRENCY = 50;
 
     private static final int FAILED_MAX = 100;
 
@@ -71,41 +71,41 @@ final class ClientActions {
     record Outcome(int done, List<JsonObject> failed, List<String> silent) {}
 
     /** Applies an action to each of the given clients. */
-    void act(ClientAction action, List<String> clientIds, Consumer<Outcome> told) {
+    void act(ClientAction action, List<String> clientIds, Consumer<Outcome> onComplete) {
         switch (action.kind()) {
-            case PURGE -> new Work(clientIds, AT_ONCE, this::purge, told).next();
+            case PURGE -> new BatchRunner(clientIds, CONCURRENCY, this::purge, onComplete).next();
             case SUBSCRIBE, UNSUBSCRIBE ->
-                new Work(
+                new BatchRunner(
                                 clientIds,
-                                AT_ONCE,
+                                CONCURRENCY,
                                 (String clientId, Consumer<@Nullable String> done) ->
                                         subscriptions.change(clientId, action, done),
-                                told)
+                                onComplete)
                         .next();
             // Move sequentially, since all moves share the capacity of the target queue.
             case MOVE ->
-                new Work(
+                new BatchRunner(
                                 clientIds,
                                 1,
                                 (String clientId, Consumer<@Nullable String> done) -> move(clientId, action.to(), done),
-                                told)
+                                onComplete)
                         .next();
-            case DISCONNECT, END -> close(action, clientIds, told);
+            case DISCONNECT, END -> close(action, clientIds, onComplete);
         }
     }
 
-    private void close(ClientAction action, List<String> clientIds, Consumer<Outcome> told) {
+    private void close(ClientAction action, List<String> clientIds, Consumer<Outcome> onComplete) {
         clusterRpc.ask(DISCONNECT, new JsonObject().put(CLIENTS, new JsonArray(clientIds)), answers -> {
             Consumer<Outcome> withSilent =
-                    outcome -> told.accept(new Outcome(outcome.done(), outcome.failed(), answers.silent()));
+                    outcome -> onComplete.accept(new Outcome(outcome.done(), outcome.failed(), answers.silent()));
             if (action.kind() == ClientAction.Kind.END) {
-                new Work(clientIds, AT_ONCE, this::end, withSilent).next();
+                new BatchRunner(clientIds, CONCURRENCY, this::end, withSilent).next();
             } else if (answers.silent().isEmpty() && !answers.all().isEmpty()) {
-                told.accept(new Outcome(clientIds.size(), List.of(), List.of()));
+                onComplete.accept(new Outcome(clientIds.size(), List.of(), List.of()));
             } else {
-                Step confirm = (String clientId, Consumer<@Nullable String> done) ->
+                ClientOperation confirm = (String clientId, Consumer<@Nullable String> done) ->
                         confirmClosed(clientId, answers.silent(), done);
-                new Work(clientIds, AT_ONCE, confirm, withSilent).next();
+                new BatchRunner(clientIds, CONCURRENCY, confirm, withSilent).next();
             }
         });
     }
@@ -141,35 +141,35 @@ final class ClientActions {
     }
 
     /** An asynchronous operation on one client. It completes with null on success, or with an error message. */
-    private interface Step {
+    private interface ClientOperation {
         void begin(String clientId, Consumer<@Nullable String> done);
     }
 
     /** Runs an operation on a list of clients, in order and with bounded concurrency. */
-    private static final class Work {
+    private static final class BatchRunner {
         private final Deque<String> left;
-        private final int atOnce;
-        private final Step step;
-        private final Consumer<Outcome> told;
+        private final int concurrency;
+        private final ClientOperation step;
+        private final Consumer<Outcome> onComplete;
         private final List<JsonObject> failed = new ArrayList<>();
         private int running;
         private int done;
 
-        Work(List<String> clientIds, int atOnce, Step step, Consumer<Outcome> told) {
+        BatchRunner(List<String> clientIds, int concurrency, ClientOperation step, Consumer<Outcome> onComplete) {
             this.left = new ArrayDeque<>(clientIds);
-            this.atOnce = atOnce;
+            this.concurrency = concurrency;
             this.step = step;
-            this.told = told;
+            this.onComplete = onComplete;
         }
 
         void next() {
-            while (running < atOnce && !left.isEmpty()) {
+            while (running < concurrency && !left.isEmpty()) {
                 String clientId = left.remove();
                 running++;
                 step.begin(clientId, error -> finished(clientId, error));
             }
             if (running == 0) {
-                told.accept(new Outcome(done, failed, List.of()));
+                onComplete.accept(new Outcome(done, failed, List.of()));
             }
         }
 
@@ -193,9 +193,9 @@ final class ClientActions {
         Context own = vertx.getOrCreateContext();
         node.command(
                 clientId,
-                new MaintenanceCommand.RemoveWaiting(clientId, List.of()),
+                new MaintenanceCommand.PurgeQueue(clientId, List.of()),
                 result -> own.runOnContext(back -> done.accept(
-                        result instanceof Result.RoomMade ? null : "the client's partition is not responding")));
+                        result instanceof Result.MessagesDropped ? null : "the client's partition is not responding")));
     }
 
     private void move(String from, String to, Consumer<@Nullable String> done) {
@@ -228,7 +228,7 @@ final class ClientActions {
         Context own = vertx.getOrCreateContext();
         node.endSessions(new SessionSelection(clientId, false, 0), new SessionsCallback() {
             @Override
-            public void found(int selected, List<Result.SessionLine> first, int partitionsMissing) {
+            public void found(int selected, List<Result.SessionSummary> first, int partitionsMissing) {
                 own.runOnContext(back -> {
                     if (selected > 0) {
                         done.accept(null);

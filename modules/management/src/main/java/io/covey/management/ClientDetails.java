@@ -27,13 +27,13 @@ final class ClientDetails {
     private static final int UNAVAILABLE = 503;
 
     private final RunningBroker broker;
-    private final ClientEndpointLookup contacts;
+    private final ClientEndpointLookup endpoints;
     private final ClientHistories histories;
     private final Health health;
 
-    ClientDetails(RunningBroker broker, ClientEndpointLookup contacts, ClientHistories histories, Health health) {
+    ClientDetails(RunningBroker broker, ClientEndpointLookup endpoints, ClientHistories histories, Health health) {
         this.broker = broker;
-        this.contacts = contacts;
+        this.endpoints = endpoints;
         this.histories = histories;
         this.health = health;
     }
@@ -48,21 +48,21 @@ final class ClientDetails {
         ask(
                 context,
                 report -> complete(context, clientId, report),
-                reason -> Responses.refuse(context, UNAVAILABLE, reason));
+                reason -> Responses.error(context, UNAVAILABLE, reason));
     }
 
     /**
      * Runs the action unless the client is known to have no session. If the lookup fails, the action still runs, since
      * the client may be connected.
      */
-    void ifThere(RoutingContext context, Runnable goOn) {
-        ask(context, report -> goOn.run(), reason -> goOn.run());
+    void ifSessionExists(RoutingContext context, Runnable action) {
+        ask(context, report -> action.run(), reason -> action.run());
     }
 
     /** Looks up the client's session, and responds with 404 if there is none. */
     private void ask(RoutingContext context, Consumer<SessionReport> found, Consumer<String> unavailable) {
         Context own = context.vertx().getOrCreateContext();
-        broker.demanded().describe(clientId(context), new SessionCallback() {
+        broker.requireServing().describe(clientId(context), new SessionCallback() {
             @Override
             public void found(SessionReport report) {
                 own.runOnContext(back -> found.accept(report));
@@ -70,7 +70,7 @@ final class ClientDetails {
 
             @Override
             public void unknown() {
-                own.runOnContext(back -> Responses.refuse(
+                own.runOnContext(back -> Responses.error(
                         context,
                         NOT_FOUND,
                         "no session for this client id; see /api/v1/explain?client= for its history"));
@@ -84,7 +84,7 @@ final class ClientDetails {
     }
 
     private void complete(RoutingContext context, String clientId, SessionReport report) {
-        contacts.find(
+        endpoints.find(
                 List.of(clientId),
                 (known, ignored) -> histories.of(clientId, (events, answers) -> {
                     long now = ManagementServer.clusterMillis(health);
@@ -94,7 +94,7 @@ final class ClientDetails {
                     JsonObject json = new JsonObject()
                             .put("clientId", clientId)
                             .put("state", session.getBoolean("connected") ? "connected" : "away");
-                    ClientJson.putContact(json, known.get(clientId), now);
+                    ClientJson.putEndpoint(json, known.get(clientId), now);
                     JsonArray subscriptions = session.getJsonArray("subscriptions");
                     Responses.json(
                             context,
@@ -125,20 +125,20 @@ final class ClientDetails {
         int payloadBytes = (int) given.number("payloadBytes", MessageJson.PAYLOAD_BYTES, 0, PAYLOAD_BYTES_MAX);
         String clientId = clientId(context);
         Context own = context.vertx().getOrCreateContext();
-        broker.demanded()
+        broker.requireServing()
                 .command(
                         clientId,
                         new MaintenanceCommand.ReadQueue(clientId, false, max),
-                        result -> own.runOnContext(back -> tellQueue(context, result, payloadBytes)));
+                        result -> own.runOnContext(back -> respondWithQueue(context, result, payloadBytes)));
     }
 
-    private void tellQueue(RoutingContext context, @Nullable Result result, int payloadBytes) {
-        if (!(result instanceof Result.Queue queue)) {
-            Responses.refuse(context, UNAVAILABLE, "the client's partition is not responding");
+    private void respondWithQueue(RoutingContext context, @Nullable Result result, int payloadBytes) {
+        if (!(result instanceof Result.QueueContents queue)) {
+            Responses.error(context, UNAVAILABLE, "the client's partition is not responding");
             return;
         }
         if (!queue.present()) {
-            Responses.refuse(context, NOT_FOUND, "no session for this client id");
+            Responses.error(context, NOT_FOUND, "no session for this client id");
             return;
         }
         long now = ManagementServer.clusterMillis(health);

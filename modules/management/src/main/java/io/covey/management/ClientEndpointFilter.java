@@ -36,15 +36,15 @@ record ClientEndpointFilter(String user, String address, String listener, String
         return user.equals(ALL) && address.isEmpty() && listener.isEmpty() && protocol.isEmpty();
     }
 
-    boolean includes(ClientEndpoint contact) {
+    boolean includes(ClientEndpoint endpoint) {
         return includes(
-                contact.user(), contact.address(), contact.listener(), ClientHistories.protocol(contact.version()));
+                endpoint.user(), endpoint.address(), endpoint.listener(), ClientHistories.protocol(endpoint.version()));
     }
 
     boolean includes(String hasUser, String hasAddress, String hasListener, @Nullable String hasProtocol) {
         return hasAddress.startsWith(address)
                 && (listener.isEmpty() || listener.equals(hasListener))
                 && (protocol.isEmpty() || protocol.equals(hasProtocol))
-                && new SessionSelection(user, true, 0).names(hasUser);
+                && new SessionSelection(user, true, 0).matchesClientId(hasUser);
     }
 }

@@ -5,7 +5,7 @@ import io.covey.bucket.SessionSelection;
 import io.covey.observability.ClientHistory;
 import io.covey.observability.Health;
 import io.covey.rpc.ClusterRpc;
-import io.covey.rpc.ClusterRpc.Answers;
+import io.covey.rpc.ClusterRpc.RpcResult;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
@@ -47,10 +47,10 @@ final class ClientEndpointLookup {
      *
      * @param more whether further candidates may follow
      */
-    record Candidates(List<String> clientIds, boolean more, Answers answers) {}
+    record Candidates(List<String> clientIds, boolean more, RpcResult answers) {}
 
     /** Finds the latest connection of each client. Clients that are in no node's history are omitted from the map. */
-    void find(List<String> clientIds, BiConsumer<Map<String, JsonObject>, Answers> done) {
+    void find(List<String> clientIds, BiConsumer<Map<String, JsonObject>, RpcResult> done) {
         find(clientIds, List.of(), done);
     }
 
@@ -60,15 +60,15 @@ final class ClientEndpointLookup {
      * @param counted the clients whose subscriptions the nodes should count, since buckets do not store those of
      *     transient sessions
      */
-    void find(List<String> clientIds, List<String> counted, BiConsumer<Map<String, JsonObject>, Answers> done) {
+    void find(List<String> clientIds, List<String> counted, BiConsumer<Map<String, JsonObject>, RpcResult> done) {
         JsonObject asked =
                 new JsonObject().put(CLIENTS, new JsonArray(clientIds)).put(COUNTED, new JsonArray(counted));
         clusterRpc.ask(FIND, asked, answers -> {
             Map<String, JsonObject> newest = new HashMap<>();
             for (JsonObject answer : answers.all()) {
                 for (Object each : answer.getJsonArray(CLIENTS)) {
-                    JsonObject contact = ((JsonObject) each).put("node", answer.getString("node"));
-                    newest.merge(contact.getString("clientId"), contact, ClientEndpointLookup::newer);
+                    JsonObject endpoint = ((JsonObject) each).put("node", answer.getString("node"));
+                    newest.merge(endpoint.getString("clientId"), endpoint, ClientEndpointLookup::newer);
                 }
             }
             done.accept(newest, answers);
@@ -93,15 +93,15 @@ final class ClientEndpointLookup {
                         .put("clientId", seen.clientId())
                         .put("connected", seen.connected())
                         .put("connectedAt", clusterMillis - seen.ageMillis())
-                        .put("user", seen.contact().user())
-                        .put("address", seen.contact().address())
-                        .put("listener", seen.contact().listener())
-                        .put("protocol", ClientHistories.protocol(seen.contact().version()))));
-        JsonObject told = new JsonObject().put(CLIENTS, all);
+                        .put("user", seen.endpoint().user())
+                        .put("address", seen.endpoint().address())
+                        .put("listener", seen.endpoint().listener())
+                        .put("protocol", ClientHistories.protocol(seen.endpoint().version()))));
+        JsonObject response = new JsonObject().put(CLIENTS, all);
         List<String> counted = strings(asked.getJsonArray(COUNTED, new JsonArray()));
         Node node = broker.serving();
         if (node == null || counted.isEmpty()) {
-            answer.accept(told);
+            answer.accept(response);
             return;
         }
         Context back = vertx.getOrCreateContext();
@@ -113,7 +113,7 @@ final class ClientEndpointLookup {
                     subscriptions.putAll(found);
                     if (--shards[0] == 0) {
                         all.forEach(each -> putSubscriptions((JsonObject) each, subscriptions));
-                        answer.accept(told);
+                        answer.accept(response);
                     }
                 }));
     }
@@ -141,7 +141,7 @@ final class ClientEndpointLookup {
     /**
      * Merges the nodes' results. Stops at the smallest last id of any truncated result, since later ids may be missing.
      */
-    private static Candidates merge(Answers answers, int max) {
+    private static Candidates merge(RpcResult answers, int max) {
         TreeSet<String> all = new TreeSet<>();
         String reached = null;
         for (JsonObject answer : answers.all()) {
@@ -160,15 +160,15 @@ final class ClientEndpointLookup {
         ClientEndpointFilter filter = ClientEndpointFilter.of(asked);
         SessionSelection names = new SessionSelection(asked.getString("clientIds"), true, 0);
         vertx.executeBlocking(() -> {
-            List<ClientHistory.Seen> found = own.search(
-                    seen -> filter.includes(seen.contact()) && names.names(seen.clientId()),
+            List<ClientHistory.LastConnection> found = own.search(
+                    seen -> filter.includes(seen.endpoint()) && names.matchesClientId(seen.clientId()),
                     asked.getString("after"),
                     asked.getInteger("max"));
             answer.accept(new JsonObject()
                     .put(
                             CLIENTS,
                             new JsonArray(found.stream()
-                                    .map(ClientHistory.Seen::clientId)
+                                    .map(ClientHistory.LastConnection::clientId)
                                     .toList())));
             return null;
         });

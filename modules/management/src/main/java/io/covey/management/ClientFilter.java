@@ -1,7 +1,7 @@
 package io.covey.management;
 
 import io.covey.bucket.SessionFilter;
-import io.covey.bucket.SessionFilter.Presence;
+import io.covey.bucket.SessionFilter.ConnectionState;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The client filter of a request: conditions on the session and on the connection's endpoint. */
-record ClientFilter(SessionFilter sessions, ClientEndpointFilter contact) {
+record ClientFilter(SessionFilter sessions, ClientEndpointFilter endpoint) {
     private static final String[] NAMES = {
         "clientId", "user", "address", "listener", "protocol", "state", "queued", "dropped", "awaySeconds"
     };
@@ -24,13 +24,13 @@ record ClientFilter(SessionFilter sessions, ClientEndpointFilter contact) {
 
     static ClientFilter of(Parameters given) {
         long awaySeconds = given.number("awaySeconds", -1, 0, SECONDS_MAX);
-        String state = given.oneOf("state", "", List.of(Presence.CONNECTED.word(), Presence.AWAY.word()));
-        if (awaySeconds >= 0 && state.equals(Presence.CONNECTED.word())) {
+        String state = given.oneOf("state", "", List.of(ConnectionState.CONNECTED.word(), ConnectionState.AWAY.word()));
+        if (awaySeconds >= 0 && state.equals(ConnectionState.CONNECTED.word())) {
             throw new ApiException("awaySeconds selects offline clients and cannot be combined with state=connected");
         }
-        Presence presence = awaySeconds >= 0 || state.equals(Presence.AWAY.word())
-                ? Presence.AWAY
-                : state.isEmpty() ? Presence.ANY : Presence.CONNECTED;
+        ConnectionState presence = awaySeconds >= 0 || state.equals(ConnectionState.AWAY.word())
+                ? ConnectionState.AWAY
+                : state.isEmpty() ? ConnectionState.ANY : ConnectionState.CONNECTED;
         SessionFilter sessions = new SessionFilter(
                 pattern(given.text("clientId")),
                 List.of(),

@@ -6,7 +6,7 @@ import io.covey.observability.Health;
 import io.covey.observability.MessageId;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.rpc.ClusterRpc;
-import io.covey.rpc.ClusterRpc.Answers;
+import io.covey.rpc.ClusterRpc.RpcResult;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -51,7 +51,7 @@ public final class ClientHistories {
      *
      * @param done receives the events, newest first, and the RPC result, which names the nodes that did not respond
      */
-    void of(String clientId, BiConsumer<List<JsonObject>, Answers> done) {
+    void of(String clientId, BiConsumer<List<JsonObject>, RpcResult> done) {
         JsonObject asked = new JsonObject().put("clientId", clientId);
         clusterRpc.ask(OF_CLIENT, asked, answers -> done.accept(events(answers), answers));
     }
@@ -60,7 +60,7 @@ public final class ClientHistories {
      * Fetches recent refusals and protocol violations from all nodes. {@code done} receives the same arguments as in
      * {@link #of}.
      */
-    void refusals(RefusalFilter filter, int max, BiConsumer<List<JsonObject>, Answers> done) {
+    void refusals(RefusalFilter filter, int max, BiConsumer<List<JsonObject>, RpcResult> done) {
         JsonObject asked = filter.toJson().put("max", max);
         clusterRpc.ask(
                 REFUSALS,
@@ -87,7 +87,7 @@ public final class ClientHistories {
     }
 
     private JsonObject json(String clientId, ClientHistory.Event event) {
-        ClientEndpoint contact = event.contact();
+        ClientEndpoint endpoint = event.endpoint();
         MessageId message = MessageId.of(event.why());
         return new JsonObject()
                 .put(AT, ManagementServer.clusterMillis(health) - event.ageMillis())
@@ -98,10 +98,10 @@ public final class ClientHistories {
                 .put("messageId", message.id())
                 .put("messageValues", new JsonObject(Map.copyOf(message.values())))
                 .put("clientId", clientId)
-                .put("user", contact.user())
-                .put("address", contact.address())
-                .put("listener", contact.listener())
-                .put("protocol", protocol(contact.version()))
+                .put("user", endpoint.user())
+                .put("address", endpoint.address())
+                .put("listener", endpoint.listener())
+                .put("protocol", protocol(endpoint.version()))
                 .put("times", event.times());
     }
 
@@ -121,7 +121,7 @@ public final class ClientHistories {
         return version == null ? null : SessionJson.version(version);
     }
 
-    private List<JsonObject> events(Answers answers) {
+    private List<JsonObject> events(RpcResult answers) {
         long clusterMillis = ManagementServer.clusterMillis(health);
         List<JsonObject> all = new ArrayList<>();
         for (JsonObject answer : answers.all()) {

@@ -1,6 +1,6 @@
 package io.covey.management;
 
-import io.covey.bucket.Result.SessionLine;
+import io.covey.bucket.Result.SessionSummary;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -17,32 +17,32 @@ final class ClientJson {
     /**
      * Builds a client's list entry.
      *
-     * @param contact the client's latest connection, or null if it is in no node's history
+     * @param endpoint the client's latest connection, or null if it is in no node's history
      * @param clusterMillis the current cluster time, the time base of the session's timestamps
      */
-    static JsonObject summary(SessionLine line, @Nullable JsonObject contact, long clusterMillis) {
+    static JsonObject summary(SessionSummary line, @Nullable JsonObject endpoint, long clusterMillis) {
         JsonObject json =
                 new JsonObject().put("clientId", line.clientId()).put("state", line.connected() ? "connected" : "away");
-        putContact(json, contact, clusterMillis);
+        putEndpoint(json, endpoint, clusterMillis);
         return json.put("disconnectedAt", time(line.disconnectedAtMillis(), clusterMillis))
                 .put("expirySeconds", line.expirySeconds() == NEVER_SECONDS ? null : line.expirySeconds())
                 .put(
                         "subscriptions",
-                        contact == null
+                        endpoint == null
                                 ? line.subscriptions()
-                                : contact.getInteger(SUBSCRIPTIONS, line.subscriptions()))
+                                : endpoint.getInteger(SUBSCRIPTIONS, line.subscriptions()))
                 .put("queueMessages", line.queueMessages())
                 .put("queueBytes", line.queueBytes())
                 .put("dropped", line.droppedByQueueLimit());
     }
 
-    static void putContact(JsonObject json, @Nullable JsonObject contact, long clusterMillis) {
+    static void putEndpoint(JsonObject json, @Nullable JsonObject endpoint, long clusterMillis) {
         for (String name : new String[] {"user", "address", "listener", "protocol", "node"}) {
-            String value = contact == null ? null : contact.getString(name);
+            String value = endpoint == null ? null : endpoint.getString(name);
             json.put(name, value == null || value.isEmpty() ? null : value);
         }
-        json.put("contactKnown", contact != null);
-        json.put("connectedAt", contact == null ? null : time(contact.getLong("connectedAt"), clusterMillis));
+        json.put("contactKnown", endpoint != null);
+        json.put("connectedAt", endpoint == null ? null : time(endpoint.getLong("connectedAt"), clusterMillis));
     }
 
     /** Converts a cluster timestamp to this machine's clock, in ISO 8601. Returns null for a negative timestamp. */

@@ -2,11 +2,11 @@ package io.covey.management;
 
 import io.covey.broker.ClientsCallback;
 import io.covey.broker.Node;
-import io.covey.bucket.Result.SessionLine;
+import io.covey.bucket.Result.SessionSummary;
 import io.covey.bucket.SessionFilter;
 import io.covey.management.ClientEndpointLookup.Candidates;
 import io.covey.observability.Health;
-import io.covey.rpc.ClusterRpc.Answers;
+import io.covey.rpc.ClusterRpc.RpcResult;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -32,13 +32,13 @@ final class ClientPages {
 
     private final Vertx vertx;
     private final RunningBroker broker;
-    private final ClientEndpointLookup contacts;
+    private final ClientEndpointLookup endpoints;
     private final Health health;
 
-    ClientPages(Vertx vertx, RunningBroker broker, ClientEndpointLookup contacts, Health health) {
+    ClientPages(Vertx vertx, RunningBroker broker, ClientEndpointLookup endpoints, Health health) {
         this.vertx = vertx;
         this.broker = broker;
-        this.contacts = contacts;
+        this.endpoints = endpoints;
         this.health = health;
     }
 
@@ -48,9 +48,9 @@ final class ClientPages {
      * @param clients the entries, in the OpenAPI schema {@code ClientSummary}
      * @param next the cursor for the next page, or null on the last page
      * @param missing the nodes and partitions that did not respond
-     * @param obstacle the error if the listing failed, or null
+     * @param error the error if the listing failed, or null
      */
-    record Page(List<JsonObject> clients, @Nullable String next, JsonObject missing, @Nullable String obstacle) {}
+    record Page(List<JsonObject> clients, @Nullable String next, JsonObject missing, @Nullable String error) {}
 
     /** Lists the clients whose ids sort after the cursor. */
     void list(ClientFilter filter, String after, int max, Consumer<Page> done) {
@@ -75,11 +75,11 @@ final class ClientPages {
         }
 
         void step() {
-            if (filter.contact().isAny()) {
+            if (filter.endpoint().isAny()) {
                 ask(filter.sessions(), after, max, this::joined);
             } else {
-                contacts.search(
-                        filter.contact(),
+                endpoints.search(
+                        filter.endpoint(),
                         filter.sessions().clientIds(),
                         after,
                         Math.max(max, CANDIDATES_MIN),
@@ -91,12 +91,12 @@ final class ClientPages {
             silent.addAll(found.answers().silent());
             List<String> clientIds = found.clientIds();
             if (clientIds.isEmpty()) {
-                tell(null);
+                complete(null);
                 return;
             }
             // The buckets return at most max sessions. If they truncate, the next round continues after the last one
             // returned.
-            ask(filter.sessions().among(clientIds), after, max, next -> {
+            ask(filter.sessions().restrictedTo(clientIds), after, max, next -> {
                 String last = clientIds.get(clientIds.size() - 1);
                 joined(next != null ? next : found.more() ? last : null);
             });
@@ -111,7 +111,7 @@ final class ClientPages {
             }
             node.findClients(sessions, from, count, new ClientsCallback() {
                 @Override
-                public void found(List<SessionLine> lines, @Nullable String next, int missing) {
+                public void found(List<SessionSummary> lines, @Nullable String next, int missing) {
                     own.runOnContext(back -> {
                         partitionsMissing = Math.max(partitionsMissing, missing);
                         join(lines, next, joined);
@@ -125,35 +125,35 @@ final class ClientPages {
             });
         }
 
-        private void join(List<SessionLine> lines, @Nullable String next, Consumer<@Nullable String> joined) {
+        private void join(List<SessionSummary> lines, @Nullable String next, Consumer<@Nullable String> joined) {
             List<String> counted = lines.stream()
                     .filter(line -> line.connected() && line.subscriptions() == 0)
-                    .map(SessionLine::clientId)
+                    .map(SessionSummary::clientId)
                     .toList();
-            contacts.find(lines.stream().map(SessionLine::clientId).toList(), counted, (known, answers) -> {
+            endpoints.find(lines.stream().map(SessionSummary::clientId).toList(), counted, (known, answers) -> {
                 silent.addAll(answers.silent());
-                String goOn = next;
-                for (SessionLine line : lines) {
-                    JsonObject contact = known.get(line.clientId());
+                String cursor = next;
+                for (SessionSummary line : lines) {
+                    JsonObject endpoint = known.get(line.clientId());
                     if (page.size() == max) {
-                        goOn = page.get(max - 1).getString("clientId");
+                        cursor = page.get(max - 1).getString("clientId");
                         break;
                     }
-                    if (filter.contact().isAny() || contact != null && includes(contact)) {
-                        page.add(summary(line, contact));
+                    if (filter.endpoint().isAny() || endpoint != null && includes(endpoint)) {
+                        page.add(summary(line, endpoint));
                     }
                 }
-                joined.accept(goOn);
+                joined.accept(cursor);
             });
         }
 
-        private boolean includes(JsonObject contact) {
-            return filter.contact()
+        private boolean includes(JsonObject endpoint) {
+            return filter.endpoint()
                     .includes(
-                            contact.getString("user"),
-                            contact.getString("address"),
-                            contact.getString("listener"),
-                            contact.getString("protocol"));
+                            endpoint.getString("user"),
+                            endpoint.getString("address"),
+                            endpoint.getString("listener"),
+                            endpoint.getString("protocol"));
         }
 
         /**
@@ -163,14 +163,14 @@ final class ClientPages {
          */
         private void joined(@Nullable String next) {
             if (next == null || page.size() >= max || System.nanoTime() > untilNanos) {
-                tell(next);
+                complete(next);
             } else {
                 after = next;
                 step();
             }
         }
 
-        private void tell(@Nullable String next) {
+        private void complete(@Nullable String next) {
             done.accept(new Page(page, next, missing(), null));
         }
 
@@ -179,11 +179,11 @@ final class ClientPages {
         }
 
         private JsonObject missing() {
-            return Responses.missing(new Answers(List.of(), List.copyOf(silent)), partitionsMissing);
+            return Responses.missing(new RpcResult(List.of(), List.copyOf(silent)), partitionsMissing);
         }
     }
 
-    private JsonObject summary(SessionLine line, @Nullable JsonObject contact) {
-        return ClientJson.summary(line, contact, ManagementServer.clusterMillis(health));
+    private JsonObject summary(SessionSummary line, @Nullable JsonObject endpoint) {
+        return ClientJson.summary(line, endpoint, ManagementServer.clusterMillis(health));
     }
 }

@@ -43,9 +43,9 @@ public final class ClientRoutes implements Routes {
             ClientHistory own,
             ClientHistories histories,
             Health health) {
-        ClientEndpointLookup contacts = new ClientEndpointLookup(vertx, broker, clusterRpc, own, health);
-        this.pages = new ClientPages(vertx, broker, contacts, health);
-        this.one = new ClientDetails(broker, contacts, histories, health);
+        ClientEndpointLookup endpoints = new ClientEndpointLookup(vertx, broker, clusterRpc, own, health);
+        this.pages = new ClientPages(vertx, broker, endpoints, health);
+        this.one = new ClientDetails(broker, endpoints, histories, health);
         this.actions = new ClientActions(vertx, broker, clusterRpc);
     }
 
@@ -64,8 +64,8 @@ public final class ClientRoutes implements Routes {
         int max = (int) given.number("limit", LISTED, 1, LISTED_MAX);
         String after = Objects.requireNonNullElse(given.text("after"), "");
         pages.list(filter, after, max, page -> {
-            if (page.obstacle() != null) {
-                Responses.refuse(context, UNAVAILABLE, page.obstacle());
+            if (page.error() != null) {
+                Responses.error(context, UNAVAILABLE, page.error());
                 return;
             }
             Responses.json(
@@ -80,8 +80,8 @@ public final class ClientRoutes implements Routes {
     private void actOnOne(RoutingContext context) {
         ClientAction action = ClientAction.of(context.body().asJsonObject());
         String clientId = ClientDetails.clientId(context);
-        AuditLog.setWhat(context, action.words() + " of " + clientId);
-        one.ifThere(
+        AuditLog.setWhat(context, action.describe() + " of " + clientId);
+        one.ifSessionExists(
                 context,
                 () -> act(
                         context,
@@ -89,7 +89,7 @@ public final class ClientRoutes implements Routes {
                         List.of(clientId),
                         null,
                         false,
-                        Responses.missing(new ClusterRpc.Answers(List.of(), List.of()), 0)));
+                        Responses.missing(new ClusterRpc.RpcResult(List.of(), List.of()), 0)));
     }
 
     private void actOnAll(RoutingContext context) {
@@ -100,7 +100,7 @@ public final class ClientRoutes implements Routes {
         ClientAction action = ClientAction.of(context.body().asJsonObject());
         String after = Objects.requireNonNullElse(given.text("after"), "");
         boolean dryRun = ParameterCheck.isDryRun(context);
-        AuditLog.setWhat(context, action.words() + " of all matching clients");
+        AuditLog.setWhat(context, action.describe() + " of all matching clients");
         select(context, ClientFilter.of(given), after, new ArrayList<>(), selection -> {
             act(
                     context,
@@ -118,8 +118,8 @@ public final class ClientRoutes implements Routes {
     private void select(
             RoutingContext context, ClientFilter filter, String after, List<String> found, Consumer<Selection> done) {
         pages.list(filter, after, LISTED_MAX, page -> {
-            if (page.obstacle() != null) {
-                Responses.refuse(context, UNAVAILABLE, page.obstacle());
+            if (page.error() != null) {
+                Responses.error(context, UNAVAILABLE, page.error());
                 return;
             }
             page.clients().forEach(client -> found.add(client.getString("clientId")));
@@ -139,7 +139,7 @@ public final class ClientRoutes implements Routes {
             @Nullable String next,
             boolean dryRun,
             JsonObject missing) {
-        Consumer<ClientActions.Outcome> tell = outcome -> Responses.json(
+        Consumer<ClientActions.Outcome> respond = outcome -> Responses.json(
                 context,
                 new JsonObject()
                         .put("selected", clientIds.size())
@@ -153,9 +153,9 @@ public final class ClientRoutes implements Routes {
                         .put("dryRun", dryRun)
                         .put("missing", withNodes(missing, outcome.silent())));
         if (dryRun || clientIds.isEmpty()) {
-            tell.accept(new ClientActions.Outcome(0, List.of(), List.of()));
+            respond.accept(new ClientActions.Outcome(0, List.of(), List.of()));
         } else {
-            actions.act(action, clientIds, tell);
+            actions.act(action, clientIds, respond);
         }
     }
 

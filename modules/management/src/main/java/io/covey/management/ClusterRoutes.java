@@ -58,7 +58,7 @@ public final class ClusterRoutes implements Routes {
         this.drain = drain;
         this.history = new LoadHistory(metrics);
         this.bridges = bridges;
-        vertx.setPeriodic(TimeUnit.SECONDS.toMillis(LoadHistory.SECONDS_PER_POINT), timer -> history.look());
+        vertx.setPeriodic(TimeUnit.SECONDS.toMillis(LoadHistory.SECONDS_PER_POINT), timer -> history.sample());
         clusterRpc.on("nodes", (asked, answer) -> answer.accept(describe()));
         clusterRpc.on("history", (asked, answer) -> answer.accept(history.last(asked.getInteger("minutes"))));
         clusterRpc.on("bridges", (asked, answer) -> answer.accept(new JsonObject().put("bridges", describeBridges())));

@@ -21,7 +21,7 @@ final class CsrfCheck {
      * @param hosts the names of this machine
      * @param authenticated whether the request passes only with valid credentials
      */
-    static boolean isOfForeignPage(HttpServerRequest request, Set<String> hosts, boolean authenticated) {
+    static boolean isCrossSite(HttpServerRequest request, Set<String> hosts, boolean authenticated) {
         String origin = request.getHeader(HttpHeaders.ORIGIN);
         if (origin != null
                 && !authority(origin).equalsIgnoreCase(request.getHeader(HttpHeaders.HOST))

@@ -66,7 +66,7 @@ public final class DashboardRoutes implements Routes {
         String name = context.pathParam("name");
         Content file = name == null ? null : all.file(name);
         if (file == null) {
-            Responses.refuse(context, NOT_FOUND, "no such path");
+            Responses.error(context, NOT_FOUND, "no such path");
             return;
         }
         // Behind a load balancer, the page may have come from a node of another release. Serve this node's file, but

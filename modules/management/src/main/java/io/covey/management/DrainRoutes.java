@@ -24,7 +24,7 @@ final class DrainRoutes {
     static void begin(RoutingContext context, Drain drain) {
         int seconds = deadline(context.request().getParam("deadline"));
         if (seconds < DEADLINE_SECONDS_MIN || seconds > DEADLINE_SECONDS_MAX) {
-            Responses.refuse(
+            Responses.error(
                     context,
                     BAD_REQUEST,
                     "deadline must be a number of seconds from " + DEADLINE_SECONDS_MIN + " to "

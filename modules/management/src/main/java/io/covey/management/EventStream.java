@@ -25,12 +25,12 @@ final class EventStream {
                 .putHeader("content-type", events ? "text/event-stream" : "application/x-ndjson")
                 .putHeader("x-accel-buffering", "no"); // disables response buffering in nginx
         EventStream stream = new EventStream(response, events);
-        stream.stillHere();
+        stream.sendHeartbeat();
         return stream;
     }
 
     /** Sends a heartbeat, so that neither the server's idle timeout nor a proxy closes the connection. */
-    void stillHere() {
+    void sendHeartbeat() {
         write(events ? ": still here\n\n" : " "); // JSON parsers ignore leading spaces
     }
 

@@ -12,7 +12,7 @@ import io.covey.observability.Sessions;
 import io.covey.protocol.Message;
 import io.covey.protocol.TopicFilters;
 import io.covey.rpc.ClusterRpc;
-import io.covey.rpc.ClusterRpc.Answers;
+import io.covey.rpc.ClusterRpc.RpcResult;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
@@ -57,7 +57,7 @@ public final class ExplainRoutes implements Routes {
         this.broker = broker;
         this.metrics = metrics;
         this.near = new SimilarClientIds(vertx, clusterRpc, sessions, metrics.history());
-        clusterRpc.on(CLUES, this::tellClues);
+        clusterRpc.on(CLUES, this::respondWithDiagnostics);
     }
 
     @Override
@@ -71,8 +71,8 @@ public final class ExplainRoutes implements Routes {
         if (facts.topic != null && !TopicFilters.isValidName(facts.topic)) {
             throw new ApiException("topic must be a Topic Name without + and #, not '" + facts.topic + "'");
         }
-        Node node = broker.demanded();
-        Gathering gathering = new Gathering(facts, () -> conclude(context, facts));
+        Node node = broker.requireServing();
+        FactCollector gathering = new FactCollector(facts, () -> conclude(context, facts));
         gathering.askSession();
         gathering.askHistory();
         gathering.askClues();
@@ -87,28 +87,28 @@ public final class ExplainRoutes implements Routes {
         if (facts.session == null && facts.sessionTrouble.isEmpty() && facts.events.isEmpty()) {
             near.find(facts.client, found -> {
                 facts.near = found;
-                tell(context, facts);
+                respond(context, facts);
             });
         } else {
-            tell(context, facts);
+            respond(context, facts);
         }
     }
 
-    private void tell(RoutingContext context, ClientDiagnostics facts) {
+    private void respond(RoutingContext context, ClientDiagnostics facts) {
         long offset = System.currentTimeMillis() - broker.firstLoop().clusterMillis();
         LongFunction<String> time =
                 millis -> Instant.ofEpochMilli(millis + offset).toString();
-        Responses.json(context, new Explanation(facts, time).toJson());
+        Responses.json(context, new Diagnosis(facts, time).toJson());
     }
 
     /** Tracks the pending queries of one diagnosis. Each query has its own timeout. */
-    private final class Gathering {
+    private final class FactCollector {
         private final ClientDiagnostics facts;
         private final Runnable complete;
         private final Context own = vertx.getOrCreateContext();
         private int open = 1;
 
-        Gathering(ClientDiagnostics facts, Runnable complete) {
+        FactCollector(ClientDiagnostics facts, Runnable complete) {
             this.facts = facts;
             this.complete = complete;
         }
@@ -126,7 +126,7 @@ public final class ExplainRoutes implements Routes {
             });
         }
 
-        private void noteSilent(Answers answers) {
+        private void noteSilent(RpcResult answers) {
             facts.silentNodes.addAll(answers.silent());
         }
 
@@ -186,7 +186,7 @@ public final class ExplainRoutes implements Routes {
             open++;
             node.findReceivers(topic, RECEIVERS_MAX, new ReceiversCallback() {
                 @Override
-                public void found(int selected, List<Result.Receiver> first, int partitionsMissing) {
+                public void found(int selected, List<Result.MatchingSubscription> first, int partitionsMissing) {
                     answered(() -> {
                         facts.partitionsMissing = Math.max(partitionsMissing, facts.partitionsMissing);
                         askTransientReceivers(topic, first);
@@ -200,7 +200,7 @@ public final class ExplainRoutes implements Routes {
             });
         }
 
-        private void askTransientReceivers(String topic, List<Result.Receiver> durable) {
+        private void askTransientReceivers(String topic, List<Result.MatchingSubscription> durable) {
             open++;
             JsonObject question = new JsonObject().put("topic", topic).put("max", RECEIVERS_MAX);
             clusterRpc.ask(TopicRoutes.RECEIVERS, question, answers -> {
@@ -234,37 +234,37 @@ public final class ExplainRoutes implements Routes {
     }
 
     /** Responds with this node's facts about a client and a topic: takeovers, ACL decisions and recent publishes. */
-    private void tellClues(JsonObject asked, Consumer<JsonObject> answer) {
+    private void respondWithDiagnostics(JsonObject asked, Consumer<JsonObject> answer) {
         String client = asked.getString("client");
         String topic = asked.getString("topic");
-        JsonObject told = new JsonObject().put("takeovers", metrics.takeoversLately(client));
+        JsonObject response = new JsonObject().put("takeovers", metrics.recentTakeovers(client));
         Node node = broker.serving();
         if (topic == null || node == null) {
-            answer.accept(told);
+            answer.accept(response);
             return;
         }
         Context own = vertx.getOrCreateContext();
         int[] shards = {broker.shards()};
         JsonArray alike = new JsonArray();
-        node.findClues(
+        node.diagnoseTopic(
                 client,
                 topic,
                 clue -> own.runOnContext(back -> {
-                    add(clue, told, alike);
+                    add(clue, response, alike);
                     if (--shards[0] == 0) {
-                        answer.accept(told.put("alike", alike));
+                        answer.accept(response.put("alike", alike));
                     }
                 }));
     }
 
-    private static void add(TopicDiagnostics clue, JsonObject told, JsonArray alike) {
+    private static void add(TopicDiagnostics clue, JsonObject response, JsonArray alike) {
         if (clue.hasConnection()) {
-            told.put("connected", true)
+            response.put("connected", true)
                     .put("subscribeForbidden", clue.subscribeForbidden())
                     .put("receiveForbidden", clue.receiveForbidden());
         }
         if (clue.published()) {
-            told.put("published", true);
+            response.put("published", true);
         }
         clue.publishedAlike().forEach(alike::add);
     }

@@ -26,7 +26,7 @@ final class LoadHistory {
     private final OperatingSystemMXBean machine = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
     private final float[][] points = new float[Series.values().length][POINTS];
     private int written;
-    private long lookedNanos = System.nanoTime();
+    private long sampledNanos = System.nanoTime();
     private double received;
     private double sent;
     private double dropped;
@@ -59,10 +59,10 @@ final class LoadHistory {
     }
 
     /** Takes a sample. Call this every {@link #SECONDS_PER_POINT} seconds. */
-    void look() {
+    void sample() {
         long nanos = System.nanoTime();
-        double seconds = Math.max(1e-3, (nanos - lookedNanos) / (double) TimeUnit.SECONDS.toNanos(1));
-        lookedNanos = nanos;
+        double seconds = Math.max(1e-3, (nanos - sampledNanos) / (double) TimeUnit.SECONDS.toNanos(1));
+        sampledNanos = nanos;
         double receivedBefore = received;
         double sentBefore = sent;
         double droppedBefore = dropped;
@@ -113,7 +113,7 @@ final class LoadHistory {
             }
             all.put(series.field, values);
         }
-        long ageNanos = System.nanoTime() - lookedNanos;
+        long ageNanos = System.nanoTime() - sampledNanos;
         return new JsonObject()
                 .put("endsAt", Instant.now().minusNanos(ageNanos).toString())
                 .put("series", all);

@@ -25,7 +25,7 @@ final class LocalRequest {
     static boolean isFromThisHost(HttpServerRequest request) {
         SocketAddress remote = request.remoteAddress();
         SocketAddress local = request.localAddress();
-        if (remote == null || remote.hostAddress() == null || isPassedOn(request)) {
+        if (remote == null || remote.hostAddress() == null || isForwarded(request)) {
             return false;
         }
         try {
@@ -36,7 +36,7 @@ final class LocalRequest {
         }
     }
 
-    private static boolean isPassedOn(HttpServerRequest request) {
+    private static boolean isForwarded(HttpServerRequest request) {
         return request.headers().names().stream()
                 .map(name -> name.toLowerCase(Locale.ROOT))
                 .anyMatch(name -> name.startsWith("x-forwarded-") || PROXY_HEADERS.contains(name));

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param certificate the server certificate for HTTPS, or null for plain HTTP
  */
 public record ManagementAccess(
-        Operators operators,
+        ManagementAuthenticator operators,
         Set<String> hosts,
         boolean metricsOpen,
         LocalTrust localTrust,
@@ -33,6 +33,6 @@ public record ManagementAccess(
 
     /** Returns whether credentials are configured that a local proxy bypasses, probably without the operator knowing. */
     public boolean needsLocalTrustWarning() {
-        return localTrust == LocalTrust.DEFAULT && operators.areNamed();
+        return localTrust == LocalTrust.DEFAULT && operators.hasCredentials();
     }
 }

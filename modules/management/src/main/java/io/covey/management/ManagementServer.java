@@ -59,7 +59,7 @@ public final class ManagementServer {
     private static final int BAD_REQUEST = 400;
     private static final int NOT_FOUND = 404;
     private static final int TOO_LARGE = 413;
-    private static final int DEFECT = 500;
+    private static final int INTERNAL_ERROR = 500;
     private static final int UNAVAILABLE = 503;
 
     /** How many ephemeral ports to try to find one that is free on all addresses. */
@@ -111,7 +111,7 @@ public final class ManagementServer {
         open(router, "/health/live").handler(context -> live(context, health));
         open(router, "/health/ready").handler(context -> ready(context, health.conditions()));
         open(router, "/health/started").handler(context -> started(context, health));
-        open(router, "/health*").handler(context -> Responses.refuse(context, NOT_FOUND, OTHER_HEALTH));
+        open(router, "/health*").handler(context -> Responses.error(context, NOT_FOUND, OTHER_HEALTH));
         router.route().handler(guard::check); // guards all routes below
         AuditLog audit = new AuditLog(clusterRpc);
         router.route().handler(audit::watch);
@@ -123,7 +123,7 @@ public final class ManagementServer {
         router.get(DrainRoutes.PATH).handler(context -> DrainRoutes.show(context, drain));
         router.post(DrainRoutes.PATH).handler(context -> DrainRoutes.begin(context, drain));
         more.forEach(routes -> routes.mount(router));
-        router.route().last().handler(context -> Responses.refuse(context, NOT_FOUND, "no such path"));
+        router.route().last().handler(context -> Responses.error(context, NOT_FOUND, "no such path"));
         router.route().failureHandler(ManagementServer::failed);
         ManagementConnections connections = new ManagementConnections(metrics, connectionsMax);
         return listen(
@@ -163,18 +163,18 @@ public final class ManagementServer {
     private static void failed(RoutingContext context) {
         Throwable failure = context.failure();
         if (failure instanceof ApiException refused) {
-            Responses.refuse(context, refused.status(), refused.why());
+            Responses.error(context, refused.status(), refused.why());
         } else if (failure instanceof DecodeException notJson) {
-            Responses.refuse(context, BAD_REQUEST, "the body is not a JSON object: " + notJson.getMessage());
+            Responses.error(context, BAD_REQUEST, "the body is not a JSON object: " + notJson.getMessage());
         } else if (context.statusCode() == TOO_LARGE) {
-            Responses.refuse(context, TOO_LARGE, "the body must be at most " + BODY_BYTES_MAX + " bytes");
+            Responses.error(context, TOO_LARGE, "the body must be at most " + BODY_BYTES_MAX + " bytes");
         } else if (failure instanceof RejectedExecutionException) { // thrown by an event loop that has shut down
-            Responses.refuse(context, UNAVAILABLE, "this node is shutting down; use another node");
+            Responses.error(context, UNAVAILABLE, "this node is shutting down; use another node");
         } else if (failure instanceof HttpClosedException) {
             LOG.debug("the client disconnected before completing its request; path={}", context.normalizedPath());
         } else {
             LOG.error("a request failed with an internal error; path={}", context.normalizedPath(), failure);
-            Responses.refuse(context, DEFECT, "internal error; see the node's log");
+            Responses.error(context, INTERNAL_ERROR, "internal error; see the node's log");
         }
     }
 

@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Streams the messages that match a Topic Filter to an HTTP client as server-sent events. If the client reads too
  * slowly, messages are dropped and a {@code lost} event reports their number.
  */
-final class MessageStream implements OperatorClient.Owner {
+final class MessageStream implements OperatorClient.Listener {
     /** The maximum number of messages in transit from the shard's event loop to the management event loop. */
     private static final int PENDING_MAX = 1_000;
 
@@ -62,16 +62,16 @@ final class MessageStream implements OperatorClient.Owner {
         HttpServerResponse response = context.response();
         OperatorClient client = OperatorClient.connect(node, loop, stream);
         long end = context.vertx().setTimer(TimeUnit.SECONDS.toMillis(seconds), timer -> stream.events.end());
-        long heartbeat = context.vertx().setPeriodic(HEARTBEAT_MILLIS, timer -> stream.events.stillHere());
+        long heartbeat = context.vertx().setPeriodic(HEARTBEAT_MILLIS, timer -> stream.events.sendHeartbeat());
         response.closeHandler(gone -> {
             context.vertx().cancelTimer(end);
             context.vertx().cancelTimer(heartbeat);
-            client.leave();
+            client.disconnect();
         });
         response.endHandler(ended -> {
             context.vertx().cancelTimer(end);
             context.vertx().cancelTimer(heartbeat);
-            client.leave();
+            client.disconnect();
         });
     }
 

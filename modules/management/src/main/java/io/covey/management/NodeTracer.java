@@ -106,7 +106,7 @@ final class NodeTracer implements Tracer {
     }
 
     @Override
-    public void heard(ClientName client, ControlPacket packet) {
+    public void packetReceived(ClientName client, ControlPacket packet) {
         if (packet instanceof Subscribe subscribe) {
             open.asked(
                     client,
@@ -146,7 +146,7 @@ final class NodeTracer implements Tracer {
     }
 
     @Override
-    public void told(ClientName client, ControlPacket packet) {
+    public void packetSent(ClientName client, ControlPacket packet) {
         if (packet instanceof SubAck answer) {
             List<String> filters = open.answered(client, answer.packetId());
             for (int i = 0; i < Math.min(filters.size(), answer.reasons().size()); i++) {
@@ -335,7 +335,7 @@ final class NodeTracer implements Tracer {
     }
 
     @Override
-    public void dropped(String receiver, Message message, Loss loss) {
+    public void dropped(String receiver, Message message, DropKind loss) {
         boolean group = TopicFilters.isShared(receiver);
         receiving(Kind.DROPPED, group ? "" : receiver, "", message, message.qos(), word(loss), TraceReasons.of(loss));
     }

@@ -32,13 +32,13 @@ final class OperatorClient implements ClientConnection {
     private static final int RECEIVE_MAXIMUM_DEFAULT = 65_535;
 
     private final EventLoop loop;
-    private final Owner owner;
+    private final Listener owner;
     private @Nullable ClientInput input;
     private String why = "this node closed the connection";
     private boolean over;
 
     /** Receives the client's events. All methods are called on the event loop and, unless noted, may send packets. */
-    interface Owner {
+    interface Listener {
         /**
          * Reports that the client is connected.
          *
@@ -52,17 +52,17 @@ final class OperatorClient implements ClientConnection {
         /** Delivers a message. Must not send packets. */
         void received(Delivery delivery);
 
-        /** Reports that the connection was closed or refused. Not called after {@link #leave}. */
+        /** Reports that the connection was closed or refused. Not called after {@link #disconnect}. */
         void ended(String why);
     }
 
-    private OperatorClient(EventLoop loop, Owner owner) {
+    private OperatorClient(EventLoop loop, Listener owner) {
         this.loop = loop;
         this.owner = owner;
     }
 
     /** Connects a new client to the node. Thread-safe. */
-    static OperatorClient connect(Node node, EventLoop loop, Owner owner) {
+    static OperatorClient connect(Node node, EventLoop loop, Listener owner) {
         OperatorClient client = new OperatorClient(loop, owner);
         loop.submit(() -> client.begin(node));
         return client;
@@ -86,7 +86,7 @@ final class OperatorClient implements ClientConnection {
     }
 
     /** Disconnects the client. Thread-safe. */
-    void leave() {
+    void disconnect() {
         loop.submit(() -> {
             packet(new Disconnect(ReasonCode.SUCCESS, Properties.EMPTY));
             end();

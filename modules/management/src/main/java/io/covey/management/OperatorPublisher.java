@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Publishes messages on behalf of the REST API and reports the result of each. Confined to the event loop. */
-final class OperatorPublisher implements OperatorClient.Owner {
+final class OperatorPublisher implements OperatorClient.Listener {
     private static final int IN_FLIGHT_MAX = 100;
 
     private final Iterator<Publish> messages;
@@ -27,7 +27,7 @@ final class OperatorPublisher implements OperatorClient.Owner {
     private int inFlight;
     private int window;
     private int lastPacketId;
-    private boolean told;
+    private boolean completed;
 
     /**
      * The result of publishing.
@@ -78,8 +78,8 @@ final class OperatorPublisher implements OperatorClient.Owner {
             }
         }
         if (!messages.hasNext() && inFlight == 0) {
-            client.leave();
-            tell("");
+            client.disconnect();
+            complete("");
         }
     }
 
@@ -113,12 +113,12 @@ final class OperatorPublisher implements OperatorClient.Owner {
 
     @Override
     public void ended(String why) {
-        tell(why);
+        complete(why);
     }
 
-    private void tell(String failure) {
-        if (!told) {
-            told = true;
+    private void complete(String failure) {
+        if (!completed) {
+            completed = true;
             done.accept(new Outcome(reasons, failure));
         }
     }

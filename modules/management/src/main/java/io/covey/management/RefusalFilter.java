@@ -24,7 +24,7 @@ record RefusalFilter(String clientId, String user, String address) implements Pr
     @Override
     public boolean test(ClientEvent each) {
         return each.clientId().contains(clientId)
-                && each.event().contact().user().contains(user)
-                && each.event().contact().address().startsWith(address);
+                && each.event().endpoint().user().contains(user)
+                && each.event().endpoint().address().startsWith(address);
     }
 }

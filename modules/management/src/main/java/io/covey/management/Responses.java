@@ -1,6 +1,6 @@
 package io.covey.management;
 
-import io.covey.rpc.ClusterRpc.Answers;
+import io.covey.rpc.ClusterRpc.RpcResult;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -29,16 +29,16 @@ final class Responses {
                 .end(json.encodePrettily() + "\n");
     }
 
-    static void refuse(RoutingContext context, int status, String why) {
+    static void error(RoutingContext context, int status, String why) {
         json(context, status, new JsonObject().put("error", why));
-        passOverBody(context);
+        discardBody(context);
     }
 
     /**
      * Discards the request body, since many clients send it all before reading the response. Closes the connection if
      * that takes too long.
      */
-    private static void passOverBody(RoutingContext context) {
+    private static void discardBody(RoutingContext context) {
         HttpServerRequest request = context.request();
         request.resume();
         if (!request.isEnded()) {
@@ -51,7 +51,7 @@ final class Responses {
     }
 
     /** Builds the {@code missing} field of a cluster-wide response: the nodes and partitions that did not respond. */
-    static JsonObject missing(Answers answers, int partitions) {
+    static JsonObject missing(RpcResult answers, int partitions) {
         return new JsonObject().put("nodes", new JsonArray(answers.silent())).put("partitions", partitions);
     }
 }

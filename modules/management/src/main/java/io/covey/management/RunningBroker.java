@@ -16,7 +16,7 @@ public interface RunningBroker {
     /**
      * Returns the current incarnation of this node. Fails the request with status 503 while the node is not serving.
      */
-    default Node demanded() {
+    default Node requireServing() {
         Node node = serving();
         if (node == null) {
             throw new ApiException(UNAVAILABLE, "this node is not ready; use another node");

@@ -10,7 +10,7 @@ import java.util.Map;
  */
 public interface RunningSettings {
     /** Returns the effective configuration. */
-    Configuration inForce();
+    Configuration effective();
 
     /** Overrides keys until the next restart. If any change is invalid, none is applied. */
     void change(Map<String, String> values);

@@ -58,12 +58,12 @@ final class SessionJson {
     }
 
     /** Serializes a list of sessions. Timestamps are converted as in {@link #of(SessionReport, long, long)}. */
-    static JsonArray of(List<Result.SessionLine> lines, long nowMillis, long wallMillis) {
+    static JsonArray of(List<Result.SessionSummary> lines, long nowMillis, long wallMillis) {
         SessionJson json = new SessionJson(nowMillis, wallMillis);
         return new JsonArray(lines.stream().map(json::of).toList());
     }
 
-    private JsonObject of(Result.SessionLine line) {
+    private JsonObject of(Result.SessionSummary line) {
         return new JsonObject()
                 .put("clientId", line.clientId())
                 .put("connected", line.connected())

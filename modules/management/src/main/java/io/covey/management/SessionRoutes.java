@@ -72,19 +72,19 @@ final class SessionRoutes {
 
     private static void list(RoutingContext context, Sessions sessions, Health health) {
         HttpServerRequest request = context.request();
-        MaintenanceCommand.Order order = order(request.getParam("order"));
+        MaintenanceCommand.SortOrder order = order(request.getParam("order"));
         long max = number(request.getParam("limit"), LISTED);
         long absentSeconds = number(request.getParam("absentSeconds"), SessionSelection.ALSO_CONNECTED);
         if (order == null) {
-            Responses.refuse(context, BAD_REQUEST, "order must be absent or queue");
+            Responses.error(context, BAD_REQUEST, "order must be absent or queue");
         } else if (max < 1 || max > MaintenanceCommand.ListSessions.MAX) {
-            Responses.refuse(
+            Responses.error(
                     context, BAD_REQUEST, "limit must be a number from 1 to " + MaintenanceCommand.ListSessions.MAX);
         } else if (absentSeconds < SessionSelection.ALSO_CONNECTED) {
-            Responses.refuse(context, BAD_REQUEST, "absentSeconds must be a number of seconds");
+            Responses.error(context, BAD_REQUEST, "absentSeconds must be a number of seconds");
         } else {
             SessionSelection selection = selection(request.getParam("match"), absentSeconds);
-            sessions.list(selection, order, (int) max, new Answer(context, health, "selected"));
+            sessions.list(selection, order, (int) max, new SessionsResponder(context, health, "selected"));
         }
     }
 
@@ -94,9 +94,9 @@ final class SessionRoutes {
         String match = request.getParam("match");
         long absentSeconds = number(request.getParam("absentSeconds"), 0);
         if (match == null && request.getParam("absentSeconds") == null) {
-            Responses.refuse(context, BAD_REQUEST, "match or absentSeconds is required; match=* selects all sessions");
+            Responses.error(context, BAD_REQUEST, "match or absentSeconds is required; match=* selects all sessions");
         } else if (absentSeconds < 0) {
-            Responses.refuse(context, BAD_REQUEST, "absentSeconds must be a number of seconds");
+            Responses.error(context, BAD_REQUEST, "absentSeconds must be a number of seconds");
         } else {
             end(context, selection(match, absentSeconds), sessions, health);
         }
@@ -110,9 +110,9 @@ final class SessionRoutes {
 
     private static void end(RoutingContext context, SessionSelection selection, Sessions sessions, Health health) {
         if (ParameterCheck.isDryRun(context)) {
-            sessions.list(selection, MaintenanceCommand.Order.ABSENT, LISTED, new Answer(context, health, "selected"));
+            sessions.list(selection, MaintenanceCommand.SortOrder.ABSENT, LISTED, new SessionsResponder(context, health, "selected"));
         } else {
-            sessions.end(selection, new Answer(context, health, "ended"));
+            sessions.end(selection, new SessionsResponder(context, health, "ended"));
         }
     }
 
@@ -122,11 +122,11 @@ final class SessionRoutes {
         return new SessionSelection(match == null ? "*" : match, true, absentMillis);
     }
 
-    private static MaintenanceCommand.@Nullable Order order(@Nullable String given) {
+    private static MaintenanceCommand.@Nullable SortOrder order(@Nullable String given) {
         if (given == null) {
-            return MaintenanceCommand.Order.ABSENT;
+            return MaintenanceCommand.SortOrder.ABSENT;
         }
-        for (MaintenanceCommand.Order order : MaintenanceCommand.Order.values()) {
+        for (MaintenanceCommand.SortOrder order : MaintenanceCommand.SortOrder.values()) {
             if (order.name().toLowerCase(Locale.ROOT).equals(given)) {
                 return order;
             }
@@ -148,14 +148,14 @@ final class SessionRoutes {
     }
 
     /** Writes the HTTP response once the buckets have responded. */
-    private static final class Answer implements SessionsCallback {
+    private static final class SessionsResponder implements SessionsCallback {
         private final RoutingContext context;
         private final Context loop;
         private final Health health;
         private final String counted;
 
         /** @param counted the name of the JSON field for the number of sessions */
-        Answer(RoutingContext context, Health health, String counted) {
+        SessionsResponder(RoutingContext context, Health health, String counted) {
             this.health = health;
             this.context = context;
             this.loop = context.vertx().getOrCreateContext();
@@ -163,7 +163,7 @@ final class SessionRoutes {
         }
 
         @Override
-        public void found(int selected, List<Result.SessionLine> first, int partitionsMissing) {
+        public void found(int selected, List<Result.SessionSummary> first, int partitionsMissing) {
             long nowMillis = ManagementServer.clusterMillis(health);
             answer(
                     OK,

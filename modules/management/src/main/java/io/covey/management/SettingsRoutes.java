@@ -3,8 +3,8 @@ package io.covey.management;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.rpc.ClusterRpc;
-import io.covey.rpc.ClusterRpc.Answers;
-import io.covey.rpc.Roster;
+import io.covey.rpc.ClusterRpc.RpcResult;
+import io.covey.rpc.ExpectedNodes;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -37,7 +37,7 @@ public final class SettingsRoutes implements Routes {
     private final Vertx vertx;
     private final String nodeName;
     private final ClusterRpc clusterRpc;
-    private final Roster roster;
+    private final ExpectedNodes roster;
     private final RunningSettings settings;
 
     /** Marks this node's own broadcasts. Names are not guaranteed to be unique. */
@@ -45,7 +45,7 @@ public final class SettingsRoutes implements Routes {
 
     /** @param vertx provides the management event loop */
     public SettingsRoutes(
-            Vertx vertx, String nodeName, ClusterRpc clusterRpc, Roster roster, RunningSettings settings) {
+            Vertx vertx, String nodeName, ClusterRpc clusterRpc, ExpectedNodes roster, RunningSettings settings) {
         this.vertx = vertx;
         this.nodeName = nodeName;
         this.clusterRpc = clusterRpc;
@@ -101,7 +101,7 @@ public final class SettingsRoutes implements Routes {
         });
     }
 
-    private ChangeResult result(Answers answers) {
+    private ChangeResult result(RpcResult answers) {
         return ChangeResult.of(answers, roster.down(answers));
     }
 
@@ -114,7 +114,7 @@ public final class SettingsRoutes implements Routes {
                 silent.remove(nodeName);
             }
             all.add(0, own.put(ChangeResult.NODE, nodeName));
-            done.accept(result(new Answers(all, silent)));
+            done.accept(result(new RpcResult(all, silent)));
         });
     }
 
@@ -133,7 +133,7 @@ public final class SettingsRoutes implements Routes {
 
     private JsonObject describe() {
         JsonArray all = new JsonArray();
-        for (Configuration.Entry entry : settings.inForce().entries()) {
+        for (Configuration.Entry entry : settings.effective().entries()) {
             all.add(new JsonObject()
                     .put("key", entry.key())
                     .put("value", entry.value())
@@ -156,7 +156,7 @@ public final class SettingsRoutes implements Routes {
                 .findFirst()
                 .ifPresentOrElse(
                         answer -> Responses.json(context, answer),
-                        () -> Responses.refuse(
+                        () -> Responses.error(
                                 context,
                                 NOT_FOUND,
                                 "no response from a node named '" + wanted + "'; see /api/v1/nodes")));
@@ -200,7 +200,7 @@ public final class SettingsRoutes implements Routes {
         boolean local = Parameters.of(context).flag("local");
         apply(this::reloadHere, own -> {
             if (local) {
-                Answers alone = new Answers(List.of(own.put(ChangeResult.NODE, nodeName)), List.of());
+                RpcResult alone = new RpcResult(List.of(own.put(ChangeResult.NODE, nodeName)), List.of());
                 sendReloaded(context, ChangeResult.of(alone, List.of()));
             } else {
                 applyOnOthers(RELOAD, new JsonObject(), own, result -> sendReloaded(context, result));

@@ -70,11 +70,11 @@ final class SimilarClientIds {
         SessionSelection selection = new SessionSelection(pattern, true, SessionSelection.ALSO_CONNECTED);
         sessions.list(
                 selection,
-                MaintenanceCommand.Order.ABSENT,
+                MaintenanceCommand.SortOrder.ABSENT,
                 MaintenanceCommand.ListSessions.MAX,
                 new SessionsCallback() {
                     @Override
-                    public void found(int selected, List<Result.SessionLine> first, int partitionsMissing) {
+                    public void found(int selected, List<Result.SessionSummary> first, int partitionsMissing) {
                         back.runOnContext(turn -> {
                             first.forEach(line -> candidates.add(line.clientId()));
                             next.run();
@@ -92,12 +92,12 @@ final class SimilarClientIds {
     private void answer(JsonObject asked, Consumer<JsonObject> answer) {
         String clientId = asked.getString("client");
         vertx.executeBlocking(() -> {
-            List<ClientHistory.Seen> near = own.search(seen -> isNear(clientId, seen.clientId()), "", FOUND_MAX);
+            List<ClientHistory.LastConnection> near = own.search(seen -> isNear(clientId, seen.clientId()), "", FOUND_MAX);
             answer.accept(new JsonObject()
                     .put(
                             "near",
                             new JsonArray(near.stream()
-                                    .map(ClientHistory.Seen::clientId)
+                                    .map(ClientHistory.LastConnection::clientId)
                                     .toList())));
             return null;
         });

@@ -80,7 +80,7 @@ final class SubscriptionActions {
         ShardAddress owner = report.session().owner();
         if (owner == null) {
             SubscriptionChange change = Objects.requireNonNull(action.change());
-            node.changeAwaySubscription(clientId, report.session().epoch(), change, reason -> changed.accept(reason));
+            node.changeOfflineSubscription(clientId, report.session().epoch(), change, reason -> changed.accept(reason));
             return;
         }
         JsonObject asked = action.toJson().put("clientId", clientId).put("shard", owner.shard());
@@ -107,7 +107,7 @@ final class SubscriptionActions {
         } else if (tries == TRIES_MAX) {
             done.accept("the change was not confirmed after repeated attempts; retry later");
         } else {
-            SubscriptionChange change = Objects.requireNonNull(action.change()).again();
+            SubscriptionChange change = Objects.requireNonNull(action.change()).forRetry();
             ClientAction again = new ClientAction(action.kind(), change, "");
             vertx.setTimer(TRY_AGAIN_MILLIS, timer -> change(clientId, again, tries + 1, done));
         }

@@ -11,7 +11,7 @@ import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.TopicFilters;
 import io.covey.rpc.ClusterRpc;
-import io.covey.rpc.ClusterRpc.Answers;
+import io.covey.rpc.ClusterRpc.RpcResult;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
@@ -62,7 +62,7 @@ public final class TopicRoutes implements Routes {
         router.delete("/api/v1/retained").handler(this::delete);
         router.post("/api/v1/publish").handler(this::publish);
         router.get("/api/v1/subscribe")
-                .handler(context -> MessageStream.begin(context, broker.demanded(), broker.firstLoop()));
+                .handler(context -> MessageStream.begin(context, broker.requireServing(), broker.firstLoop()));
     }
 
     // The subscribers of a topic.
@@ -75,15 +75,15 @@ public final class TopicRoutes implements Routes {
         }
         int max = (int) parameters.number("limit", LISTED, 1, LISTED_MAX);
         Context own = context.vertx().getOrCreateContext();
-        broker.demanded().findReceivers(topic, max, new ReceiversCallback() {
+        broker.requireServing().findReceivers(topic, max, new ReceiversCallback() {
             @Override
-            public void found(int selected, List<Result.Receiver> first, int partitionsMissing) {
+            public void found(int selected, List<Result.MatchingSubscription> first, int partitionsMissing) {
                 own.runOnContext(back -> askShards(context, topic, max, selected, first, partitionsMissing));
             }
 
             @Override
             public void unavailable(String reason) {
-                own.runOnContext(back -> Responses.refuse(context, UNAVAILABLE, reason));
+                own.runOnContext(back -> Responses.error(context, UNAVAILABLE, reason));
             }
         });
     }
@@ -97,7 +97,7 @@ public final class TopicRoutes implements Routes {
             String topic,
             int max,
             int durable,
-            List<Result.Receiver> first,
+            List<Result.MatchingSubscription> first,
             int partitionsMissing) {
         clusterRpc.ask(RECEIVERS, new JsonObject().put("topic", topic).put("max", max), answers -> {
             Set<JsonObject> all = new LinkedHashSet<>();
@@ -134,7 +134,7 @@ public final class TopicRoutes implements Routes {
                 }));
     }
 
-    static JsonObject json(Result.Receiver receiver) {
+    static JsonObject json(Result.MatchingSubscription receiver) {
         String filter = receiver.filter();
         return new JsonObject()
                 .put("clientId", receiver.clientId())
@@ -161,7 +161,7 @@ public final class TopicRoutes implements Routes {
                     new JsonObject()
                             .put("messages", messages)
                             .put("next", page.next)
-                            .put("missing", Responses.missing(new Answers(List.of(), List.of()), page.missing)));
+                            .put("missing", Responses.missing(new RpcResult(List.of(), List.of()), page.missing)));
         });
     }
 
@@ -170,7 +170,7 @@ public final class TopicRoutes implements Routes {
         String contains =
                 Objects.requireNonNullElse(parameters.text("contains"), "").toLowerCase(Locale.ROOT);
         long olderSeconds = parameters.number("olderSeconds", 0, 0, OLDER_SECONDS_MAX);
-        broker.demanded(); // fail early: a node that has not served yet has no event loop to read the time from
+        broker.requireServing(); // fail early: a node that has not served yet has no event loop to read the time from
         long untilMillis = olderSeconds == 0
                 ? Long.MAX_VALUE
                 : broker.firstLoop().clusterMillis() - TimeUnit.SECONDS.toMillis(olderSeconds);
@@ -198,7 +198,7 @@ public final class TopicRoutes implements Routes {
             int max,
             Consumer<Page> done) {
         Context own = context.vertx().getOrCreateContext();
-        broker.demanded().listRetained(filter, wanted, after == null ? "" : after, max, new RetainedCallback() {
+        broker.requireServing().listRetained(filter, wanted, after == null ? "" : after, max, new RetainedCallback() {
             @Override
             public void found(List<Message> messages, @Nullable String next, int partitionsMissing) {
                 own.runOnContext(back -> done.accept(new Page(messages, next, partitionsMissing)));
@@ -206,7 +206,7 @@ public final class TopicRoutes implements Routes {
 
             @Override
             public void unavailable(String reason) {
-                own.runOnContext(back -> Responses.refuse(context, UNAVAILABLE, reason));
+                own.runOnContext(back -> Responses.error(context, UNAVAILABLE, reason));
             }
         });
     }
@@ -218,7 +218,7 @@ public final class TopicRoutes implements Routes {
         list(context, filter, wanted(parameters), null, DELETED_MAX, page -> {
             List<String> topics = page.messages.stream().map(Message::topic).toList();
             if (dryRun || topics.isEmpty()) {
-                tellDeleted(context, topics, 0, page, dryRun);
+                respondDeleted(context, topics, 0, page, dryRun);
                 return;
             }
             List<Publish> deletions = topics.stream()
@@ -228,12 +228,12 @@ public final class TopicRoutes implements Routes {
                 long deleted = outcome.reasons().stream()
                         .filter(reason -> !reason.isError())
                         .count();
-                tellDeleted(context, topics, (int) deleted, page, false);
+                respondDeleted(context, topics, (int) deleted, page, false);
             });
         });
     }
 
-    private static void tellDeleted(
+    private static void respondDeleted(
             RoutingContext context, List<String> topics, int deleted, Page page, boolean dryRun) {
         Responses.json(
                 context,
@@ -245,7 +245,7 @@ public final class TopicRoutes implements Routes {
                                 new JsonArray(topics.stream().limit(LISTED).toList()))
                         .put("more", page.next != null)
                         .put("dryRun", dryRun)
-                        .put("missing", Responses.missing(new Answers(List.of(), List.of()), page.missing)));
+                        .put("missing", Responses.missing(new RpcResult(List.of(), List.of()), page.missing)));
     }
 
     // Publishing.
@@ -260,7 +260,7 @@ public final class TopicRoutes implements Routes {
         publish(context, List.of(message), outcome -> {
             ReasonCode reason = outcome.reasons().get(0);
             if (reason.isError()) {
-                Responses.refuse(context, CONFLICT, "the broker rejected the message: " + reason);
+                Responses.error(context, CONFLICT, "the broker rejected the message: " + reason);
             } else {
                 Responses.json(
                         context,
@@ -278,12 +278,12 @@ public final class TopicRoutes implements Routes {
     private void publish(RoutingContext context, List<Publish> messages, Consumer<OperatorPublisher.Outcome> done) {
         Context own = context.vertx().getOrCreateContext();
         OperatorPublisher.begin(
-                broker.demanded(),
+                broker.requireServing(),
                 broker.firstLoop(),
                 new ArrayList<>(messages),
                 outcome -> own.runOnContext(back -> {
                     if (outcome.reasons().isEmpty()) {
-                        Responses.refuse(context, UNAVAILABLE, outcome.failure());
+                        Responses.error(context, UNAVAILABLE, outcome.failure());
                     } else {
                         done.accept(outcome);
                     }

@@ -51,7 +51,7 @@ final class TraceReasons {
     }
 
     /** Describes why a message was dropped from a session's queue. */
-    static String of(QueueObserver.Loss loss) {
+    static String of(QueueObserver.DropKind loss) {
         return switch (loss) {
             case QUEUE_FULL -> "dropped: the queue is full (mqtt.queue)";
             case EXPIRED -> "dropped: expired in the queue";

@@ -34,7 +34,7 @@ public final class TraceRoutes implements Routes {
         this.clusterRpc = clusterRpc;
         this.source = source;
         this.nodeName = nodeName;
-        new Traces(vertx, clusterRpc, source);
+        new ActiveTraces(vertx, clusterRpc, source);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.covey.management;
 
 import io.covey.rpc.ClusterRpc;
-import io.covey.rpc.ClusterRpc.Answers;
+import io.covey.rpc.ClusterRpc.RpcResult;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonArray;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TraceStream {
     /** The interval at which each node is polled. */
-    static final long ASK_MILLIS = 250;
+    static final long POLL_MILLIS = 250;
 
     /** How long a step is held back, so that earlier steps from other nodes can be sorted before it. */
     private static final long ORDER_MILLIS = 700;
@@ -53,7 +53,7 @@ final class TraceStream {
     private final long offsetMicros;
 
     private final List<JsonObject> waiting = new ArrayList<>();
-    private final Map<Long, News> nodes = new HashMap<>();
+    private final Map<Long, PollState> nodes = new HashMap<>();
     private final Set<String> silent = new HashSet<>();
     private final Map<Long, Integer> numbers = new LinkedHashMap<>();
     private final Map<String, Long> lost = new LinkedHashMap<>();
@@ -63,7 +63,7 @@ final class TraceStream {
     private boolean over;
 
     /** The polling state of one node, including the message keys to send it with the next poll. */
-    private static final class News {
+    private static final class PollState {
         private JsonArray published = new JsonArray();
         private JsonArray received = new JsonArray();
         private boolean asked;
@@ -101,7 +101,7 @@ final class TraceStream {
     void begin() {
         response.closeHandler(closed -> end());
         response.exceptionHandler(broken -> end());
-        timer = vertx.setPeriodic(ASK_MILLIS, tick -> turn());
+        timer = vertx.setPeriodic(POLL_MILLIS, tick -> turn());
         turn();
     }
 
@@ -110,7 +110,7 @@ final class TraceStream {
         if (now >= endsNanos) {
             waiting.sort(Comparator.comparing(step -> step.getLong("at")));
             waiting.forEach(this::write);
-            tell("ended", "the trace has reached its time limit");
+            sendStatus("ended", "the trace has reached its time limit");
             events.end();
             end();
             return;
@@ -118,26 +118,26 @@ final class TraceStream {
         List<Long> present = source.nodes();
         nodes.keySet().retainAll(present);
         for (long node : present) {
-            ask(node, nodes.computeIfAbsent(node, added -> new News()));
+            ask(node, nodes.computeIfAbsent(node, added -> new PollState()));
         }
         flush();
         if (now - writtenNanos > TimeUnit.MILLISECONDS.toNanos(HEARTBEAT_MILLIS) && !events.isFull()) {
             writtenNanos = now;
-            events.stillHere();
+            events.sendHeartbeat();
         }
     }
 
-    private void ask(long node, News news) {
-        if (!news.asked) {
-            news.asked = true;
-            JsonObject asked = question.copy().put("published", news.published).put("received", news.received);
-            news.published = new JsonArray();
-            news.received = new JsonArray();
-            clusterRpc.ask(node, Traces.KIND, asked, answers -> answered(node, news, answers));
+    private void ask(long node, PollState state) {
+        if (!state.asked) {
+            state.asked = true;
+            JsonObject asked = question.copy().put("published", state.published).put("received", state.received);
+            state.published = new JsonArray();
+            state.received = new JsonArray();
+            clusterRpc.ask(node, ActiveTraces.KIND, asked, answers -> answered(node, state, answers));
         }
     }
 
-    private void answered(long node, News asked, Answers answers) {
+    private void answered(long node, PollState asked, RpcResult answers) {
         asked.asked = false;
         if (over) {
             return;
@@ -145,7 +145,7 @@ final class TraceStream {
         String name = clusterRpc.name(node);
         if (answers.all().isEmpty()) {
             if (nodes.containsKey(node) && silent.add(name)) {
-                tell("missing", "node " + name + " is not responding; its steps are missing");
+                sendStatus("missing", "node " + name + " is not responding; its steps are missing");
             }
             return;
         }
@@ -154,17 +154,17 @@ final class TraceStream {
         silent.remove(from);
         if (answer.getBoolean("full", false)) {
             if (silent.add(from)) {
-                tell(
+                sendStatus(
                         "missing",
-                        "node " + from + " has reached its limit of " + Traces.MAX + " traces; its steps are missing");
+                        "node " + from + " has reached its limit of " + ActiveTraces.MAX + " traces; its steps are missing");
             }
             return;
         }
         lost.merge(from, answer.getLong("lost", 0L), Long::sum);
-        nodes.forEach((other, news) -> {
+        nodes.forEach((other, state) -> {
             if (other != node) {
-                answer.getJsonArray("published").forEach(news.published::add);
-                answer.getJsonArray("received").forEach(news.received::add);
+                answer.getJsonArray("published").forEach(state.published::add);
+                answer.getJsonArray("received").forEach(state.received::add);
             }
         });
         for (Object step : answer.getJsonArray("steps")) {
@@ -202,7 +202,7 @@ final class TraceStream {
     }
 
     /** Sends a status event about the trace itself. */
-    private void tell(String step, String text) {
+    private void sendStatus(String step, String text) {
         if (!events.isFull()) {
             send(step(step, nodeName, text));
         }
@@ -260,7 +260,7 @@ final class TraceStream {
             over = true;
             vertx.cancelTimer(timer);
             for (@Nullable Long node : nodes.keySet()) {
-                clusterRpc.ask(node, Traces.KIND, question.copy().put("end", true), answers -> {});
+                clusterRpc.ask(node, ActiveTraces.KIND, question.copy().put("end", true), answers -> {});
             }
             ended.run();
         }

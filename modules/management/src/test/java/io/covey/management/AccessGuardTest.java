@@ -3,7 +3,7 @@ package io.covey.management;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.management.ManagementAccess.LocalTrust;
-import io.covey.management.Operators.Answer;
+import io.covey.management.ManagementAuthenticator.Result;
 import io.covey.observability.BrokerMetrics;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -28,21 +28,21 @@ class AccessGuardTest {
     private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
     private final BrokerMetrics metrics = new BrokerMetrics();
     private final NamedOperators named = new NamedOperators()
-            .with("anna:secret", Answer.OPERATE)
-            .with("ben:secret", Answer.READ)
-            .with("carl:secret", Answer.BUSY)
-            .with(TOKEN, Answer.READ);
+            .with("anna:secret", Result.OPERATE)
+            .with("ben:secret", Result.READ)
+            .with("carl:secret", Result.BUSY)
+            .with(TOKEN, Result.READ);
 
     @AfterEach
     void close() throws Exception {
         vertx.close().toCompletionStage().toCompletableFuture().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     }
 
-    private int listen(Operators operators, boolean metricsOpen) throws Exception {
+    private int listen(ManagementAuthenticator operators, boolean metricsOpen) throws Exception {
         return listen(operators, metricsOpen, LocalTrust.DEFAULT);
     }
 
-    private int listen(Operators operators, boolean metricsOpen, LocalTrust trust) throws Exception {
+    private int listen(ManagementAuthenticator operators, boolean metricsOpen, LocalTrust trust) throws Exception {
         AccessGuard guard = new AccessGuard(
                 new ManagementAccess(operators, Set.of("box.example"), metricsOpen, trust, null), metrics);
         Router router = Router.router(vertx);

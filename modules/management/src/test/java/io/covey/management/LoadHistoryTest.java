@@ -33,7 +33,7 @@ class LoadHistoryTest {
 
     @Test
     void anIdleNodeHasRatesOfZeroAndNoTimeToAcknowledge() {
-        history.look();
+        history.sample();
 
         assertThat(newest())
                 .containsEntry("receivedPerSecond", 0L)

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A cluster of one node, which answers its own questions, and perhaps of some that are silent. */
-final class LonelyCluster implements ClusterRpc.Cluster {
+final class LonelyCluster implements ClusterRpc.Transport {
     private static final long SELF = 1;
 
     private final List<Long> silent;

@@ -7,11 +7,11 @@ import io.covey.broker.SessionCallback;
 import io.covey.broker.SessionReport;
 import io.covey.broker.SessionsCallback;
 import io.covey.bucket.MaintenanceCommand;
-import io.covey.bucket.Result.QueueFigures;
+import io.covey.bucket.Result.QueueStatistics;
 import io.covey.bucket.Result.SessionDescription;
 import io.covey.bucket.SessionSelection;
 import io.covey.connection.ConnectionEvent;
-import io.covey.connection.ConnectionView;
+import io.covey.connection.ConnectionSnapshot;
 import io.covey.control.EventLoop;
 import io.covey.management.ManagementAccess.LocalTrust;
 import io.covey.observability.BrokerMetrics;
@@ -98,7 +98,7 @@ class ManagementServerTest {
         }
 
         @Override
-        public void list(SessionSelection selection, MaintenanceCommand.Order order, int max, SessionsCallback to) {
+        public void list(SessionSelection selection, MaintenanceCommand.SortOrder order, int max, SessionsCallback to) {
             loops.get(0).submit(() -> to.found(0, List.of(), 0));
         }
 
@@ -157,7 +157,7 @@ class ManagementServerTest {
         }
 
         @Override
-        public boolean isCrowded() {
+        public boolean isBusy() {
             return false;
         }
 
@@ -488,13 +488,13 @@ class ManagementServerTest {
         node.answer = answer -> answer.found(new SessionReport(
                 session(new ShardAddress(7, 1), 0xFFFF_FFFFL),
                 new LiveConnection(
-                        new ConnectionView("c", ProtocolVersion.V3_1_1, 0, 60, 0xFFFF_FFFFL, 3, 3, 0, 1, true),
+                        new ConnectionSnapshot("c", ProtocolVersion.V3_1_1, 0, 60, 0xFFFF_FFFFL, 3, 3, 0, 1, true),
                         "tcp",
                         "10.0.0.1:5",
                         List.of(),
                         Map.of(ConnectionEvent.DROPPED_EXPIRED, 2L, ConnectionEvent.DROPPED_TOO_LARGE, 1L),
                         1_000,
-                        new LiveConnection.Stuck(false, 2, 60_000)),
+                        new LiveConnection.StuckStatus(false, 2, 60_000)),
                 true));
 
         JsonObject json = json("/api/v1/sessions/c", 200);
@@ -545,7 +545,7 @@ class ManagementServerTest {
                 expirySeconds,
                 owner == null ? 1_000 : -1,
                 subscriptions,
-                new QueueFigures(5, 50, 1_000, 4, 8, 9),
+                new QueueStatistics(5, 50, 1_000, 4, 8, 9),
                 0);
     }
 }

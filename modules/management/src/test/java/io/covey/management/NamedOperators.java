@@ -7,19 +7,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Operators that a test names. */
-final class NamedOperators implements Operators {
+final class NamedOperators implements ManagementAuthenticator {
     static final String LOCAL_TOKEN = "token-from-the-data-directory";
 
-    private final Map<String, Answer> known = new TreeMap<>();
+    private final Map<String, Result> known = new TreeMap<>();
 
     /** @param credentials {@code user:password}, or a token */
-    NamedOperators with(String credentials, Answer answer) {
+    NamedOperators with(String credentials, Result answer) {
         known.put(credentials, answer);
         return this;
     }
 
     @Override
-    public boolean areNamed() {
+    public boolean hasCredentials() {
         return !known.isEmpty();
     }
 
@@ -29,8 +29,8 @@ final class NamedOperators implements Operators {
     }
 
     @Override
-    public void identify(@Nullable String user, byte[] secret, Consumer<Answer> answer) {
+    public void authenticate(@Nullable String user, byte[] secret, Consumer<Result> answer) {
         String text = new String(secret, StandardCharsets.UTF_8);
-        answer.accept(known.getOrDefault(user == null ? text : user + ":" + text, Answer.WRONG));
+        answer.accept(known.getOrDefault(user == null ? text : user + ":" + text, Result.WRONG));
     }
 }

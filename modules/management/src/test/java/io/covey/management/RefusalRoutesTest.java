@@ -16,9 +16,9 @@ class RefusalRoutesTest {
         ClientHistories histories = new ClientHistories(
                 management.vertx, management.clusterRpc, management.metrics.history(), management.health);
         management.open(new NamedOperators(), new RefusalRoutes(histories));
-        management.metrics.reportNotReached(
+        management.metrics.reportRefusedBeforeMqtt(
                 "web", "10.0.0.1:7", "websocket_path", "it asked for /x", "/mqtt is served");
-        management.metrics.reportNotAccepted("tcp", "rate");
+        management.metrics.reportLimitReached("tcp", "rate");
     }
 
     @AfterEach

@@ -38,7 +38,7 @@ class RoutesTest {
 
     @Test
     void aBodyArrivesWithAndWithoutCredentials() throws Exception {
-        port.open(new NamedOperators().with("anna:secret", Operators.Answer.OPERATE), RoutesTest::echo);
+        port.open(new NamedOperators().with("anna:secret", ManagementAuthenticator.Result.OPERATE), RoutesTest::echo);
         String large = "x".repeat(1 << 20);
 
         HttpResponse<String> unknown = port.send("POST", "/echo", "{\"say\": \"" + large + "\"}");
@@ -54,7 +54,7 @@ class RoutesTest {
 
     @Test
     void aRefusedBodyLeavesTheConnectionInOrder() throws Exception {
-        port.open(new NamedOperators().with("ben:secret", Operators.Answer.READ), RoutesTest::echo);
+        port.open(new NamedOperators().with("ben:secret", ManagementAuthenticator.Result.READ), RoutesTest::echo);
 
         for (int i = 0; i < 3; i++) {
             assertThat(port.send("POST", "/echo", "{\"say\": \"hello\"}", "Authorization", basic("ben:secret"))
@@ -81,7 +81,7 @@ class RoutesTest {
     @Test
     @Timeout(30)
     void aBodyThatIsTooLargeIsRefusedAtOnce() throws Exception {
-        port.open(new NamedOperators().with("ben:secret", Operators.Answer.READ), RoutesTest::echo);
+        port.open(new NamedOperators().with("ben:secret", ManagementAuthenticator.Result.READ), RoutesTest::echo);
         String large = "x".repeat(10 * ManagementServer.BODY_BYTES_MAX);
 
         assertThat(port.send("POST", "/echo", large).body()).contains("the body must be at most");

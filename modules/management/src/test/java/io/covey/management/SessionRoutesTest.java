@@ -45,10 +45,10 @@ class SessionRoutesTest {
         }
 
         @Override
-        public void list(SessionSelection selection, MaintenanceCommand.Order order, int max, SessionsCallback answer) {
+        public void list(SessionSelection selection, MaintenanceCommand.SortOrder order, int max, SessionsCallback answer) {
             asked.add(new MaintenanceCommand.ListSessions(selection, order, max));
             if (unavailable.isEmpty()) {
-                answer.found(7, List.of(new Result.SessionLine("c", false, 0, 0xFFFF_FFFFL, 1, 2, 300, 4)), 1);
+                answer.found(7, List.of(new Result.SessionSummary("c", false, 0, 0xFFFF_FFFFL, 1, 2, 300, 4)), 1);
             } else {
                 answer.unavailable(unavailable);
             }
@@ -112,7 +112,7 @@ class SessionRoutesTest {
 
         assertThat(asked)
                 .containsExactly(
-                        new MaintenanceCommand.ListSessions(SessionSelection.ALL, MaintenanceCommand.Order.ABSENT, 50));
+                        new MaintenanceCommand.ListSessions(SessionSelection.ALL, MaintenanceCommand.SortOrder.ABSENT, 50));
         Object disconnectedAt = answer.getJsonArray("sessions").getJsonObject(0).remove("disconnectedAt");
         assertThat(Instant.parse((CharSequence) disconnectedAt))
                 .isBetween(Instant.EPOCH, Instant.EPOCH.plusSeconds(60));
@@ -139,7 +139,7 @@ class SessionRoutesTest {
 
         assertThat(asked)
                 .containsExactly(new MaintenanceCommand.ListSessions(
-                        new SessionSelection("a* b", true, 60_000), MaintenanceCommand.Order.QUEUE, 3));
+                        new SessionSelection("a* b", true, 60_000), MaintenanceCommand.SortOrder.QUEUE, 3));
     }
 
     @Test

@@ -7,7 +7,7 @@ import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.ConfigurationLoader;
 import io.covey.rpc.ClusterRpc;
-import io.covey.rpc.Roster;
+import io.covey.rpc.ExpectedNodes;
 import io.vertx.core.json.JsonObject;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ class SettingsRoutesTest {
         }
 
         @Override
-        public Configuration inForce() {
+        public Configuration effective() {
             return ConfigurationLoader.load(Map.of(), "test");
         }
 
@@ -97,7 +97,7 @@ class SettingsRoutesTest {
     private SettingsRoutes routes(String name, Node node) {
         ClusterRpc clusterRpc = new ClusterRpc(port.vertx, name, this::broadcast);
         members.add(clusterRpc);
-        Roster roster = new Roster(name + ":1", List.of(), () -> 3);
+        ExpectedNodes roster = new ExpectedNodes(name + ":1", List.of(), () -> 3);
         roster.update(List.of("a", "b", "c"));
         return new SettingsRoutes(port.vertx, name, clusterRpc, roster, node);
     }

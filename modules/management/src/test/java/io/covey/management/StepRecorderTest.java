@@ -23,14 +23,14 @@ class StepRecorderTest {
                 .toList();
     }
 
-    private static StepRecorder following(String client, String topic, String address) {
-        return new StepRecorder(new TraceFilter(client, topic, address));
+    private static TraceRecorder following(String client, String topic, String address) {
+        return new TraceRecorder(new TraceFilter(client, topic, address));
     }
 
     @Test
     void wholeWayOfWhatAClientPublishes() {
-        StepRecorder publishersNode = following("p", null, null);
-        StepRecorder receiversNode = following("p", null, null);
+        TraceRecorder publishersNode = following("p", null, null);
+        TraceRecorder receiversNode = following("p", null, null);
         receiversNode.add(step(Kind.SENT, "r", "a", MESSAGE, false)); // before anybody there knows who has published it
         assertThat(clients(receiversNode.take(NO_NEWS))).isEmpty();
         publishersNode.add(step(Kind.RECEIVED, "p", "a", MESSAGE, true));
@@ -47,7 +47,7 @@ class StepRecorderTest {
 
     @Test
     void ofWhatAClientReceivesThePublisherButNoOtherReceiver() {
-        StepRecorder node = following("r", null, null);
+        TraceRecorder node = following("r", null, null);
 
         node.add(step(Kind.RECEIVED, "p", "a", MESSAGE, true));
         node.add(step(Kind.SENT, "other", "a", MESSAGE, false));
@@ -58,15 +58,15 @@ class StepRecorderTest {
 
     @Test
     void topicsAndAddresses() {
-        StepRecorder topic = following(null, "a/+", null);
+        TraceRecorder topic = following(null, "a/+", null);
         topic.add(step(Kind.SENT, "r", "a/b", MESSAGE, false));
         topic.add(step(Kind.SENT, "r", "b", MESSAGE, false));
         topic.add(step(Kind.SUBSCRIBED, "r", "a/#", 0, true));
         topic.add(step(Kind.SUBSCRIBED, "r", "$share/g/a/b", 0, true));
         topic.add(step(Kind.CONNECTED, "r", "", 0, true));
-        StepRecorder address = following(null, null, "10.1.");
+        TraceRecorder address = following(null, null, "10.1.");
         address.add(step(Kind.CONNECTED, "r", "", 0, true));
-        StepRecorder elsewhere = following(null, null, "10.2.");
+        TraceRecorder elsewhere = following(null, null, "10.2.");
         elsewhere.add(step(Kind.CONNECTED, "r", "", 0, true));
 
         assertThat(clients(topic.take(NO_NEWS))).containsExactly("sent r", "subscribed r", "subscribed r");
@@ -76,14 +76,14 @@ class StepRecorderTest {
 
     @Test
     void stepsBeyondTheRateAreCounted() {
-        StepRecorder all = following(null, null, null);
-        for (int i = 0; i < StepRecorder.PER_SECOND_MAX + 5; i++) {
+        TraceRecorder all = following(null, null, null);
+        for (int i = 0; i < TraceRecorder.PER_SECOND_MAX + 5; i++) {
             all.add(step(Kind.SENT, "r", "a", i, false));
         }
 
         JsonObject taken = all.take(NO_NEWS);
 
-        assertThat(taken.getJsonArray("steps")).hasSize(StepRecorder.PER_SECOND_MAX);
+        assertThat(taken.getJsonArray("steps")).hasSize(TraceRecorder.PER_SECOND_MAX);
         assertThat(taken.getLong("lost")).isEqualTo(5);
     }
 }

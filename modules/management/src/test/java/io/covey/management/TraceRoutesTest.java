@@ -109,7 +109,7 @@ class TraceRoutesTest {
         Tracer tracer = source.tracer;
         tracer.received(new Client("writer"), MESSAGE);
         tracer.sent(READER, new Delivery(MESSAGE, QoS.AT_LEAST_ONCE, false), 1, false);
-        tracer.heard(READER, new PubAck(1, ReasonCode.SUCCESS, Properties.EMPTY));
+        tracer.packetReceived(READER, new PubAck(1, ReasonCode.SUCCESS, Properties.EMPTY));
     }
 
     @Test
@@ -163,7 +163,7 @@ class TraceRoutesTest {
     void aNodeThatIsNotAskedAnyMoreForgetsTheTrace() throws Exception {
         open();
 
-        port.clusterRpc.ask(Traces.KIND, new JsonObject().put("id", "of a dead node"), answers -> {});
+        port.clusterRpc.ask(ActiveTraces.KIND, new JsonObject().put("id", "of a dead node"), answers -> {});
         await(() -> source.tracer != null);
 
         await(() -> source.tracer == null);

@@ -19,11 +19,11 @@ public final class BridgeMetrics {
     BridgeMetrics(Meters meters, String bridge) {
         this.meters = meters;
         this.bridge = bridge;
-        meters.show(Metric.BRIDGE_CONNECTED, () -> connected ? 1 : 0, bridge);
+        meters.register(Metric.BRIDGE_CONNECTED, () -> connected ? 1 : 0, bridge);
         copiedOut = meters.counter(Metric.BRIDGE_MESSAGES, bridge, OUT);
         copiedIn = meters.counter(Metric.BRIDGE_MESSAGES, bridge, IN);
         retries = meters.counter(Metric.BRIDGE_RETRIES, bridge);
-        meters.show(Metric.BRIDGE_DEAD_LETTERS, () -> deadLetters, bridge);
+        meters.register(Metric.BRIDGE_DEAD_LETTERS, () -> deadLetters, bridge);
     }
 
     /** Counts a temporary rejection by the remote broker. */

@@ -6,7 +6,7 @@ import io.covey.broker.ClientName;
 import io.covey.broker.DropReason;
 import io.covey.broker.NodeEvents;
 import io.covey.bucket.BucketStatistics;
-import io.covey.bucket.Drop;
+import io.covey.bucket.DropReport;
 import io.covey.bucket.OfflineDropCounts;
 import io.covey.bucket.QuotaReason;
 import io.covey.connection.ConnectionEvent;
@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Records a node's events as Prometheus metrics and logs some of them. Each shard counts its messages on its own event
- * loop ({@link #ofShard}) [counting is cheap]. Other events may be reported from any thread.
+ * loop ({@link #ofShard}) [lock-free metrics]. Other events may be reported from any thread.
  */
 public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.broker");
@@ -72,9 +72,9 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         batchRepeats = meters.counter(Metric.BATCH_REPEATS);
         restarts = meters.counter(Metric.RESTARTS);
         sessionsExpired = meters.counter(Metric.SESSIONS_EXPIRED);
-        meters.show(Metric.CONNECTIONS, connections::get);
-        meters.show(Metric.LEASE_HELD, () -> leaseHeld.get() ? 1 : 0);
-        meters.show(
+        meters.register(Metric.CONNECTIONS, connections::get);
+        meters.register(Metric.LEASE_HELD, () -> leaseHeld.get() ? 1 : 0);
+        meters.register(
                 Metric.BUILD_INFO,
                 () -> 1,
                 BuildInfo.running().version(),
@@ -135,20 +135,20 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
             DoubleSupplier oldestQueuedSeconds,
             LongSupplier heldBytes,
             long heldBytesMax) {
-        meters.show(Metric.SESSIONS, () -> owned.get().sessions().all());
-        meters.show(Metric.SESSIONS_CONNECTED, () -> owned.get().sessions().connected());
-        meters.show(Metric.SUBSCRIPTIONS, () -> owned.get().subscriptions().plain());
-        meters.show(
+        meters.register(Metric.SESSIONS, () -> owned.get().sessions().all());
+        meters.register(Metric.SESSIONS_CONNECTED, () -> owned.get().sessions().connected());
+        meters.register(Metric.SUBSCRIPTIONS, () -> owned.get().subscriptions().plain());
+        meters.register(
                 Metric.SUBSCRIPTIONS_SHARED, () -> owned.get().subscriptions().shared());
-        meters.show(Metric.QUEUE_MESSAGES, () -> owned.get().queues().messages());
-        meters.show(Metric.QUEUE_BYTES, () -> owned.get().queues().bytes());
-        meters.show(Metric.QUEUE_OLDEST_AGE_SECONDS, oldestQueuedSeconds);
-        meters.show(Metric.RETAINED_MESSAGES, () -> owned.get().retained().messages());
-        meters.show(Metric.RETAINED_BYTES, () -> owned.get().retained().bytes());
-        meters.show(Metric.ORIGINS_FORGOTTEN, () -> owned.get().losses().forgottenOrigins());
-        meters.show(Metric.WILLS_PENDING, () -> owned.get().outbox());
-        meters.show(Metric.BUCKETS_BYTES, heldBytes::getAsLong);
-        meters.show(Metric.BUCKETS_LIMIT_BYTES, () -> heldBytesMax);
+        meters.register(Metric.QUEUE_MESSAGES, () -> owned.get().queues().messages());
+        meters.register(Metric.QUEUE_BYTES, () -> owned.get().queues().bytes());
+        meters.register(Metric.QUEUE_OLDEST_AGE_SECONDS, oldestQueuedSeconds);
+        meters.register(Metric.RETAINED_MESSAGES, () -> owned.get().retained().messages());
+        meters.register(Metric.RETAINED_BYTES, () -> owned.get().retained().bytes());
+        meters.register(Metric.ORIGINS_FORGOTTEN, () -> owned.get().losses().forgottenOrigins());
+        meters.register(Metric.WILLS_PENDING, () -> owned.get().outbox());
+        meters.register(Metric.BUCKETS_BYTES, heldBytes::getAsLong);
+        meters.register(Metric.BUCKETS_LIMIT_BYTES, () -> heldBytesMax);
     }
 
     /**
@@ -158,8 +158,8 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
      * @param outputBytes the number of bytes buffered for slow consumers
      */
     public void addListeners(IntSupplier halfOpen, LongSupplier outputBytes) {
-        meters.show(Metric.CONNECTIONS_HALF_OPEN, halfOpen::getAsInt);
-        meters.show(Metric.OUTPUT_BYTES, outputBytes::getAsLong);
+        meters.register(Metric.CONNECTIONS_HALF_OPEN, halfOpen::getAsInt);
+        meters.register(Metric.OUTPUT_BYTES, outputBytes::getAsLong);
     }
 
     /**
@@ -167,12 +167,12 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
      * it.
      */
     public void addCertificate(String listener, Supplier<Instant> expires) {
-        meters.show(Metric.CERTIFICATE_EXPIRY, () -> secondsUntil(expires.get()), listener);
+        meters.register(Metric.CERTIFICATE_EXPIRY, () -> secondsUntil(expires.get()), listener);
     }
 
     /** Removes the gauge that {@link #addCertificate} registered under the given name. */
     public void removeCertificate(String listener) {
-        meters.hide(Metric.CERTIFICATE_EXPIRY, listener);
+        meters.unregister(Metric.CERTIFICATE_EXPIRY, listener);
     }
 
     /** Sets the names of the cluster's bridges. {@code $SYS} reports the state of the first 64. */
@@ -202,7 +202,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
 
     /** Registers the time until a listener's certificate revocation lists (CRLs) expire. */
     public void addRevocationLists(String listener, Supplier<Instant> expire) {
-        meters.show(Metric.REVOCATION_LIST_EXPIRY, () -> secondsUntil(expire.get()), listener);
+        meters.register(Metric.REVOCATION_LIST_EXPIRY, () -> secondsUntil(expire.get()), listener);
     }
 
     private static long secondsUntil(Instant moment) {
@@ -215,10 +215,10 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
             LongSupplier packetsSent,
             LongSupplier bytesReceived,
             LongSupplier bytesSent) {
-        meters.show(Metric.PACKETS_RECEIVED, packetsReceived::getAsLong);
-        meters.show(Metric.PACKETS_SENT, packetsSent::getAsLong);
-        meters.show(Metric.WIRE_RECEIVED_BYTES, bytesReceived::getAsLong);
-        meters.show(Metric.WIRE_SENT_BYTES, bytesSent::getAsLong);
+        meters.register(Metric.PACKETS_RECEIVED, packetsReceived::getAsLong);
+        meters.register(Metric.PACKETS_SENT, packetsSent::getAsLong);
+        meters.register(Metric.WIRE_RECEIVED_BYTES, bytesReceived::getAsLong);
+        meters.register(Metric.WIRE_SENT_BYTES, bytesSent::getAsLong);
     }
 
     /**
@@ -228,9 +228,9 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
      * @param routes the number of Topic Filters in the route table
      */
     public void addCluster(IntSupplier members, IntSupplier membersNeeded, IntSupplier routes) {
-        meters.show(Metric.CLUSTER_MEMBERS, members::getAsInt);
-        meters.show(Metric.CLUSTER_MEMBERS_NEEDED, membersNeeded::getAsInt);
-        meters.show(Metric.ROUTES, routes::getAsInt);
+        meters.register(Metric.CLUSTER_MEMBERS, members::getAsInt);
+        meters.register(Metric.CLUSTER_MEMBERS_NEEDED, membersNeeded::getAsInt);
+        meters.register(Metric.ROUTES, routes::getAsInt);
     }
 
     /**
@@ -241,27 +241,27 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
      * @param underReplicated the number of owned partitions with fewer backups than configured
      */
     public void addPartitions(int all, IntSupplier owned, IntSupplier underReplicated) {
-        meters.show(Metric.PARTITIONS, () -> all);
-        meters.show(Metric.PARTITIONS_OWNED, owned::getAsInt);
-        meters.show(Metric.PARTITIONS_UNDER_REPLICATED, underReplicated::getAsInt);
+        meters.register(Metric.PARTITIONS, () -> all);
+        meters.register(Metric.PARTITIONS_OWNED, owned::getAsInt);
+        meters.register(Metric.PARTITIONS_UNDER_REPLICATED, underReplicated::getAsInt);
     }
 
     /** Registers a gauge for the node's readiness and one for each readiness condition. */
     public void addHealth(Health health) {
-        meters.show(Metric.READY, () -> health.conditions().stream().allMatch(Health.Condition::met) ? 1 : 0);
+        meters.register(Metric.READY, () -> health.conditions().stream().allMatch(Health.Condition::met) ? 1 : 0);
         for (Health.Condition each : health.conditions()) {
-            meters.show(Metric.CONDITION, () -> isMet(health.conditions(), each.name()) ? 1 : 0, each.name());
+            meters.register(Metric.CONDITION, () -> isMet(health.conditions(), each.name()) ? 1 : 0, each.name());
         }
     }
 
     /** Registers the time for which the node's self-test has received no response. */
-    public void addSilence(DoubleSupplier silentSeconds) {
-        meters.show(Metric.UNANSWERED_SECONDS, silentSeconds);
+    public void addSelfTestDelay(DoubleSupplier silentSeconds) {
+        meters.register(Metric.UNANSWERED_SECONDS, silentSeconds);
     }
 
     /** Registers the offset of the system clock from cluster time. */
     public void addClockOffset(DoubleSupplier offsetSeconds) {
-        meters.show(Metric.CLOCK_OFFSET_SECONDS, offsetSeconds);
+        meters.register(Metric.CLOCK_OFFSET_SECONDS, offsetSeconds);
     }
 
     private static boolean isMet(List<Health.Condition> conditions, String name) {
@@ -283,13 +283,13 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
      *
      * @param reason the label value; must have low cardinality
      */
-    public void countSlowReader(String listener, String reason) {
+    public void countSlowConsumer(String listener, String reason) {
         meters.counter(Metric.SLOW_READERS_CLOSED, listener, reason).increment();
     }
 
     /** Registers the number of dropped inter-node messages. Dropping one only delays delivery. */
     public void addLink(LongSupplier dropped) {
-        meters.show(Metric.LINK_DROPPED, dropped::getAsLong);
+        meters.register(Metric.LINK_DROPPED, dropped::getAsLong);
     }
 
     /**
@@ -298,7 +298,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
      * @param reason the label value; must have low cardinality
      */
     public void addRefusedNodes(String reason, LongSupplier count) {
-        meters.show(Metric.NODES_REFUSED, count::getAsLong, reason);
+        meters.register(Metric.NODES_REFUSED, count::getAsLong, reason);
     }
 
     /** Returns all metrics in the Prometheus text format. */
@@ -315,21 +315,21 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
             case DROPPED_NOT_AUTHORIZED -> countDropped(DropReason.NOT_AUTHORIZED, 1);
             case CONNECT_REFUSED -> {
                 countRefusedConnection(listener, lower(reason.name()));
-                tell(listener, clientId, event, reason);
+                recordEvent(listener, clientId, event, reason);
             }
             case CONNECTED -> {
                 connections.incrementAndGet();
-                tell(listener, clientId, event, reason);
+                recordEvent(listener, clientId, event, reason);
             }
             case DISCONNECTED -> {
                 connections.decrementAndGet();
-                tell(listener, clientId, event, reason);
+                recordEvent(listener, clientId, event, reason);
             }
             case PUBLISH_REFUSED -> publishRefused(reason, null);
             case RATE_REFUSED ->
                 meters.counter(Metric.PUBLISHES_REFUSED, "publish_rate").increment();
             case RATE_DROPPED -> countDropped(DropReason.PUBLISH_RATE, 1);
-            case VIOLATION, SUBSCRIPTION_REFUSED, SESSION_WITHOUT_EXPIRY -> tell(listener, clientId, event, reason);
+            case VIOLATION, SUBSCRIPTION_REFUSED, SESSION_WITHOUT_EXPIRY -> recordEvent(listener, clientId, event, reason);
         }
     }
 
@@ -345,8 +345,8 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     void turnedAway(ClientName client, ConnectionEvent event, ReasonCode reason, String detail) {
         ClientName shown = RedactedClient.of(client, userNamesHidden);
         String shownDetail = Redaction.tokens(detail);
-        clientLog.turnedAway(shown, event, reason, shownDetail);
-        history.turnedAway(shown, event, reason, shownDetail);
+        clientLog.logEvent(shown, event, reason, shownDetail);
+        history.recordEvent(shown, event, reason, shownDetail);
     }
 
     /** Returns the history of the clients that have connected, or tried to connect, to this node. */
@@ -367,12 +367,12 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
 
     /** Sets the session lookup that the takeover log uses to find a client's current address. */
     public void lookUpSessionsIn(Sessions sessions) {
-        clientLog.ask(sessions);
+        clientLog.useSessions(sessions);
     }
 
     /** Returns the number of takeovers of a client id in the current one-minute period. Thread-safe. */
-    public int takeoversLately(String clientId) {
-        return clientLog.takeoversLately(clientId);
+    public int recentTakeovers(String clientId) {
+        return clientLog.recentTakeovers(clientId);
     }
 
     /**
@@ -380,17 +380,17 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
      *
      * @param reason the label value; must have low cardinality
      */
-    public void countSlowed(String listener, String reason) {
+    public void countThrottled(String listener, String reason) {
         meters.counter(Metric.CLIENTS_SLOWED, listener, reason).increment();
     }
 
     /** Logs the summaries of repeated events. Call this every few seconds. */
-    public void logRepetitions() {
+    public void logSummaries() {
         clientLog.tick();
         dropLog.tick(System.nanoTime());
     }
 
-    private void tell(String listener, String clientId, ConnectionEvent event, ReasonCode reason) {
+    private void recordEvent(String listener, String clientId, ConnectionEvent event, ReasonCode reason) {
         meters.counter(Metric.CONNECTION_EVENTS, listener, lower(event.name()), lower(reason.name()))
                 .increment();
         LOG.debug("event={} clientId={} listener={} reason={}", event, clientId, listener, reason);
@@ -401,10 +401,10 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
      *
      * @param limit the label value; must have low cardinality
      */
-    public void reportNotAccepted(String listener, String limit) {
+    public void reportLimitReached(String listener, String limit) {
         countRefusedConnection(listener, limit);
-        clientLog.notAccepted(listener, limit);
-        history.notReached(listener, "", limit, ClientLog.limitReached(limit));
+        clientLog.logLimitReached(listener, limit);
+        history.refusedBeforeMqtt(listener, "", limit, ClientLog.limitReached(limit));
     }
 
     /**
@@ -414,11 +414,11 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
      * @param why the cause, including what the client sent
      * @param remedy the suggested fix
      */
-    public void reportNotReached(String listener, String remoteAddress, String reason, String why, String remedy) {
+    public void reportRefusedBeforeMqtt(String listener, String remoteAddress, String reason, String why, String remedy) {
         countRefusedConnection(listener, reason);
         Refusal refusal = new Refusal(why, remedy);
-        clientLog.notReached(listener, remoteAddress, refusal);
-        history.notReached(listener, remoteAddress, reason, refusal);
+        clientLog.refusedBeforeMqtt(listener, remoteAddress, refusal);
+        history.refusedBeforeMqtt(listener, remoteAddress, reason, refusal);
     }
 
     /**
@@ -434,8 +434,8 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         return name.toLowerCase(Locale.ROOT);
     }
 
-    void publishRefused(ReasonCode reason, @Nullable QuotaReason shortage) {
-        String why = shortage == null ? reason.name() : shortage.name() + "_FULL";
+    void publishRefused(ReasonCode reason, @Nullable QuotaReason quota) {
+        String why = quota == null ? reason.name() : quota.name() + "_FULL";
         meters.counter(Metric.PUBLISHES_REFUSED, lower(why)).increment();
     }
 
@@ -445,13 +445,13 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     }
 
     /** Counts messages evicted from offline sessions and records their Topic Filters for the log. */
-    public void reportAbsentLosses(OfflineDropCounts lost) {
+    public void reportEvictions(OfflineDropCounts lost) {
         drops[DropReason.ABSENT_SESSION.ordinal()].add(lost.messages());
         dropLog.noteEvicted(lost);
     }
 
     /** Logs acknowledged messages that were dropped, aggregated per session and minute. Thread-safe. */
-    public void logDrop(Drop drop) {
+    public void logDrop(DropReport drop) {
         dropLog.add(drop, System.nanoTime());
     }
 

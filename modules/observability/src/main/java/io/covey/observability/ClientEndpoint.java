@@ -17,7 +17,7 @@ public record ClientEndpoint(String user, String address, String listener, @Null
 
     static ClientEndpoint of(ClientName client) {
         return new ClientEndpoint(
-                ClientHistoryEntry.cut(client.userName(), USER_MAX),
+                ClientHistoryEntry.truncate(client.userName(), USER_MAX),
                 client.remoteAddress(),
                 client.listener(),
                 client.version());

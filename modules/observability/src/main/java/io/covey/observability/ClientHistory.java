@@ -37,13 +37,13 @@ public final class ClientHistory {
      * This many takeovers indicate a duplicate client id. A device that reconnects rarely takes over its own session so
      * often.
      */
-    private static final int RIVALRY_TIMES = 3;
+    private static final int DUPLICATE_ID_TAKEOVERS = 3;
 
     /**
      * The key prefix for clients without a client id, which are stored by listener and host. MQTT forbids this
      * character in client ids.
      */
-    private static final char NAMELESS = '\0';
+    private static final char NO_CLIENT_ID = '\0';
 
     private static final String[] REASONS = Arrays.stream(ReasonCode.values())
             .map(reason -> reason.name().toLowerCase(Locale.ROOT))
@@ -73,7 +73,7 @@ public final class ClientHistory {
      * @param times the number of occurrences
      */
     public record Event(
-            Kind kind, String reason, String why, String remedy, ClientEndpoint contact, long ageMillis, int times) {}
+            Kind kind, String reason, String why, String remedy, ClientEndpoint endpoint, long ageMillis, int times) {}
 
     /**
      * A client and its latest connection.
@@ -81,7 +81,7 @@ public final class ClientHistory {
      * @param connected whether the connection is open on this node
      * @param ageMillis the time since the connection was opened
      */
-    public record Seen(String clientId, ClientEndpoint contact, boolean connected, long ageMillis) {}
+    public record LastConnection(String clientId, ClientEndpoint endpoint, boolean connected, long ageMillis) {}
 
     /** A client id with one of its events. */
     public record ClientEvent(String clientId, Event event) {}
@@ -91,7 +91,7 @@ public final class ClientHistory {
      */
     private static final class Stripe {
         private final Map<String, ClientHistoryEntry> connected = new HashMap<>();
-        private final RecentClients away;
+        private final RecentClients offline;
         private final RecentClients neverConnected;
 
         /**
@@ -99,14 +99,14 @@ public final class ClientHistory {
          * real clients.
          */
         Stripe(long bytesMax) {
-            away = new RecentClients(bytesMax - bytesMax / 4);
+            offline = new RecentClients(bytesMax - bytesMax / 4);
             neverConnected = new RecentClients(bytesMax / 4);
         }
 
         @Nullable
         ClientHistoryEntry find(String key) {
             ClientHistoryEntry present = connected.get(key);
-            present = present == null ? away.find(key) : present;
+            present = present == null ? offline.find(key) : present;
             return present == null ? neverConnected.find(key) : present;
         }
 
@@ -116,7 +116,7 @@ public final class ClientHistory {
          */
         ClientHistoryEntry take(String key) {
             ClientHistoryEntry present = connected.remove(key);
-            present = present == null ? away.remove(key) : present;
+            present = present == null ? offline.remove(key) : present;
             present = present == null ? neverConnected.remove(key) : present;
             return present == null ? new ClientHistoryEntry() : present;
         }
@@ -124,8 +124,8 @@ public final class ClientHistory {
         void put(String key, ClientHistoryEntry client) {
             if (client.isConnected()) {
                 connected.put(key, client);
-            } else if (client.contact() != null) {
-                away.put(key, client);
+            } else if (client.endpoint() != null) {
+                offline.put(key, client);
             } else {
                 neverConnected.put(key, client);
             }
@@ -133,7 +133,7 @@ public final class ClientHistory {
 
         void each(BiConsumer<String, ClientHistoryEntry> action) {
             connected.forEach(action);
-            away.each(action);
+            offline.each(action);
             neverConnected.each(action);
         }
     }
@@ -156,30 +156,30 @@ public final class ClientHistory {
     }
 
     void connected(ClientName client) {
-        ClientEndpoint contact = ClientEndpoint.of(client);
-        change(client.clientId(), remembered -> remembered.connected(contact, millis.getAsLong()));
+        ClientEndpoint endpoint = ClientEndpoint.of(client);
+        change(client.clientId(), entry -> entry.connected(endpoint, millis.getAsLong()));
     }
 
     /** Records a refused connection, a rejected subscription, a protocol violation or a disconnect. */
-    void turnedAway(ClientName client, ConnectionEvent event, ReasonCode reason, String detail) {
+    void recordEvent(ClientName client, ConnectionEvent event, ReasonCode reason, String detail) {
         Kind kind = kind(event, reason);
-        ClientEndpoint contact = ClientEndpoint.of(client);
-        Refusal words = Refusal.inWords(event, reason, detail);
-        String key = client.clientId().isEmpty() ? nameless(contact) : client.clientId();
-        change(key, remembered -> {
-            remembered.add(kind, REASONS[reason.ordinal()], words, contact, millis.getAsLong());
+        ClientEndpoint endpoint = ClientEndpoint.of(client);
+        Refusal words = Refusal.explain(event, reason, detail);
+        String key = client.clientId().isEmpty() ? keyWithoutClientId(endpoint) : client.clientId();
+        change(key, entry -> {
+            entry.add(kind, REASONS[reason.ordinal()], words, endpoint, millis.getAsLong());
             if (event == ConnectionEvent.DISCONNECTED) {
-                remembered.disconnected(contact);
+                entry.disconnected(endpoint);
             }
         });
     }
 
     /** Records a connection that was closed before MQTT started. */
-    void notReached(String listener, String remoteAddress, String reason, Refusal refusal) {
-        ClientEndpoint contact = new ClientEndpoint("", remoteAddress, listener, null);
+    void refusedBeforeMqtt(String listener, String remoteAddress, String reason, Refusal refusal) {
+        ClientEndpoint endpoint = new ClientEndpoint("", remoteAddress, listener, null);
         change(
-                nameless(contact),
-                remembered -> remembered.add(Kind.REFUSED, reason, refusal, contact, millis.getAsLong()));
+                keyWithoutClientId(endpoint),
+                entry -> entry.add(Kind.REFUSED, reason, refusal, endpoint, millis.getAsLong()));
     }
 
     private void change(String key, Consumer<ClientHistoryEntry> change) {
@@ -200,12 +200,12 @@ public final class ClientHistory {
         };
     }
 
-    private static String nameless(ClientEndpoint contact) {
-        return NAMELESS + contact.listener() + NAMELESS + ClientLog.host(contact.address());
+    private static String keyWithoutClientId(ClientEndpoint endpoint) {
+        return NO_CLIENT_ID + endpoint.listener() + NO_CLIENT_ID + ClientLog.host(endpoint.address());
     }
 
     private static String clientId(String key) {
-        return !key.isEmpty() && key.charAt(0) == NAMELESS ? "" : key;
+        return !key.isEmpty() && key.charAt(0) == NO_CLIENT_ID ? "" : key;
     }
 
     /** Returns the recent events of a client id, newest first. */
@@ -219,14 +219,14 @@ public final class ClientHistory {
     }
 
     /** Returns the latest connection of each given client that this node knows. */
-    public List<Seen> find(Collection<String> clientIds) {
-        List<Seen> all = new ArrayList<>();
+    public List<LastConnection> find(Collection<String> clientIds) {
+        List<LastConnection> all = new ArrayList<>();
         long now = millis.getAsLong();
         for (String clientId : clientIds) {
             Stripe stripe = stripe(clientId);
             synchronized (stripe) {
                 ClientHistoryEntry client = stripe.find(clientId);
-                if (client != null && client.contact() != null) {
+                if (client != null && client.endpoint() != null) {
                     all.add(client.seen(clientId, now));
                 }
             }
@@ -240,14 +240,14 @@ public final class ClientHistory {
      * @param after the pagination cursor: only greater client ids match
      * @return the first {@code max} matches, sorted by client id
      */
-    public List<Seen> search(Predicate<Seen> wanted, String after, int max) {
-        FirstOf<Seen> first = new FirstOf<>(max, Comparator.comparing(Seen::clientId));
+    public List<LastConnection> search(Predicate<LastConnection> wanted, String after, int max) {
+        TopN<LastConnection> first = new TopN<>(max, Comparator.comparing(LastConnection::clientId));
         long now = millis.getAsLong();
         for (Stripe stripe : stripes) {
             synchronized (stripe) {
                 stripe.each((key, client) -> {
-                    if (client.contact() != null && key.compareTo(after) > 0) {
-                        Seen seen = client.seen(key, now);
+                    if (client.endpoint() != null && key.compareTo(after) > 0) {
+                        LastConnection seen = client.seen(key, now);
                         if (wanted.test(seen)) {
                             first.add(seen);
                         }
@@ -262,8 +262,8 @@ public final class ClientHistory {
      * Returns whether an event needs an operator's attention: a refusal, a violation, or repeated takeovers (a
      * duplicate client id).
      */
-    static boolean isTrouble(Kind kind, int times) {
-        return kind == Kind.REFUSED || kind == Kind.VIOLATION || kind == Kind.TAKEN_OVER && times >= RIVALRY_TIMES;
+    static boolean needsAttention(Kind kind, int times) {
+        return kind == Kind.REFUSED || kind == Kind.VIOLATION || kind == Kind.TAKEN_OVER && times >= DUPLICATE_ID_TAKEOVERS;
     }
 
     /**
@@ -271,16 +271,16 @@ public final class ClientHistory {
      * call this on an event loop.
      */
     public List<ClientEvent> refusals(Predicate<ClientEvent> wanted, int max) {
-        FirstOf<ClientEvent> newest = new FirstOf<>(
+        TopN<ClientEvent> newest = new TopN<>(
                 max, Comparator.comparingLong((ClientEvent each) -> each.event().ageMillis()));
         long now = millis.getAsLong();
         for (Stripe stripe : stripes) {
             synchronized (stripe) {
                 stripe.each((key, client) -> {
-                    if (client.isInTrouble()) {
+                    if (client.needsAttention()) {
                         for (Event event : client.events(now)) {
                             ClientEvent refused = new ClientEvent(clientId(key), event);
-                            if (isTrouble(event.kind(), event.times()) && wanted.test(refused)) {
+                            if (needsAttention(event.kind(), event.times()) && wanted.test(refused)) {
                                 newest.add(refused);
                             }
                         }
@@ -292,12 +292,12 @@ public final class ClientHistory {
     }
 
     /** Collects the smallest {@code max} elements in a bounded heap, without sorting all elements. */
-    private static final class FirstOf<T> {
+    private static final class TopN<T> {
         private final int max;
         private final Comparator<T> order;
         private final PriorityQueue<T> kept;
 
-        FirstOf(int max, Comparator<T> order) {
+        TopN(int max, Comparator<T> order) {
             this.max = max;
             this.order = order;
             this.kept = new PriorityQueue<>(order.reversed());

@@ -2,7 +2,7 @@ package io.covey.observability;
 
 import io.covey.observability.ClientHistory.Event;
 import io.covey.observability.ClientHistory.Kind;
-import io.covey.observability.ClientHistory.Seen;
+import io.covey.observability.ClientHistory.LastConnection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -23,24 +23,24 @@ final class ClientHistoryEntry {
 
     private static final Refusal CONNECTED = ClientMessage.CONNECTED.refusal();
 
-    private final List<Happening> events = new ArrayList<>(2); // oldest first
-    private @Nullable ClientEndpoint contact;
+    private final List<StoredEvent> events = new ArrayList<>(2); // oldest first
+    private @Nullable ClientEndpoint endpoint;
     private long connectedMillis;
     private boolean connected;
 
-    private static final class Happening {
+    private static final class StoredEvent {
         private final Kind kind;
         private final String reason;
         private Refusal words;
-        private ClientEndpoint contact;
+        private ClientEndpoint endpoint;
         private long millis;
         private int times;
 
-        Happening(Kind kind, String reason, Refusal words, ClientEndpoint contact) {
+        StoredEvent(Kind kind, String reason, Refusal words, ClientEndpoint endpoint) {
             this.kind = kind;
             this.reason = reason;
             this.words = words;
-            this.contact = contact;
+            this.endpoint = endpoint;
         }
 
         boolean is(Kind other, String otherReason, Refusal otherWords) {
@@ -51,7 +51,7 @@ final class ClientHistoryEntry {
     }
 
     void connected(ClientEndpoint from, long nowMillis) {
-        contact = from;
+        endpoint = from;
         connectedMillis = nowMillis;
         connected = true;
         add(Kind.CONNECTED, "success", CONNECTED, from, nowMillis);
@@ -62,7 +62,7 @@ final class ClientHistoryEntry {
      * connection.
      */
     void disconnected(ClientEndpoint from) {
-        if (contact != null && contact.address().equals(from.address())) {
+        if (endpoint != null && endpoint.address().equals(from.address())) {
             connected = false;
         }
     }
@@ -72,19 +72,19 @@ final class ClientHistoryEntry {
             return;
         }
         boolean isShort = words.why().length() <= WORDS_MAX && words.remedy().length() <= WORDS_MAX;
-        Refusal kept = isShort ? words : new Refusal(cut(words.why(), WORDS_MAX), cut(words.remedy(), WORDS_MAX));
-        Happening event = null;
+        Refusal kept = isShort ? words : new Refusal(truncate(words.why(), WORDS_MAX), truncate(words.remedy(), WORDS_MAX));
+        StoredEvent event = null;
         for (int i = events.size() - 1; i >= 0 && event == null; i--) {
             event = events.get(i).is(kind, reason, kept) ? events.remove(i) : null;
         }
         if (event == null) {
-            event = new Happening(kind, reason, kept, from);
+            event = new StoredEvent(kind, reason, kept, from);
             if (events.size() == EVENTS_MAX) {
                 events.remove(0);
             }
         }
-        event.contact =
-                from.equals(contact) ? Objects.requireNonNull(contact) : from; // share the instance to save memory
+        event.endpoint =
+                from.equals(endpoint) ? Objects.requireNonNull(endpoint) : from; // share the instance to save memory
         event.words = kept;
         event.millis = nowMillis;
         event.times++;
@@ -96,12 +96,12 @@ final class ClientHistoryEntry {
      * separately.
      */
     private boolean isEndOfViolation(Kind kind, String reason, ClientEndpoint from) {
-        Happening last = events.isEmpty() ? null : events.get(events.size() - 1);
+        StoredEvent last = events.isEmpty() ? null : events.get(events.size() - 1);
         return (kind == Kind.REFUSED || kind == Kind.DISCONNECTED)
                 && last != null
                 && last.kind == Kind.VIOLATION
                 && last.reason.equals(reason)
-                && last.contact.address().equals(from.address());
+                && last.endpoint.address().equals(from.address());
     }
 
     boolean isConnected() {
@@ -110,13 +110,13 @@ final class ClientHistoryEntry {
 
     /** Returns the endpoint of the client's latest connection, or null if it never connected to this node. */
     @Nullable
-    ClientEndpoint contact() {
-        return contact;
+    ClientEndpoint endpoint() {
+        return endpoint;
     }
 
-    boolean isInTrouble() {
-        for (Happening event : events) {
-            if (ClientHistory.isTrouble(event.kind, event.times)) {
+    boolean needsAttention() {
+        for (StoredEvent event : events) {
+            if (ClientHistory.needsAttention(event.kind, event.times)) {
                 return true;
             }
         }
@@ -124,22 +124,22 @@ final class ClientHistoryEntry {
     }
 
     /** Returns the client's latest connection. The client must have connected at least once. */
-    Seen seen(String clientId, long nowMillis) {
-        return new Seen(
-                clientId, Objects.requireNonNull(contact, "it connected"), connected, nowMillis - connectedMillis);
+    LastConnection seen(String clientId, long nowMillis) {
+        return new LastConnection(
+                clientId, Objects.requireNonNull(endpoint, "it connected"), connected, nowMillis - connectedMillis);
     }
 
     /** Returns the events, newest first. */
     List<Event> events(long nowMillis) {
         List<Event> all = new ArrayList<>(events.size());
         for (int i = events.size() - 1; i >= 0; i--) {
-            Happening event = events.get(i);
+            StoredEvent event = events.get(i);
             all.add(new Event(
                     event.kind,
                     event.reason,
                     event.words.why(),
                     event.words.remedy(),
-                    event.contact,
+                    event.endpoint,
                     nowMillis - event.millis,
                     event.times));
         }
@@ -149,13 +149,13 @@ final class ClientHistoryEntry {
     /** Estimates the heap size of this entry, at two bytes per character although most strings need only one. */
     long bytes(String key) {
         long bytes = CLIENT_BYTES + 2L * key.length();
-        for (Happening event : events) {
-            bytes += EVENT_BYTES + 2L * event.contact.user().length();
+        for (StoredEvent event : events) {
+            bytes += EVENT_BYTES + 2L * event.endpoint.user().length();
         }
         return bytes;
     }
 
-    static String cut(String text, int max) {
+    static String truncate(String text, int max) {
         return text.length() <= max ? text : text.substring(0, max) + "...";
     }
 }

@@ -21,15 +21,15 @@ final class ClientLog {
     }
 
     /** Sets the session lookup that the takeover log uses to find a client's current address. */
-    void ask(Sessions whoKnows) {
-        takeovers.ask(whoKnows);
+    void useSessions(Sessions sessions) {
+        takeovers.useSessions(sessions);
     }
 
-    int takeoversLately(String clientId) {
-        return takeovers.lately(clientId, System.nanoTime());
+    int recentTakeovers(String clientId) {
+        return takeovers.recentCount(clientId, System.nanoTime());
     }
 
-    void turnedAway(ClientName client, ConnectionEvent event, ReasonCode reason, String detail) {
+    void logEvent(ClientName client, ConnectionEvent event, ReasonCode reason, String detail) {
         if (event == ConnectionEvent.DISCONNECTED && reason == ReasonCode.SESSION_TAKEN_OVER) {
             takeovers.takenOver(client.clientId(), client.remoteAddress(), System.nanoTime());
             return;
@@ -42,8 +42,8 @@ final class ClientLog {
             // Omit the Topic Filter from the grouping key, since it can differ for each client.
             String common = event == ConnectionEvent.SUBSCRIPTION_REFUSED
                     ? "rejected a subscription. " + refusal.remedy()
-                    : inWords(refusal);
-            log.tell(who(client) + reason, common, text(client, event, reason, refusal), System.nanoTime());
+                    : describe(refusal);
+            log.log(who(client) + reason, common, text(client, event, reason, refusal), System.nanoTime());
         }
     }
 
@@ -56,21 +56,21 @@ final class ClientLog {
         }
         String user = client.userName() == null
                 ? ""
-                : " user=" + shown(Redaction.userName(client.userName(), userNameHidden));
-        log.tell(
+                : " user=" + quoted(Redaction.userName(client.userName(), userNameHidden));
+        log.log(
                 who,
                 "the ACL denied a " + action,
-                "the ACL denied a " + action + "; clientId=" + shown(client.clientId()) + user + " address="
-                        + client.address() + " topic=" + shown(topic) + " rule="
+                "the ACL denied a " + action + "; clientId=" + quoted(client.clientId()) + user + " address="
+                        + client.address() + " topic=" + quoted(topic) + " rule="
                         + (rule.isEmpty() ? "none" : printable(rule)),
                 now);
     }
 
     /** Logs a connection that was closed on accept because a limit was reached. */
-    void notAccepted(String listener, String limit) {
+    void logLimitReached(String listener, String limit) {
         String text = "refusing connections: a limit is reached; listener=" + listener + " limit=" + limit + ". "
                 + ClientMessage.CONNECTION_LIMIT.remedy();
-        log.tell("listener " + listener, text, text, System.nanoTime());
+        log.log("listener " + listener, text, text, System.nanoTime());
     }
 
     /** Describes a connection that was closed on accept because a limit was reached. */
@@ -79,8 +79,8 @@ final class ClientLog {
     }
 
     /** Logs a connection that was refused before MQTT started. */
-    void notReached(String listener, String remoteAddress, Refusal refusal) {
-        log.tell(
+    void refusedBeforeMqtt(String listener, String remoteAddress, Refusal refusal) {
+        log.log(
                 (remoteAddress.isEmpty() ? "listener " + listener : "@" + host(remoteAddress))
                         + refusal.remedy(), // the grouping key omits the cause, which can contain a different path each
                 // time
@@ -112,10 +112,10 @@ final class ClientLog {
                 });
         text.append(refusal.why()).append(';');
         if (!client.clientId().isEmpty()) {
-            text.append(" clientId=").append(shown(client.clientId()));
+            text.append(" clientId=").append(quoted(client.clientId()));
         }
         if (!client.userName().isEmpty()) {
-            text.append(" user=").append(shown(client.userName()));
+            text.append(" user=").append(quoted(client.userName()));
         }
         text.append(" address=").append(client.remoteAddress());
         text.append(" listener=").append(client.listener());
@@ -123,7 +123,7 @@ final class ClientLog {
         return refusal.remedy().isEmpty() ? text.toString() : text + ". " + refusal.remedy();
     }
 
-    private static String inWords(Refusal refusal) {
+    private static String describe(Refusal refusal) {
         return refusal.remedy().isEmpty() ? refusal.why() : refusal.why() + ". " + refusal.remedy();
     }
 
@@ -133,7 +133,7 @@ final class ClientLog {
     }
 
     /** Quotes and truncates client-supplied text, and replaces control characters to prevent log injection. */
-    static String shown(String given) {
+    static String quoted(String given) {
         int end = given.offsetByCodePoints(0, Math.min(SHOWN_MAX, given.codePointCount(0, given.length())));
         return "'" + printable(given.substring(0, end)) + (end < given.length() ? "...'" : "'");
     }

@@ -1,10 +1,10 @@
 package io.covey.observability;
 
-import io.covey.bucket.Drop;
+import io.covey.bucket.DropReport;
 import java.util.function.ToLongFunction;
 
 /**
- * Explains a {@link Drop} to the operator.
+ * Explains a {@link DropReport} to the operator.
  *
  * @param reason the value of {@code reason=} in the log line
  * @param limit the configuration key or MQTT property that caused the drop, or the empty string if there is none
@@ -26,7 +26,7 @@ record DropExplanation(String reason, String limit, long value, String remedy) {
     private static final String OFFLINE = "Raise the limit, or delete abandoned sessions with `covey sessions`";
 
     /** @param limits returns the active value of a configuration key */
-    static DropExplanation of(Drop drop, ToLongFunction<String> limits) {
+    static DropExplanation of(DropReport drop, ToLongFunction<String> limits) {
         long value = drop.limit();
         return switch (drop.cause()) {
             case QUEUE_MESSAGES -> ofQueue("queue_full", drop, "messages");
@@ -71,7 +71,7 @@ record DropExplanation(String reason, String limit, long value, String remedy) {
         };
     }
 
-    private static DropExplanation ofQueue(String reason, Drop drop, String unit) {
+    private static DropExplanation ofQueue(String reason, DropReport drop, String unit) {
         if (!drop.receiver().startsWith(BRIDGE_PREFIX)) {
             return new DropExplanation(reason, "mqtt.queue." + unit, drop.limit(), CONSUME);
         }

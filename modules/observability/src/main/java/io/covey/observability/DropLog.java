@@ -1,6 +1,6 @@
 package io.covey.observability;
 
-import io.covey.bucket.Drop;
+import io.covey.bucket.DropReport;
 import io.covey.bucket.OfflineDropCounts;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -37,8 +37,8 @@ final class DropLog {
     private record Kind(String reason, String limit) {}
 
     /** Accumulates the drops that have not been logged yet. */
-    private static final class Pending {
-        private Drop example;
+    private static final class PendingDrops {
+        private DropReport example;
         private DropExplanation explanation;
         private long count;
         private long dueNanos;
@@ -46,7 +46,7 @@ final class DropLog {
         /** The hashes of the sessions in a summary; null for a single session. */
         private final @Nullable BitSet sessions;
 
-        private Pending(Drop example, DropExplanation explanation, long dueNanos, @Nullable BitSet sessions) {
+        private PendingDrops(DropReport example, DropExplanation explanation, long dueNanos, @Nullable BitSet sessions) {
             this.example = example;
             this.explanation = explanation;
             this.dueNanos = dueNanos;
@@ -55,8 +55,8 @@ final class DropLog {
     }
 
     private final Consumer<String> warn;
-    private final Map<Kind, Map<String, Pending>> sessions = new LinkedHashMap<>();
-    private final Map<Kind, Pending> summaries = new HashMap<>();
+    private final Map<Kind, Map<String, PendingDrops>> sessions = new LinkedHashMap<>();
+    private final Map<Kind, PendingDrops> summaries = new HashMap<>();
     private OfflineDropCounts evicted = new OfflineDropCounts();
     private volatile ToLongFunction<String> limits = key -> Long.MAX_VALUE;
 
@@ -68,18 +68,18 @@ final class DropLog {
         limits = active;
     }
 
-    synchronized void add(Drop drop, long nowNanos) {
+    synchronized void add(DropReport drop, long nowNanos) {
         DropExplanation explanation = DropExplanation.of(drop, limits);
         Kind kind = new Kind(explanation.reason(), explanation.limit());
         boolean overflows = kind.limit.startsWith("bridges.")
                 && sessions.size() >= BRIDGE_LIMITS_MAX
                 && !sessions.containsKey(kind);
-        Pending pending = overflows ? null : ofSession(kind, drop, explanation, nowNanos);
+        PendingDrops pending = overflows ? null : ofSession(kind, drop, explanation, nowNanos);
         if (pending == null) {
             // The first summary is due at the next tick.
             pending = summaries.computeIfAbsent(
                     overflows ? new Kind(kind.reason, "bridges") : kind,
-                    first -> new Pending(drop, explanation, nowNanos, new BitSet(BITMAP_BITS)));
+                    first -> new PendingDrops(drop, explanation, nowNanos, new BitSet(BITMAP_BITS)));
         }
         pending.example = drop;
         pending.explanation = explanation;
@@ -93,11 +93,11 @@ final class DropLog {
     }
 
     /** Returns the session's own entry, or null if too many other sessions have one. */
-    private @Nullable Pending ofSession(Kind kind, Drop drop, DropExplanation explanation, long nowNanos) {
-        Map<String, Pending> ofKind = sessions.computeIfAbsent(kind, first -> new LinkedHashMap<>());
-        Pending pending = ofKind.get(drop.receiver());
+    private @Nullable PendingDrops ofSession(Kind kind, DropReport drop, DropExplanation explanation, long nowNanos) {
+        Map<String, PendingDrops> ofKind = sessions.computeIfAbsent(kind, first -> new LinkedHashMap<>());
+        PendingDrops pending = ofKind.get(drop.receiver());
         if (pending == null && ofKind.size() < SESSIONS_MAX) {
-            pending = new Pending(drop, explanation, nowNanos, null);
+            pending = new PendingDrops(drop, explanation, nowNanos, null);
             ofKind.put(drop.receiver(), pending);
         }
         return pending;
@@ -128,9 +128,9 @@ final class DropLog {
         return kind.reason.equals(DropExplanation.EVICTED);
     }
 
-    private void logDue(Iterator<Pending> entries, long nowNanos) {
+    private void logDue(Iterator<PendingDrops> entries, long nowNanos) {
         while (entries.hasNext()) {
-            Pending pending = entries.next();
+            PendingDrops pending = entries.next();
             if (nowNanos - pending.dueNanos < 0) {
                 continue;
             }
@@ -148,15 +148,15 @@ final class DropLog {
         summaries.values().forEach(this::log);
     }
 
-    private void log(Pending pending) {
+    private void log(PendingDrops pending) {
         if (pending.count == 0) {
             return;
         }
-        Drop example = pending.example;
+        DropReport example = pending.example;
         DropExplanation explanation = pending.explanation;
-        String receiver = ClientLog.shown(example.receiver());
+        String receiver = ClientLog.quoted(example.receiver());
         String counted = " count=" + pending.count + " " + explanation.fields()
-                + (example.topic().isEmpty() ? "" : " topic=" + ClientLog.shown(example.topic()));
+                + (example.topic().isEmpty() ? "" : " topic=" + ClientLog.quoted(example.topic()));
         String text;
         if (pending.sessions == null) {
             String key = example.receiver().startsWith("$share/") ? "group=" : "clientId=";
@@ -179,8 +179,8 @@ final class DropLog {
         if (!explanation.reason().equals(DropExplanation.EVICTED) || evicted.messages() == 0) {
             return "";
         }
-        String filters = evicted.most(FILTERS_MAX).stream()
-                .map(filter -> ClientLog.shown(filter.getKey()))
+        String filters = evicted.topFilters(FILTERS_MAX).stream()
+                .map(filter -> ClientLog.quoted(filter.getKey()))
                 .collect(Collectors.joining(",", " filters=", ""));
         evicted = new OfflineDropCounts();
         return filters;

@@ -59,8 +59,8 @@ abstract class Histogram {
     abstract void add(AtomicLongArray to, int cell, long by);
 
     /** A single-writer histogram, which needs no atomic read-modify-write instructions. */
-    static final class OfLoop extends Histogram {
-        OfLoop(long[] bounds) {
+    static final class SingleWriter extends Histogram {
+        SingleWriter(long[] bounds) {
             super(bounds);
         }
 

@@ -9,7 +9,7 @@ public final class LoopLag {
     private static final long PERIOD_MICROS = 1_000_000;
 
     private final EventLoop loop;
-    private final Histogram.OfLoop lags = new Histogram.OfLoop(Histogram.LATENCY_MICROS);
+    private final Histogram.SingleWriter lags = new Histogram.SingleWriter(Histogram.LATENCY_MICROS);
 
     private LoopLag(EventLoop loop) {
         this.loop = loop;
@@ -18,7 +18,7 @@ public final class LoopLag {
     /** Starts measuring an event loop. Thread-safe. */
     public static void watch(EventLoop loop, int index, BrokerMetrics metrics) {
         LoopLag lag = new LoopLag(loop);
-        metrics.meters().show(Metric.EVENT_LOOP_LAG_SECONDS, lag.lags, Integer.toString(index));
+        metrics.meters().register(Metric.EVENT_LOOP_LAG_SECONDS, lag.lags, Integer.toString(index));
         loop.submit(lag::next);
     }
 

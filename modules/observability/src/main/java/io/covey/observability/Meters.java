@@ -42,7 +42,7 @@ public final class Meters implements MultiCollector {
     private record Key(Metric metric, List<String> labels) {}
 
     /** Registers a counter or gauge. The supplier is called on every scrape and must not block. */
-    void show(Metric metric, DoubleSupplier value, String... labels) {
+    void register(Metric metric, DoubleSupplier value, String... labels) {
         if (metric.kind() != Metric.Kind.COUNTER && metric.kind() != Metric.Kind.GAUGE) {
             throw new IllegalArgumentException(metric + " is not a counter or gauge");
         }
@@ -51,7 +51,7 @@ public final class Meters implements MultiCollector {
     }
 
     /** Unregisters all values of the metric with the given labels. */
-    void hide(Metric metric, String... labels) {
+    void unregister(Metric metric, String... labels) {
         List<String> gone = checked(metric, labels);
         List<Series> present = values.get(metric);
         if (present != null) {
@@ -60,7 +60,7 @@ public final class Meters implements MultiCollector {
     }
 
     /** Registers a histogram. If the metric's unit is seconds, the histogram must record microseconds. */
-    void show(Metric metric, Histogram histogram, String... labels) {
+    void register(Metric metric, Histogram histogram, String... labels) {
         if (metric.kind() != Metric.Kind.HISTOGRAM) {
             throw new IllegalArgumentException(metric + " is not a histogram");
         }
@@ -80,7 +80,7 @@ public final class Meters implements MultiCollector {
                 ? known
                 : counters.computeIfAbsent(key, made -> {
                     LongAdder counter = new LongAdder();
-                    show(metric, counter::sum, labels);
+                    register(metric, counter::sum, labels);
                     return counter;
                 });
     }

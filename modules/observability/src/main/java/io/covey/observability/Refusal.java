@@ -23,7 +23,7 @@ record Refusal(String why, String remedy) {
                 reason == ReasonCode.KEEP_ALIVE_TIMEOUT
                         ? ClientMessage.KEEP_ALIVE_TIMEOUT.refusal()
                         : reason == ReasonCode.NOT_AUTHORIZED && !detail.isEmpty() ? reported(detail) : null;
-            case SUBSCRIPTION_REFUSED -> subscription(reason, detail).refusal(ClientLog.shown(detail));
+            case SUBSCRIPTION_REFUSED -> subscription(reason, detail).refusal(ClientLog.quoted(detail));
             default -> null;
         };
     }
@@ -48,7 +48,7 @@ record Refusal(String why, String remedy) {
     }
 
     /** Explains any event. Unlike {@link #of}, this also covers normal disconnects and never returns null. */
-    static Refusal inWords(ConnectionEvent event, ReasonCode reason, String detail) {
+    static Refusal explain(ConnectionEvent event, ReasonCode reason, String detail) {
         Refusal refusal = of(event, reason, detail);
         if (refusal != null) {
             return refusal;
@@ -89,11 +89,11 @@ record Refusal(String why, String remedy) {
             case NOT_AUTHORIZED -> ClientMessage.PUBLISH_DENIED.refusal();
             case MESSAGE_RATE_TOO_HIGH -> ClientMessage.PUBLISH_RATE.refusal();
             case RECEIVE_MAXIMUM_EXCEEDED -> ClientMessage.RECEIVE_MAXIMUM.refusal();
-            default -> brokeProtocol(detail);
+            default -> protocolViolation(detail);
         };
     }
 
-    private static Refusal brokeProtocol(String detail) {
+    private static Refusal protocolViolation(String detail) {
         return switch (detail) {
             case ProtocolViolation.TLS -> ClientMessage.UNEXPECTED_TLS.refusal();
             case ProtocolViolation.HTTP -> ClientMessage.UNEXPECTED_HTTP.refusal();

@@ -23,7 +23,7 @@ public final class RefusalLog {
 
     private final Consumer<String> line;
     private final String counters;
-    private final Map<String, Repeated> known = new HashMap<>();
+    private final Map<String, RepeatCount> known = new HashMap<>();
 
     /** The number of suppressed refusals per reason, in order of first occurrence. */
     private final Map<String, Long> others = new LinkedHashMap<>();
@@ -33,12 +33,12 @@ public final class RefusalLog {
 
     private long periodFromNanos;
 
-    private static final class Repeated {
+    private static final class RepeatCount {
         private final String reason;
         private String last;
         private long again;
 
-        Repeated(String reason, String first) {
+        RepeatCount(String reason, String first) {
             this.reason = reason;
             last = first;
         }
@@ -57,14 +57,14 @@ public final class RefusalLog {
      * @param who the key that identifies the client
      * @param reason the text by which suppressed refusals of different clients are grouped
      */
-    public synchronized void tell(String who, String reason, String text, long nowNanos) {
+    public synchronized void log(String who, String reason, String text, long nowNanos) {
         tick(nowNanos);
-        Repeated present = known.get(who);
+        RepeatCount present = known.get(who);
         if (present != null) {
             present.last = text;
             present.again++;
-        } else if (hasRoom(reason)) {
-            known.put(who, new Repeated(reason, text));
+        } else if (hasCapacity(reason)) {
+            known.put(who, new RepeatCount(reason, text));
             line.accept(text);
         } else {
             count(reason);
@@ -76,7 +76,7 @@ public final class RefusalLog {
      */
     synchronized boolean again(String who, long nowNanos) {
         tick(nowNanos);
-        Repeated present = known.get(who);
+        RepeatCount present = known.get(who);
         if (present != null) {
             present.again++;
         }
@@ -84,7 +84,7 @@ public final class RefusalLog {
     }
 
     /** Returns whether another client can be logged individually for this reason in the current period. */
-    synchronized boolean hasRoom(String reason) {
+    synchronized boolean hasCapacity(String reason) {
         return known.size() < LINES_MAX
                 && known.values().stream()
                                 .filter(repeated -> repeated.reason.equals(reason))

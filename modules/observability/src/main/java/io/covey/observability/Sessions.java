@@ -14,7 +14,7 @@ public interface Sessions {
     void describe(String clientId, SessionCallback answer);
 
     /** Lists at most {@code max} sessions of the cluster. */
-    void list(SessionSelection selection, MaintenanceCommand.Order order, int max, SessionsCallback answer);
+    void list(SessionSelection selection, MaintenanceCommand.SortOrder order, int max, SessionsCallback answer);
 
     /** Deletes all selected sessions whose clients are offline. */
     void end(SessionSelection selection, SessionsCallback answer);

@@ -3,7 +3,7 @@ package io.covey.observability;
 import io.covey.broker.BrokerEvents;
 import io.covey.broker.ClientName;
 import io.covey.broker.DropReason;
-import io.covey.bucket.Drop;
+import io.covey.bucket.DropReport;
 import io.covey.bucket.QuotaReason;
 import io.covey.connection.ConnectionEvent;
 import io.covey.protocol.QoS;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The message counters of one shard. Only the shard's event loop writes them, so counting needs no atomic instructions
- * and no allocation [counting is cheap]. Rare events are passed to {@link BrokerMetrics}. The counters are not reset
+ * and no allocation [lock-free metrics]. Rare events are passed to {@link BrokerMetrics}. The counters are not reset
  * when the node rejoins the cluster.
  */
 final class ShardMetrics implements BrokerEvents {
@@ -58,11 +58,11 @@ final class ShardMetrics implements BrokerEvents {
 
     private final BrokerMetrics node;
     private final AtomicLongArray cells = new AtomicLongArray(CELLS_COUNT + 2 * MARGIN);
-    private final Histogram.OfLoop acknowledgements = new Histogram.OfLoop(Histogram.LATENCY_MICROS);
-    private final Histogram.OfLoop deliveries = new Histogram.OfLoop(DELIVERY_MICROS);
-    private final Histogram.OfLoop batches = new Histogram.OfLoop(Histogram.LATENCY_MICROS);
-    private final Histogram.OfLoop batchCommands = new Histogram.OfLoop(BATCH_COMMANDS);
-    private final Histogram.OfLoop takeovers = new Histogram.OfLoop(Histogram.LATENCY_MICROS);
+    private final Histogram.SingleWriter acknowledgements = new Histogram.SingleWriter(Histogram.LATENCY_MICROS);
+    private final Histogram.SingleWriter deliveries = new Histogram.SingleWriter(DELIVERY_MICROS);
+    private final Histogram.SingleWriter batches = new Histogram.SingleWriter(Histogram.LATENCY_MICROS);
+    private final Histogram.SingleWriter batchCommands = new Histogram.SingleWriter(BATCH_COMMANDS);
+    private final Histogram.SingleWriter takeovers = new Histogram.SingleWriter(Histogram.LATENCY_MICROS);
 
     ShardMetrics(BrokerMetrics node, Meters meters) {
         this.node = node;
@@ -79,15 +79,15 @@ final class ShardMetrics implements BrokerEvents {
         show(meters, Metric.SUBSCRIPTIONS_SHARED, SHARED);
         show(meters, Metric.STUCK_SESSIONS, STUCK);
         show(meters, Metric.SESSIONS_KICKED, KICKED);
-        meters.show(Metric.PUBLISH_ACKNOWLEDGE_SECONDS, acknowledgements);
-        meters.show(Metric.PUBLISH_DELIVERY_SECONDS, deliveries);
-        meters.show(Metric.BATCH_SECONDS, batches);
-        meters.show(Metric.BATCH_COMMANDS, batchCommands);
-        meters.show(Metric.TAKEOVER_SECONDS, takeovers);
+        meters.register(Metric.PUBLISH_ACKNOWLEDGE_SECONDS, acknowledgements);
+        meters.register(Metric.PUBLISH_DELIVERY_SECONDS, deliveries);
+        meters.register(Metric.BATCH_SECONDS, batches);
+        meters.register(Metric.BATCH_COMMANDS, batchCommands);
+        meters.register(Metric.TAKEOVER_SECONDS, takeovers);
     }
 
     private void show(Meters meters, Metric metric, int cell, String... labels) {
-        meters.show(metric, () -> cells.getOpaque(MARGIN + cell), labels);
+        meters.register(metric, () -> cells.getOpaque(MARGIN + cell), labels);
     }
 
     private void add(int cell, long by) {
@@ -169,7 +169,7 @@ final class ShardMetrics implements BrokerEvents {
     }
 
     @Override
-    public void turnedAway(ClientName client, ConnectionEvent event, ReasonCode reason, String detail) {
+    public void rejected(ClientName client, ConnectionEvent event, ReasonCode reason, String detail) {
         node.turnedAway(client, event, reason, detail);
     }
 
@@ -184,12 +184,12 @@ final class ShardMetrics implements BrokerEvents {
     }
 
     @Override
-    public void lost(Drop drop) {
+    public void lost(DropReport drop) {
         node.logDrop(drop);
     }
 
     @Override
-    public void batchRepeated(String cause) {
+    public void batchRetried(String cause) {
         node.batchRepeated(cause);
     }
 }

@@ -48,38 +48,38 @@ public final class StorageMetrics implements StorageEvents {
     /** Registers the storage metrics with the node's metrics. */
     public StorageMetrics(BrokerMetrics metrics) {
         meters = metrics.meters();
-        meters.show(Metric.STORAGE_WRITE_SECONDS, writes);
-        meters.show(Metric.STORAGE_SYNC_SECONDS, syncs);
-        meters.show(Metric.STORAGE_SNAPSHOT_SECONDS, snapshots);
-        meters.show(Metric.STORAGE_FULL, () -> full ? 1 : 0);
-        meters.show(Metric.STORAGE_RENEWING, () -> renewing ? 1 : 0);
+        meters.register(Metric.STORAGE_WRITE_SECONDS, writes);
+        meters.register(Metric.STORAGE_SYNC_SECONDS, syncs);
+        meters.register(Metric.STORAGE_SNAPSHOT_SECONDS, snapshots);
+        meters.register(Metric.STORAGE_FULL, () -> full ? 1 : 0);
+        meters.register(Metric.STORAGE_RENEWING, () -> renewing ? 1 : 0);
         writtenBytes = meters.counter(Metric.STORAGE_WRITTEN_BYTES);
     }
 
     /** Registers the gauges for the disk usage of the data directory. */
-    public void watch(Supplier<StorageStatistics> figures) {
-        meters.show(Metric.STORAGE_LOG_BYTES, () -> figures.get().logBytes());
-        meters.show(Metric.STORAGE_SNAPSHOT_BYTES, () -> figures.get().snapshotBytes());
-        meters.show(Metric.STORAGE_SNAPSHOT_AGE_SECONDS, () -> figures.get().oldestSnapshotMillis() / 1000.0);
-        meters.show(Metric.STORAGE_USABLE_BYTES, () -> figures.get().usableBytes());
-        meters.show(Metric.STORAGE_RESERVE_BYTES, () -> figures.get().reserveBytes());
+    public void watch(Supplier<StorageStatistics> statistics) {
+        meters.register(Metric.STORAGE_LOG_BYTES, () -> statistics.get().logBytes());
+        meters.register(Metric.STORAGE_SNAPSHOT_BYTES, () -> statistics.get().snapshotBytes());
+        meters.register(Metric.STORAGE_SNAPSHOT_AGE_SECONDS, () -> statistics.get().oldestSnapshotMillis() / 1000.0);
+        meters.register(Metric.STORAGE_USABLE_BYTES, () -> statistics.get().usableBytes());
+        meters.register(Metric.STORAGE_RESERVE_BYTES, () -> statistics.get().reserveBytes());
     }
 
     /** Registers the number of intact, damaged and missing partitions that recovery found on disk. */
-    public void recovered(long sound, long damaged, long absent) {
-        meters.show(Metric.RECOVERY_PARTITIONS, () -> sound, "sound");
-        meters.show(Metric.RECOVERY_PARTITIONS, () -> damaged, "damaged");
-        meters.show(Metric.RECOVERY_PARTITIONS, () -> absent, "absent");
+    public void recovered(long intact, long damaged, long absent) {
+        meters.register(Metric.RECOVERY_PARTITIONS, () -> intact, "sound");
+        meters.register(Metric.RECOVERY_PARTITIONS, () -> damaged, "damaged");
+        meters.register(Metric.RECOVERY_PARTITIONS, () -> absent, "absent");
     }
 
     /** Registers whether recovery is still waiting for buckets from other members. */
     public void watchRecovery(BooleanSupplier waits) {
-        meters.show(Metric.RECOVERY_WAITING, () -> waits.getAsBoolean() ? 1 : 0);
+        meters.register(Metric.RECOVERY_WAITING, () -> waits.getAsBoolean() ? 1 : 0);
     }
 
     /** Registers the number of partitions that have no bucket because all nodes with a replica were down. */
     public void watchLost(IntSupplier partitions) {
-        meters.show(Metric.RECOVERY_LOST_PARTITIONS, partitions::getAsInt);
+        meters.register(Metric.RECOVERY_LOST_PARTITIONS, partitions::getAsInt);
     }
 
     @Override
@@ -104,7 +104,7 @@ public final class StorageMetrics implements StorageEvents {
     }
 
     @Override
-    public void renewing(boolean now) {
+    public void syncRecovering(boolean now) {
         renewing = now;
     }
 

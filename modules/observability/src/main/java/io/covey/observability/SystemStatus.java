@@ -21,17 +21,17 @@ public final class SystemStatus {
     private static final int BRIDGES = ClusterStatistic.values().length;
 
     private final BrokerMetrics metrics;
-    private final Tree broker = new Tree("$SYS/broker/");
-    private final Tree cluster = new Tree("$SYS/cluster/");
+    private final TopicTree broker = new TopicTree("$SYS/broker/");
+    private final TopicTree cluster = new TopicTree("$SYS/cluster/");
 
     /** The state of the topics under one prefix: the load averages and the peak connection count. */
-    private static final class Tree {
+    private static final class TopicTree {
         private final String root;
         private final Map<ClusterStatistic, LoadAverage> loads = new EnumMap<>(ClusterStatistic.class);
         private long lastMillis;
         private long connectedMax;
 
-        Tree(String root) {
+        TopicTree(String root) {
             this.root = root;
         }
     }
@@ -42,10 +42,10 @@ public final class SystemStatus {
     }
 
     /** Returns this node's statistics, from which the cluster totals are computed. Thread-safe. */
-    public long[] figures() {
+    public long[] statistics() {
         long[] values = new long[ClusterStatistic.values().length + 1];
-        for (ClusterStatistic figure : ClusterStatistic.values()) {
-            values[figure.ordinal()] = figure.of(metrics.meters());
+        for (ClusterStatistic statistic : ClusterStatistic.values()) {
+            values[statistic.ordinal()] = statistic.of(metrics.meters());
         }
         values[BRIDGES] = metrics.connectedBridges();
         return values;
@@ -60,30 +60,30 @@ public final class SystemStatus {
      */
     public List<Message> messages(List<long[]> members, long uptimeMillis, long clusterMillis) {
         List<Message> messages = new ArrayList<>();
-        Tree own = broker;
-        tell(own.root + "version", "covey version " + BuildInfo.running().version(), clusterMillis, messages);
-        tell(own.root + "uptime", uptimeMillis / MILLIS_PER_SECOND + " seconds", clusterMillis, messages);
+        TopicTree own = broker;
+        addMessage(own.root + "version", "covey version " + BuildInfo.running().version(), clusterMillis, messages);
+        addMessage(own.root + "uptime", uptimeMillis / MILLIS_PER_SECOND + " seconds", clusterMillis, messages);
         Runtime runtime = Runtime.getRuntime();
-        tell(own.root + "heap/current", runtime.totalMemory() - runtime.freeMemory(), clusterMillis, messages);
-        tell(own.root + "heap/maximum", runtime.maxMemory(), clusterMillis, messages);
-        tell(own, members.get(0), uptimeMillis, clusterMillis, messages);
-        tell(cluster.root + "nodes", members.size(), clusterMillis, messages);
-        tell(cluster, sum(members), uptimeMillis, clusterMillis, messages);
-        tellBridges(members, clusterMillis, messages);
+        addMessage(own.root + "heap/current", runtime.totalMemory() - runtime.freeMemory(), clusterMillis, messages);
+        addMessage(own.root + "heap/maximum", runtime.maxMemory(), clusterMillis, messages);
+        addMessage(own, members.get(0), uptimeMillis, clusterMillis, messages);
+        addMessage(cluster.root + "nodes", members.size(), clusterMillis, messages);
+        addMessage(cluster, sum(members), uptimeMillis, clusterMillis, messages);
+        addBridgeStates(members, clusterMillis, messages);
         return messages;
     }
 
     /**
      * Adds a state message for each bridge, as Mosquitto does: 1 if the bridge is connected on any node, otherwise 0.
      */
-    private void tellBridges(List<long[]> members, long clusterMillis, List<Message> to) {
+    private void addBridgeStates(List<long[]> members, long clusterMillis, List<Message> to) {
         long connected = 0;
         for (long[] values : members) {
             connected |= values.length > BRIDGES ? values[BRIDGES] : 0;
         }
         List<String> names = metrics.bridgeNames();
         for (int i = 0; i < names.size(); i++) {
-            tell(broker.root + "connection/" + names.get(i) + "/state", connected >>> i & 1, clusterMillis, to);
+            addMessage(broker.root + "connection/" + names.get(i) + "/state", connected >>> i & 1, clusterMillis, to);
         }
     }
 
@@ -97,31 +97,31 @@ public final class SystemStatus {
         return sum;
     }
 
-    private static void tell(Tree tree, long[] values, long uptimeMillis, long clusterMillis, List<Message> to) {
+    private static void addMessage(TopicTree tree, long[] values, long uptimeMillis, long clusterMillis, List<Message> to) {
         long elapsedMillis = uptimeMillis - tree.lastMillis;
         tree.lastMillis = uptimeMillis;
         tree.connectedMax = Math.max(tree.connectedMax, values[ClusterStatistic.CLIENTS_CONNECTED.ordinal()]);
-        tell(tree.root + "clients/maximum", tree.connectedMax, clusterMillis, to);
-        for (ClusterStatistic figure : ClusterStatistic.values()) {
-            long value = values[figure.ordinal()];
-            figure.topics().forEach(topic -> tell(tree.root + topic, value, clusterMillis, to));
-            if (figure.load().isEmpty()) {
+        addMessage(tree.root + "clients/maximum", tree.connectedMax, clusterMillis, to);
+        for (ClusterStatistic statistic : ClusterStatistic.values()) {
+            long value = values[statistic.ordinal()];
+            statistic.topics().forEach(topic -> addMessage(tree.root + topic, value, clusterMillis, to));
+            if (statistic.load().isEmpty()) {
                 continue;
             }
-            LoadAverage load = tree.loads.computeIfAbsent(figure, first -> new LoadAverage(value));
+            LoadAverage load = tree.loads.computeIfAbsent(statistic, first -> new LoadAverage(value));
             load.next(value, elapsedMillis);
             for (int i = 0; i < LoadAverage.averages(); i++) {
-                String topic = tree.root + "load/" + figure.load() + "/" + LoadAverage.minutes(i) + "min";
-                tell(topic, String.format(Locale.ROOT, "%.2f", load.perMinute(i)), clusterMillis, to);
+                String topic = tree.root + "load/" + statistic.load() + "/" + LoadAverage.minutes(i) + "min";
+                addMessage(topic, String.format(Locale.ROOT, "%.2f", load.perMinute(i)), clusterMillis, to);
             }
         }
     }
 
-    private static void tell(String topic, long value, long clusterMillis, List<Message> to) {
-        tell(topic, Long.toString(value), clusterMillis, to);
+    private static void addMessage(String topic, long value, long clusterMillis, List<Message> to) {
+        addMessage(topic, Long.toString(value), clusterMillis, to);
     }
 
-    private static void tell(String topic, String value, long clusterMillis, List<Message> to) {
+    private static void addMessage(String topic, String value, long clusterMillis, List<Message> to) {
         byte[] payload = value.getBytes(StandardCharsets.UTF_8);
         to.add(new Message(topic, payload, QoS.AT_MOST_ONCE, true, Properties.EMPTY, clusterMillis, Message.NEVER));
     }

@@ -15,7 +15,7 @@ final class TakeoverLog {
     /**
      * This many takeovers in a period indicate a duplicate client id, even if both connections come from the same host.
      */
-    static final int FIGHT = 4;
+    static final int DUPLICATE_ID_TAKEOVERS = 4;
 
     static final String REASON =
             "duplicate client id: two clients keep taking over one session. If many ids are affected,"
@@ -33,8 +33,8 @@ final class TakeoverLog {
     }
 
     /** Sets the session lookup that finds a client's current address. */
-    void ask(Sessions whoKnows) {
-        sessions = whoKnows;
+    void useSessions(Sessions lookup) {
+        sessions = lookup;
     }
 
     /** Records that a connection was closed because a new connection took over its session. */
@@ -42,12 +42,12 @@ final class TakeoverLog {
         String who = "two of " + clientId;
         int count = count(clientId, nowNanos);
         Sessions known = sessions;
-        if (known == null || log.again(who, nowNanos) || count != 1 && count < FIGHT) {
+        if (known == null || log.again(who, nowNanos) || count != 1 && count < DUPLICATE_ID_TAKEOVERS) {
             return;
         }
-        if (!log.hasRoom(REASON)) {
+        if (!log.hasCapacity(REASON)) {
             // Skip the session lookup: if a whole fleet is duplicated, every CONNECT would cause one.
-            if (count >= FIGHT) {
+            if (count >= DUPLICATE_ID_TAKEOVERS) {
                 log.count(REASON);
             }
             return;
@@ -58,8 +58,8 @@ final class TakeoverLog {
                 String address = report.live() == null ? "" : report.live().remoteAddress();
                 if (address.isEmpty()) {
                     unknown();
-                } else if (count >= FIGHT || !ClientLog.host(address).equals(ClientLog.host(formerAddress))) {
-                    log.tell(who, REASON, text(clientId, formerAddress, address), nowNanos);
+                } else if (count >= DUPLICATE_ID_TAKEOVERS || !ClientLog.host(address).equals(ClientLog.host(formerAddress))) {
+                    log.log(who, REASON, text(clientId, formerAddress, address), nowNanos);
                 }
             }
 
@@ -67,8 +67,8 @@ final class TakeoverLog {
             public void unknown() {
                 // The new connection is gone too. Below the threshold, the takeover may be a single device that
                 // reconnected.
-                if (count >= FIGHT) {
-                    log.tell(who, REASON, text(clientId, formerAddress, "unknown"), nowNanos);
+                if (count >= DUPLICATE_ID_TAKEOVERS) {
+                    log.log(who, REASON, text(clientId, formerAddress, "unknown"), nowNanos);
                 }
             }
 
@@ -80,7 +80,7 @@ final class TakeoverLog {
     }
 
     /** Returns the number of takeovers of a client id in the current period. */
-    synchronized int lately(String clientId, long nowNanos) {
+    synchronized int recentCount(String clientId, long nowNanos) {
         return nowNanos - periodFromNanos >= RefusalLog.PERIOD_NANOS ? 0 : times.getOrDefault(clientId, 0);
     }
 
@@ -93,7 +93,7 @@ final class TakeoverLog {
     }
 
     private static String text(String clientId, String former, String now) {
-        return "duplicate client id: two clients take over one session; clientId=" + ClientLog.shown(clientId)
+        return "duplicate client id: two clients take over one session; clientId=" + ClientLog.quoted(clientId)
                 + " oldAddress=" + former + " newAddress=" + now + ". Give each device a unique client id";
     }
 }

@@ -92,16 +92,16 @@ class BrokerMetricsTest {
     @Test
     void whatBucketsHoldIsShown() {
         BucketStatistics figures = new BucketStatistics(
-                new BucketStatistics.Sessions(1, 2, 16),
-                new BucketStatistics.Subscriptions(3, 15),
-                new BucketStatistics.Queues(4, 5),
-                new BucketStatistics.Retained(6, 7),
-                new BucketStatistics.Losses(10, 11, 12, 13, 14),
+                new BucketStatistics.SessionCounts(1, 2, 16),
+                new BucketStatistics.SubscriptionCounts(3, 15),
+                new BucketStatistics.QueueTotals(4, 5),
+                new BucketStatistics.RetainedTotals(6, 7),
+                new BucketStatistics.DropCounts(10, 11, 12, 13, 14),
                 8,
                 9);
         metrics.addBuckets(() -> figures.plus(figures), () -> 2.5, () -> 99, 100);
         metrics.addListeners(() -> 5, () -> 7);
-        metrics.countSlowReader("tcp", "timeout");
+        metrics.countSlowConsumer("tcp", "timeout");
         metrics.addLink(() -> 6);
 
         assertThat(metrics.scrape())

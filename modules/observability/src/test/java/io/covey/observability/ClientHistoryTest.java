@@ -6,7 +6,7 @@ import io.covey.broker.ClientName;
 import io.covey.connection.ConnectionEvent;
 import io.covey.observability.ClientHistory.Event;
 import io.covey.observability.ClientHistory.Kind;
-import io.covey.observability.ClientHistory.Seen;
+import io.covey.observability.ClientHistory.LastConnection;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.ReasonCode;
 import java.util.List;
@@ -39,10 +39,10 @@ class ClientHistoryTest {
         for (int port = 1; port <= 3; port++) {
             history.connected(lamp(port));
             now += 10;
-            history.turnedAway(lamp(port), ConnectionEvent.DISCONNECTED, ReasonCode.SUCCESS, "");
+            history.recordEvent(lamp(port), ConnectionEvent.DISCONNECTED, ReasonCode.SUCCESS, "");
             now += 100;
         }
-        history.turnedAway(lamp(4), ConnectionEvent.CONNECT_REFUSED, ReasonCode.BAD_USER_NAME_OR_PASSWORD, "");
+        history.recordEvent(lamp(4), ConnectionEvent.CONNECT_REFUSED, ReasonCode.BAD_USER_NAME_OR_PASSWORD, "");
 
         List<Event> events = history.events("lamp");
         assertThat(events).extracting(Event::kind).containsExactly(Kind.REFUSED, Kind.DISCONNECTED, Kind.CONNECTED);
@@ -50,7 +50,7 @@ class ClientHistoryTest {
         assertThat(events).extracting(Event::ageMillis).containsExactly(0L, 100L, 110L);
         assertThat(events.get(0).reason()).isEqualTo("bad_user_name_or_password");
         assertThat(events.get(0).why()).isEqualTo("wrong user name or password");
-        assertThat(events.get(2).contact().address()).isEqualTo("10.0.0.7:3");
+        assertThat(events.get(2).endpoint().address()).isEqualTo("10.0.0.7:3");
         assertThat(history.events("bulb")).isEmpty();
     }
 
@@ -58,7 +58,7 @@ class ClientHistoryTest {
     void ofRefusedSubscriptionsTheNewestIsRemembered() {
         history.connected(lamp(1));
         for (int i = 1; i <= ClientHistoryEntry.EVENTS_MAX; i++) {
-            history.turnedAway(lamp(1), ConnectionEvent.SUBSCRIPTION_REFUSED, ReasonCode.NOT_AUTHORIZED, "secret/" + i);
+            history.recordEvent(lamp(1), ConnectionEvent.SUBSCRIPTION_REFUSED, ReasonCode.NOT_AUTHORIZED, "secret/" + i);
         }
 
         List<Event> events = history.events("lamp");
@@ -71,22 +71,22 @@ class ClientHistoryTest {
     @Test
     void aViolationAndTheEndThatItCausesAreOneEvent() {
         history.connected(lamp(1));
-        history.turnedAway(lamp(1), ConnectionEvent.VIOLATION, ReasonCode.PROTOCOL_ERROR, "a second CONNECT");
-        history.turnedAway(lamp(1), ConnectionEvent.DISCONNECTED, ReasonCode.PROTOCOL_ERROR, "");
+        history.recordEvent(lamp(1), ConnectionEvent.VIOLATION, ReasonCode.PROTOCOL_ERROR, "a second CONNECT");
+        history.recordEvent(lamp(1), ConnectionEvent.DISCONNECTED, ReasonCode.PROTOCOL_ERROR, "");
 
         assertThat(history.events("lamp")).extracting(Event::kind).containsExactly(Kind.VIOLATION, Kind.CONNECTED);
-        assertThat(history.find(List.of("lamp"))).extracting(Seen::connected).containsExactly(false);
+        assertThat(history.find(List.of("lamp"))).extracting(LastConnection::connected).containsExactly(false);
     }
 
     @Test
     void theEndOfAnEarlierConnectionLeavesTheLaterOne() {
         history.connected(lamp(1));
         history.connected(lamp(2));
-        history.turnedAway(lamp(1), ConnectionEvent.DISCONNECTED, ReasonCode.SESSION_TAKEN_OVER, "");
+        history.recordEvent(lamp(1), ConnectionEvent.DISCONNECTED, ReasonCode.SESSION_TAKEN_OVER, "");
 
         assertThat(history.find(List.of("lamp", "bulb"))).singleElement().satisfies(seen -> {
             assertThat(seen.connected()).isTrue();
-            assertThat(seen.contact().address()).isEqualTo("10.0.0.7:2");
+            assertThat(seen.endpoint().address()).isEqualTo("10.0.0.7:2");
         });
         assertThat(history.events("lamp").get(0).kind()).isEqualTo(Kind.TAKEN_OVER);
     }
@@ -96,9 +96,9 @@ class ClientHistoryTest {
         history.connected(lamp(1));
         Client away = new Client("away", "", "10.0.0.8:1");
         history.connected(away);
-        history.turnedAway(away, ConnectionEvent.DISCONNECTED, ReasonCode.SUCCESS, "");
+        history.recordEvent(away, ConnectionEvent.DISCONNECTED, ReasonCode.SUCCESS, "");
         for (int i = 0; i < 20_000; i++) {
-            history.turnedAway(
+            history.recordEvent(
                     new Client("stranger" + i, "x".repeat(10_000), "10.9.9.9:1"),
                     ConnectionEvent.CONNECT_REFUSED,
                     ReasonCode.NOT_AUTHORIZED,
@@ -117,7 +117,7 @@ class ClientHistoryTest {
         for (int i = 0; i < 20_000; i++) {
             Client each = new Client("c" + i, "", "10.0.0.8:1");
             history.connected(each);
-            history.turnedAway(each, ConnectionEvent.DISCONNECTED, ReasonCode.SUCCESS, "");
+            history.recordEvent(each, ConnectionEvent.DISCONNECTED, ReasonCode.SUCCESS, "");
         }
 
         assertThat(history.events("c0")).isEmpty();
@@ -131,25 +131,25 @@ class ClientHistoryTest {
             history.connected(new Client("c" + i, i % 2 == 0 ? "anna" : "ben", "10.0.0.8:" + i));
         }
 
-        assertThat(history.search(seen -> seen.contact().user().equals("anna"), "c20", 3))
-                .extracting(Seen::clientId)
+        assertThat(history.search(seen -> seen.endpoint().user().equals("anna"), "c20", 3))
+                .extracting(LastConnection::clientId)
                 .containsExactly("c22", "c24", "c26");
     }
 
     @Test
     void whoToldNoClientIdIsRememberedByHostAndListener() {
-        history.notReached("tcp", "10.0.0.9:1", "tls", new Refusal("no TLS", "turn it on"));
+        history.refusedBeforeMqtt("tcp", "10.0.0.9:1", "tls", new Refusal("no TLS", "turn it on"));
         now += 5;
-        history.notReached("tcp", "10.0.0.9:2", "tls", new Refusal("no TLS", "turn it on"));
-        history.notReached("tcp", "10.0.0.8:2", "tls", new Refusal("no TLS", "turn it on"));
+        history.refusedBeforeMqtt("tcp", "10.0.0.9:2", "tls", new Refusal("no TLS", "turn it on"));
+        history.refusedBeforeMqtt("tcp", "10.0.0.8:2", "tls", new Refusal("no TLS", "turn it on"));
 
         assertThat(history.refusals(each -> true, 1)).hasSize(1);
-        assertThat(history.refusals(each -> each.event().contact().address().startsWith("10.0.0.9"), 10))
+        assertThat(history.refusals(each -> each.event().endpoint().address().startsWith("10.0.0.9"), 10))
                 .singleElement()
                 .satisfies(each -> {
                     assertThat(each.clientId()).isEmpty();
                     assertThat(each.event().times()).isEqualTo(2);
-                    assertThat(each.event().contact().address()).isEqualTo("10.0.0.9:2");
+                    assertThat(each.event().endpoint().address()).isEqualTo("10.0.0.9:2");
                 });
     }
 
@@ -159,7 +159,7 @@ class ClientHistoryTest {
             assertThat(history.refusals(each -> true, 10)).isEmpty();
             history.connected(lamp(port));
             history.connected(lamp(port + 1));
-            history.turnedAway(lamp(port), ConnectionEvent.DISCONNECTED, ReasonCode.SESSION_TAKEN_OVER, "");
+            history.recordEvent(lamp(port), ConnectionEvent.DISCONNECTED, ReasonCode.SESSION_TAKEN_OVER, "");
         }
         assertThat(history.refusals(each -> true, 10)).singleElement().satisfies(each -> {
             assertThat(each.clientId()).isEqualTo("lamp");

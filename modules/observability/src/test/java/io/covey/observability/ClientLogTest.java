@@ -29,7 +29,7 @@ class ClientLogTest {
 
     @Test
     void whoIsRefusedIsNamedWithReasonAndRemedy() {
-        log.turnedAway(lamp("lamp"), ConnectionEvent.CONNECT_REFUSED, ReasonCode.BAD_USER_NAME_OR_PASSWORD, "");
+        log.logEvent(lamp("lamp"), ConnectionEvent.CONNECT_REFUSED, ReasonCode.BAD_USER_NAME_OR_PASSWORD, "");
 
         assertThat(lines)
                 .containsExactly("refused a connection: wrong user name or password; clientId='lamp' user='anna'"
@@ -41,8 +41,8 @@ class ClientLogTest {
     void aClientWhoseConnectCannotBeReadIsNamedByItsAddress() {
         Client nobody = new Client("", "", "10.0.0.7:4711", "ws");
 
-        log.turnedAway(nobody, ConnectionEvent.VIOLATION, ReasonCode.MALFORMED_PACKET, "reserved flags");
-        log.turnedAway(nobody, ConnectionEvent.CONNECT_REFUSED, ReasonCode.MALFORMED_PACKET, "");
+        log.logEvent(nobody, ConnectionEvent.VIOLATION, ReasonCode.MALFORMED_PACKET, "reserved flags");
+        log.logEvent(nobody, ConnectionEvent.CONNECT_REFUSED, ReasonCode.MALFORMED_PACKET, "");
 
         assertThat(lines).hasSize(1);
         assertThat(lines.get(0))
@@ -55,10 +55,10 @@ class ClientLogTest {
         Client anna = new Client("", "anna", "10.0.0.1:1", "tcp");
         Client nobody = new Client("", "", "10.0.0.1:2", "tcp");
 
-        log.turnedAway(anna, ConnectionEvent.CONNECT_REFUSED, ReasonCode.BAD_USER_NAME_OR_PASSWORD, "");
-        log.turnedAway(anna, ConnectionEvent.CONNECT_REFUSED, ReasonCode.BAD_USER_NAME_OR_PASSWORD, "");
-        log.turnedAway(anna, ConnectionEvent.DISCONNECTED, ReasonCode.KEEP_ALIVE_TIMEOUT, "");
-        log.turnedAway(nobody, ConnectionEvent.CONNECT_REFUSED, ReasonCode.NOT_AUTHORIZED, "");
+        log.logEvent(anna, ConnectionEvent.CONNECT_REFUSED, ReasonCode.BAD_USER_NAME_OR_PASSWORD, "");
+        log.logEvent(anna, ConnectionEvent.CONNECT_REFUSED, ReasonCode.BAD_USER_NAME_OR_PASSWORD, "");
+        log.logEvent(anna, ConnectionEvent.DISCONNECTED, ReasonCode.KEEP_ALIVE_TIMEOUT, "");
+        log.logEvent(nobody, ConnectionEvent.CONNECT_REFUSED, ReasonCode.NOT_AUTHORIZED, "");
 
         assertThat(lines).hasSize(3);
     }
@@ -66,10 +66,10 @@ class ClientLogTest {
     @Test
     void aCrowdWithFiltersOfTheirOwnThatAreNotValidHidesNobody() {
         for (int i = 0; i < 10 * RefusalLog.LINES_MAX; i++) {
-            log.turnedAway(
+            log.logEvent(
                     lamp("lamp" + i), ConnectionEvent.SUBSCRIPTION_REFUSED, ReasonCode.TOPIC_FILTER_INVALID, "a#/" + i);
         }
-        log.turnedAway(lamp("other"), ConnectionEvent.CONNECT_REFUSED, ReasonCode.BAD_USER_NAME_OR_PASSWORD, "");
+        log.logEvent(lamp("other"), ConnectionEvent.CONNECT_REFUSED, ReasonCode.BAD_USER_NAME_OR_PASSWORD, "");
 
         assertThat(lines).hasSize(RefusalLog.LINES_OF_REASON_MAX + 1);
         assertThat(lines.get(0)).contains("'lamp0'", "'a#/0'");
@@ -80,15 +80,15 @@ class ClientLogTest {
     void whoSpeaksAnotherProtocolIsToldWhere() {
         Client nobody = new Client("", "", "10.0.0.7:4711", "tcp");
 
-        log.turnedAway(nobody, ConnectionEvent.VIOLATION, ReasonCode.PROTOCOL_ERROR, ProtocolViolation.TLS);
+        log.logEvent(nobody, ConnectionEvent.VIOLATION, ReasonCode.PROTOCOL_ERROR, ProtocolViolation.TLS);
         assertThat(lines.get(0)).contains("the client sent TLS to a plaintext listener", "Disable TLS in the client");
 
         Client browser = new Client("", "", "10.0.0.8:4711", "tcp");
-        log.turnedAway(browser, ConnectionEvent.VIOLATION, ReasonCode.PROTOCOL_ERROR, ProtocolViolation.HTTP);
+        log.logEvent(browser, ConnectionEvent.VIOLATION, ReasonCode.PROTOCOL_ERROR, ProtocolViolation.HTTP);
         assertThat(lines.get(1)).contains("the client sent HTTP", "a listener of type websocket");
 
         Client slow = new Client("", "", "10.0.0.9:4711", "tcp");
-        log.turnedAway(slow, ConnectionEvent.VIOLATION, ReasonCode.QUOTA_EXCEEDED, ProtocolViolation.SLOW_PACKET);
+        log.logEvent(slow, ConnectionEvent.VIOLATION, ReasonCode.QUOTA_EXCEEDED, ProtocolViolation.SLOW_PACKET);
         assertThat(lines.get(2)).contains("a large packet arrived too slowly", "Raise mqtt.input-bytes");
     }
 
@@ -96,8 +96,8 @@ class ClientLogTest {
     void whoAsksForAWrongPathIsToldOnceAndThenCounted() {
         BrokerMetrics metrics = new BrokerMetrics();
         for (int port = 1; port <= 3; port++) {
-            log.notReached("web", "[::1]:" + port, new Refusal("it asked for the path '/a\u001b'", "/mqtt is served"));
-            metrics.reportNotReached("web", "[::1]:" + port, "websocket_path", "it asked for another path", "none");
+            log.refusedBeforeMqtt("web", "[::1]:" + port, new Refusal("it asked for the path '/a\u001b'", "/mqtt is served"));
+            metrics.reportRefusedBeforeMqtt("web", "[::1]:" + port, "websocket_path", "it asked for another path", "none");
         }
 
         assertThat(lines)
@@ -114,7 +114,7 @@ class ClientLogTest {
                 ReasonCode.DISCONNECT_WITH_WILL,
                 ReasonCode.UNSPECIFIED_ERROR,
                 ReasonCode.SERVER_SHUTTING_DOWN)) {
-            log.turnedAway(lamp("lamp"), ConnectionEvent.DISCONNECTED, reason, "");
+            log.logEvent(lamp("lamp"), ConnectionEvent.DISCONNECTED, reason, "");
         }
 
         assertThat(lines).isEmpty();
@@ -122,7 +122,7 @@ class ClientLogTest {
 
     @Test
     void whatClientsWriteCannotForgeALine() {
-        log.turnedAway(
+        log.logEvent(
                 lamp("a\n2026 INFO b\u001b[2J" + "x".repeat(1_000)),
                 ConnectionEvent.DISCONNECTED,
                 ReasonCode.KEEP_ALIVE_TIMEOUT,

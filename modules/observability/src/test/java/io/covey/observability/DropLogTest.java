@@ -2,8 +2,8 @@ package io.covey.observability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.covey.bucket.Drop;
-import io.covey.bucket.Drop.Cause;
+import io.covey.bucket.DropReport;
+import io.covey.bucket.DropReport.Cause;
 import io.covey.bucket.OfflineDropCounts;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,8 +25,8 @@ class DropLogTest {
         log.lookUpLimitsIn(key -> 600);
     }
 
-    private static Drop full(String clientId, long count) {
-        return new Drop(clientId, Cause.QUEUE_MESSAGES, 10, "a/b", count);
+    private static DropReport full(String clientId, long count) {
+        return new DropReport(clientId, Cause.QUEUE_MESSAGES, 10, "a/b", count);
     }
 
     private long sum(String field) {
@@ -80,7 +80,7 @@ class DropLogTest {
         assertThat(sum("sessions=~")).isBetween(98_000L, 102_000L);
 
         log.add(full("$bridge/plant", 1), 6);
-        log.add(new Drop("other", Cause.TOO_LARGE, 100, "a", 1), 6);
+        log.add(new DropReport("other", Cause.TOO_LARGE, 100, "a", 1), 6);
         assertThat(lines).as("other limits have lines of their own").hasSize(DropLog.SESSIONS_MAX + 3);
         log.tick(MINUTE + 6);
         assertThat(sum("count=")).isEqualTo(600_002);
@@ -107,7 +107,7 @@ class DropLogTest {
         losses.count(List.of("plant/#"), 30);
         log.noteEvicted(losses);
         for (int i = 0; i < 30; i++) {
-            log.add(new Drop("random-" + i, Cause.EVICTED_FOR_NODE, 0, "", 1), 0);
+            log.add(new DropReport("random-" + i, Cause.EVICTED_FOR_NODE, 0, "", 1), 0);
         }
 
         log.tick(1);
@@ -133,14 +133,14 @@ class DropLogTest {
         "c, CLEAN_START, 0, reason=clean_start. Connect"
     })
     void theLineNamesTheLimitToRaise(String receiver, Cause cause, long limit, String expected) {
-        log.add(new Drop(receiver, cause, limit, "", 1), 0);
+        log.add(new DropReport(receiver, cause, limit, "", 1), 0);
 
         assertThat(lines).singleElement().asString().contains(expected);
     }
 
     @Test
     void aClientCannotForgeALogLine() {
-        log.add(new Drop("$bridge/a\nERROR", Cause.QUEUE_BYTES, 1, "b\rERROR", 1), 0);
+        log.add(new DropReport("$bridge/a\nERROR", Cause.QUEUE_BYTES, 1, "b\rERROR", 1), 0);
 
         assertThat(lines).singleElement().asString().doesNotContain("\n", "\r");
     }

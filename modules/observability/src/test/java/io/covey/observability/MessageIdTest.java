@@ -64,7 +64,7 @@ class MessageIdTest {
 
     private static String idOfRejectedFilter(String filter) {
         Refusal refusal =
-                Refusal.inWords(ConnectionEvent.SUBSCRIPTION_REFUSED, ReasonCode.TOPIC_FILTER_INVALID, filter);
+                Refusal.explain(ConnectionEvent.SUBSCRIPTION_REFUSED, ReasonCode.TOPIC_FILTER_INVALID, filter);
         return MessageId.of(refusal.why()).id();
     }
 }

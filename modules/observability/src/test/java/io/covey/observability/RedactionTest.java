@@ -35,7 +35,7 @@ class RedactionTest {
         metrics.turnedAway(client("opaque"), ConnectionEvent.CONNECT_REFUSED, ReasonCode.BAD_USER_NAME_OR_PASSWORD, "");
 
         assertThat(metrics.history().events("lamp")).hasSize(3).allSatisfy(event -> {
-            assertThat(event.contact().user()).isEqualTo(Redaction.REDACTED);
+            assertThat(event.endpoint().user()).isEqualTo(Redaction.REDACTED);
             assertThat(event.why()).doesNotContain("eyJ");
         });
         metrics.close();

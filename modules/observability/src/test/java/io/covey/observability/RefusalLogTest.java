@@ -13,7 +13,7 @@ class RefusalLogTest {
     @Test
     void theSameClientAgainAndAgainIsOneLineAMinute() {
         for (int second = 0; second < 150; second++) {
-            log.tell("lamp", "no password", "refused lamp " + second, second * 1_000_000_000L);
+            log.log("lamp", "no password", "refused lamp " + second, second * 1_000_000_000L);
         }
 
         assertThat(lines)
@@ -24,16 +24,16 @@ class RefusalLogTest {
         log.tick(300 * 1_000_000_000L);
         log.tick(400 * 1_000_000_000L);
         assertThat(lines).hasSize(4);
-        log.tell("lamp", "no password", "refused lamp again", 401 * 1_000_000_000L);
+        log.log("lamp", "no password", "refused lamp again", 401 * 1_000_000_000L);
         assertThat(lines).hasSize(5);
     }
 
     @Test
     void aCrowdThatIsRefusedForOneReasonHidesNobodyElse() {
         for (int i = 0; i < 1_000; i++) {
-            log.tell("c" + i, "silent for too long", "closed c" + i, i);
+            log.log("c" + i, "silent for too long", "closed c" + i, i);
         }
-        log.tell("lamp", "no password", "refused lamp", 1_000);
+        log.log("lamp", "no password", "refused lamp", 1_000);
         assertThat(lines).hasSize(RefusalLog.LINES_OF_REASON_MAX + 1).contains("closed c0", "refused lamp");
 
         lines.clear();
@@ -47,7 +47,7 @@ class RefusalLogTest {
     @Test
     void aFloodOfReasonsIsCounted() {
         for (int i = 0; i < 1_000; i++) {
-            log.tell("c" + i, "reason " + i, "refused c" + i, i);
+            log.log("c" + i, "reason " + i, "refused c" + i, i);
         }
         assertThat(lines).hasSize(RefusalLog.LINES_MAX);
 

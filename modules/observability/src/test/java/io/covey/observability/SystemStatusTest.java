@@ -35,8 +35,8 @@ class SystemStatusTest {
     void aBridgeIsConnectedWhereverInTheClusterItRuns() {
         metrics.nameBridges(List.of("hub", "attic"));
         metrics.bridge("attic").connected(true);
-        long[] own = status.figures();
-        long[] other = new SystemStatus(new BrokerMetrics()).figures();
+        long[] own = status.statistics();
+        long[] other = new SystemStatus(new BrokerMetrics()).statistics();
 
         Map<String, String> told = told(List.of(other, own), 0);
         assertThat(told.get("$SYS/broker/connection/attic/state")).isEqualTo("1");
@@ -92,7 +92,7 @@ class SystemStatusTest {
             }
         }
 
-        Map<String, String> told = told(List.of(status.figures()), 61_500);
+        Map<String, String> told = told(List.of(status.statistics()), 61_500);
 
         assertThat(told.keySet().stream().filter(topic -> topic.startsWith("$SYS/broker/")))
                 .containsExactlyInAnyOrderElementsOf(expected);
@@ -106,10 +106,10 @@ class SystemStatusTest {
     @Test
     void valuesAreThoseOfTheMetricsAndOfAllMembersTogether() {
         BucketStatistics figures = new BucketStatistics(
-                new BucketStatistics.Sessions(9, 4, 0),
-                new BucketStatistics.Subscriptions(30, 6),
-                new BucketStatistics.Queues(100, 1_000),
-                new BucketStatistics.Retained(5, 50),
+                new BucketStatistics.SessionCounts(9, 4, 0),
+                new BucketStatistics.SubscriptionCounts(30, 6),
+                new BucketStatistics.QueueTotals(100, 1_000),
+                new BucketStatistics.RetainedTotals(5, 50),
                 BucketStatistics.NONE.losses(),
                 0,
                 0);
@@ -121,7 +121,7 @@ class SystemStatusTest {
         metrics.addTraffic(() -> 20, () -> 21, () -> 22, () -> 23);
         metrics.countDropped(DropReason.QUEUE_FULL, 3);
         metrics.connection("tcp", "a", ConnectionEvent.CONNECTED, ReasonCode.SUCCESS);
-        long[] own = status.figures();
+        long[] own = status.statistics();
         long[] other = own.clone();
 
         Map<String, String> told = told(List.of(own, other), 10_000);
@@ -155,7 +155,7 @@ class SystemStatusTest {
         long[] fewer = {5};
         long[] more = new long[ClusterStatistic.values().length + 3];
 
-        assertThat(told(List.of(status.figures(), fewer, more), 1_000))
+        assertThat(told(List.of(status.statistics(), fewer, more), 1_000))
                 .containsEntry("$SYS/cluster/clients/connected", "5")
                 .containsEntry("$SYS/cluster/nodes", "3");
     }

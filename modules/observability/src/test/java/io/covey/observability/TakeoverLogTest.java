@@ -7,10 +7,10 @@ import io.covey.broker.SessionCallback;
 import io.covey.broker.SessionReport;
 import io.covey.broker.SessionsCallback;
 import io.covey.bucket.MaintenanceCommand;
-import io.covey.bucket.Result.QueueFigures;
+import io.covey.bucket.Result.QueueStatistics;
 import io.covey.bucket.Result.SessionDescription;
 import io.covey.bucket.SessionSelection;
-import io.covey.connection.ConnectionView;
+import io.covey.connection.ConnectionSnapshot;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.routing.ShardAddress;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ class TakeoverLogTest {
 
     @BeforeEach
     void ask() {
-        log.ask(new Sessions() {
+        log.useSessions(new Sessions() {
             @Override
             public void describe(String clientId, SessionCallback answer) {
                 asked++;
@@ -40,7 +40,7 @@ class TakeoverLogTest {
 
             @Override
             public void list(
-                    SessionSelection selection, MaintenanceCommand.Order order, int max, SessionsCallback answer) {
+                    SessionSelection selection, MaintenanceCommand.SortOrder order, int max, SessionsCallback answer) {
                 throw new AssertionError("not asked for");
             }
 
@@ -52,11 +52,11 @@ class TakeoverLogTest {
     }
 
     private static SessionReport heldFrom(String clientId, String address) {
-        ConnectionView view = new ConnectionView(clientId, ProtocolVersion.V5, 0, 60, 0, 10, 0, 0, 0, true);
+        ConnectionSnapshot view = new ConnectionSnapshot(clientId, ProtocolVersion.V5, 0, 60, 0, 10, 0, 0, 0, true);
         return new SessionReport(
-                new SessionDescription(clientId, 2, new ShardAddress(1, 0), 0, -1, List.of(), QueueFigures.NONE, 0),
+                new SessionDescription(clientId, 2, new ShardAddress(1, 0), 0, -1, List.of(), QueueStatistics.NONE, 0),
                 new LiveConnection(
-                        view, "tcp", address, List.of(), Map.of(), -1, new LiveConnection.Stuck(false, 0, -1)),
+                        view, "tcp", address, List.of(), Map.of(), -1, new LiveConnection.StuckStatus(false, 0, -1)),
                 true);
     }
 
@@ -78,7 +78,7 @@ class TakeoverLogTest {
     @Test
     void aDeviceThatComesBackIsNoFightUnlessItDoesSoAllTheTime() {
         holder = "10.0.0.7:4712";
-        for (int i = 1; i < TakeoverLog.FIGHT; i++) {
+        for (int i = 1; i < TakeoverLog.DUPLICATE_ID_TAKEOVERS; i++) {
             log.takenOver("lamp", "10.0.0.7:4711", 1);
         }
         assertThat(lines).isEmpty();
@@ -90,7 +90,7 @@ class TakeoverLogTest {
 
     @Test
     void aFightIsToldAlsoWhereTheWinnerHasLeftWhenItIsAskedFor() {
-        for (int i = 1; i < TakeoverLog.FIGHT; i++) {
+        for (int i = 1; i < TakeoverLog.DUPLICATE_ID_TAKEOVERS; i++) {
             log.takenOver("lamp", "10.0.0.7:4711", 1);
         }
         assertThat(lines).isEmpty();
@@ -104,7 +104,7 @@ class TakeoverLogTest {
     void ofAFleetThatRunsTwiceSomeAreNamedAndNobodyIsAskedAboutTheOthers() {
         holder = "10.0.0.7:4712";
         for (int i = 0; i < 1_000; i++) {
-            for (int times = 1; times <= TakeoverLog.FIGHT; times++) {
+            for (int times = 1; times <= TakeoverLog.DUPLICATE_ID_TAKEOVERS; times++) {
                 log.takenOver("lamp" + i, "10.0.0.7:4711", 1);
             }
         }

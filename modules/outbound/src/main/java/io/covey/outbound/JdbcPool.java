@@ -48,7 +48,7 @@ public final class JdbcPool implements AutoCloseable {
      * @param <T> the result
      */
     @FunctionalInterface
-    public interface Work<T> {
+    public interface StatementCallback<T> {
         T run(PreparedStatement statement) throws SQLException;
     }
 
@@ -92,7 +92,7 @@ public final class JdbcPool implements AutoCloseable {
      * @throws UnavailableException if the database did not respond
      * @throws SQLException if the database rejected the statement
      */
-    public <T> T call(String sql, Work<T> work) throws SQLException {
+    public <T> T call(String sql, StatementCallback<T> work) throws SQLException {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(settings.timeoutMillis());
         try {
             return attempt(sql, work, deadline);
@@ -105,7 +105,7 @@ public final class JdbcPool implements AutoCloseable {
         }
     }
 
-    private <T> T attempt(String sql, Work<T> work, long deadline) throws SQLException {
+    private <T> T attempt(String sql, StatementCallback<T> work, long deadline) throws SQLException {
         Connection connection = borrow(deadline);
         try {
             return await(threads.submit(() -> execute(connection, sql, work)), connection, deadline);
@@ -148,7 +148,7 @@ public final class JdbcPool implements AutoCloseable {
         throw timedOut("a connection" + (failure == null ? "" : "; last error: " + failure));
     }
 
-    private <T> T execute(Connection connection, String sql, Work<T> work) throws SQLException {
+    private <T> T execute(Connection connection, String sql, StatementCallback<T> work) throws SQLException {
         try (connection) {
             try (PreparedStatement statement = connection.prepareStatement(sql)) {
                 statement.setQueryTimeout(settings.timeoutSeconds());

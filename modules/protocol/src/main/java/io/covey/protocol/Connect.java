@@ -37,7 +37,7 @@ public record Connect(
     }
 
     /** Returns a copy with the given user name and no password. */
-    public Connect ofUser(String other) {
+    public Connect withUser(String other) {
         return new Connect(version, bridge, cleanStart, keepAliveSeconds, properties, clientId, will, other, null);
     }
 

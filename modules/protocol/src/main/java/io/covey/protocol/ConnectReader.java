@@ -80,7 +80,7 @@ final class ConnectReader {
         int flags = in.u8();
         checkFlags(flags);
         int keepAliveSeconds = in.u16();
-        Properties properties = properties(PacketContents.CONNECT);
+        Properties properties = properties(PacketRules.CONNECT);
         String clientId = in.string(); // Payload fields come in this order [MQTT-3.1.3-1] [MQTT-3.1.3-3] [MQTT-3.1.3-4]
         Connect.Will will = (flags & WILL) != 0 ? will(flags) : null;
         String userName = isPresent(flags, USER_NAME) ? in.string() : null;
@@ -120,7 +120,7 @@ final class ConnectReader {
     }
 
     private Connect.Will will(int flags) {
-        Properties properties = properties(PacketContents.WILL);
+        Properties properties = properties(PacketRules.WILL);
         String topic = in.string(); // [MQTT-3.1.3-11]
         PropertyReader.checkTopicName(topic, "MQTT-4.7.0-1"); // [MQTT-4.7.0-1]
         byte[] payload = in.binary();
@@ -136,7 +136,7 @@ final class ConnectReader {
         return (flags & flag) != 0 && (version != ProtocolVersion.V3_1 || in.hasRemaining());
     }
 
-    private Properties properties(PacketContents contents) {
+    private Properties properties(PacketRules contents) {
         return version.isV5() ? PropertyReader.read(in, contents) : Properties.EMPTY;
     }
 }

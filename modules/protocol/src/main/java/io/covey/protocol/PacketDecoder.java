@@ -22,7 +22,7 @@ public final class PacketDecoder {
     private final PacketReader reader;
     private final int maximumPacketSizeBytes;
     private final int maximumConnectSizeBytes;
-    private final PublishReader publishReader = new PublishReader(PacketContents.PUBLISH_FROM_CLIENT);
+    private final PublishReader publishReader = new PublishReader(PacketRules.PUBLISH_FROM_CLIENT);
     private @Nullable ProtocolVersion version;
 
     /** Creates a decoder with one size limit for all packets and no limit on User Properties. */
@@ -63,16 +63,16 @@ public final class PacketDecoder {
             return null;
         }
         int firstByte = in.get(in.position()) & 0xFF;
-        ProtocolVersion spoken = version;
-        PacketType type = checkedType(firstByte, spoken);
-        if (spoken == null && isTls(in)) {
+        ProtocolVersion negotiated = version;
+        PacketType type = checkedType(firstByte, negotiated);
+        if (negotiated == null && isTls(in)) {
             throw ProtocolViolation.protocolError("MQTT-3.1.0-1", ProtocolViolation.TLS);
         }
-        if (!reader.open(in, spoken == null ? maximumConnectSizeBytes : maximumPacketSizeBytes)) { // [MQTT-3.2.2-15]
+        if (!reader.open(in, negotiated == null ? maximumConnectSizeBytes : maximumPacketSizeBytes)) { // [MQTT-3.2.2-15]
             return null;
         }
         ControlPacket packet =
-                spoken == null || type == PacketType.CONNECT ? connect(firstByte) : body(type, firstByte, spoken);
+                negotiated == null || type == PacketType.CONNECT ? connect(firstByte) : body(type, firstByte, negotiated);
         reader.close();
         return packet;
     }
@@ -80,20 +80,20 @@ public final class PacketDecoder {
     /**
      * Validates the first byte, so that the broker does not wait for the rest of a packet that it will reject anyway.
      */
-    private static PacketType checkedType(int firstByte, @Nullable ProtocolVersion spoken) {
+    private static PacketType checkedType(int firstByte, @Nullable ProtocolVersion negotiated) {
         PacketType type = PacketType.of(firstByte >> 4);
         if (type == PacketType.CONNECT) {
             return type; // checked later, since the flags of a CONNECT depend on its version
         }
-        if (spoken == null) {
+        if (negotiated == null) {
             // The G of an HTTP GET.
             String what = firstByte == 'G' ? ProtocolViolation.HTTP : "first packet must be CONNECT";
             throw ProtocolViolation.protocolError("MQTT-3.1.0-1", what); // [MQTT-3.1.0-1]
         }
-        if (type == null || type == PacketType.AUTH && !spoken.isV5()) {
+        if (type == null || type == PacketType.AUTH && !negotiated.isV5()) {
             throw ProtocolViolation.malformed("2.1.2", "reserved packet type");
         }
-        HeaderFlags.check(firstByte, type, spoken);
+        HeaderFlags.check(firstByte, type, negotiated);
         return type;
     }
 
@@ -117,27 +117,27 @@ public final class PacketDecoder {
         return connect.read();
     }
 
-    private ControlPacket body(PacketType type, int firstByte, ProtocolVersion spoken) {
-        reader.checkLength(spoken);
+    private ControlPacket body(PacketType type, int firstByte, ProtocolVersion negotiated) {
+        reader.checkLength(negotiated);
         return switch (type) {
-            case PUBLISH -> publishReader.read(firstByte, reader, spoken);
-            case PUBACK -> ReasonReader.pubAck(reader, spoken);
-            case PUBREC -> ReasonReader.pubRec(reader, spoken);
-            case PUBREL -> ReasonReader.pubRel(reader, spoken);
-            case PUBCOMP -> ReasonReader.pubComp(reader, spoken);
-            case SUBSCRIBE -> subscribe(spoken);
-            case UNSUBSCRIBE -> unsubscribe(spoken);
+            case PUBLISH -> publishReader.read(firstByte, reader, negotiated);
+            case PUBACK -> ReasonReader.pubAck(reader, negotiated);
+            case PUBREC -> ReasonReader.pubRec(reader, negotiated);
+            case PUBREL -> ReasonReader.pubRel(reader, negotiated);
+            case PUBCOMP -> ReasonReader.pubComp(reader, negotiated);
+            case SUBSCRIBE -> subscribe(negotiated);
+            case UNSUBSCRIBE -> unsubscribe(negotiated);
             case PINGREQ -> PING_REQ;
-            case DISCONNECT -> ReasonReader.disconnect(reader, spoken, true);
+            case DISCONNECT -> ReasonReader.disconnect(reader, negotiated, true);
             case AUTH -> ReasonReader.auth(reader, true);
             case CONNECT, CONNACK, SUBACK, UNSUBACK, PINGRESP ->
                 throw ProtocolViolation.protocolError("2.1.2", "packet type not allowed from a client");
         };
     }
 
-    private Subscribe subscribe(ProtocolVersion spoken) {
+    private Subscribe subscribe(ProtocolVersion negotiated) {
         int packetId = reader.packetId();
-        Properties properties = properties(spoken, PacketContents.SUBSCRIBE);
+        Properties properties = properties(negotiated, PacketRules.SUBSCRIBE);
         if (!reader.hasRemaining()) {
             throw ProtocolViolation.protocolError("MQTT-3.8.3-2", "SUBSCRIBE without a filter"); // [MQTT-3.8.3-2]
         }
@@ -145,7 +145,7 @@ public final class PacketDecoder {
         while (reader.hasRemaining()) {
             String filter = TopicFilters.canonical(reader.string()); // [MQTT-3.8.3-1]
             int options = reader.u8();
-            subscriptions.add(spoken.isV5() ? request(filter, options) : request3(filter, options));
+            subscriptions.add(negotiated.isV5() ? request(filter, options) : request3(filter, options));
         }
         return new Subscribe(packetId, properties, List.copyOf(subscriptions));
     }
@@ -176,9 +176,9 @@ public final class PacketDecoder {
         return new SubscriptionRequest(filter, QoS.of(options), false, false, 0);
     }
 
-    private Unsubscribe unsubscribe(ProtocolVersion spoken) {
+    private Unsubscribe unsubscribe(ProtocolVersion negotiated) {
         int packetId = reader.packetId();
-        Properties properties = properties(spoken, PacketContents.UNSUBSCRIBE);
+        Properties properties = properties(negotiated, PacketRules.UNSUBSCRIBE);
         if (!reader.hasRemaining()) {
             throw ProtocolViolation.protocolError("MQTT-3.10.3-2", "UNSUBSCRIBE without a filter"); // [MQTT-3.10.3-2]
         }
@@ -189,7 +189,7 @@ public final class PacketDecoder {
         return new Unsubscribe(packetId, properties, List.copyOf(filters));
     }
 
-    private Properties properties(ProtocolVersion spoken, PacketContents contents) {
-        return spoken.isV5() ? PropertyReader.read(reader, contents) : Properties.EMPTY;
+    private Properties properties(ProtocolVersion negotiated, PacketRules contents) {
+        return negotiated.isV5() ? PropertyReader.read(reader, contents) : Properties.EMPTY;
     }
 }

@@ -99,7 +99,7 @@ final class PacketReader {
      * {@link #leave}.
      */
     int enter(int length) {
-        need(length);
+        require(length);
         int outer = end;
         end = index + length;
         return outer;
@@ -118,7 +118,7 @@ final class PacketReader {
         return index < end;
     }
 
-    private void need(int length) {
+    private void require(int length) {
         if (length > end - index) {
             throw ProtocolViolation.malformed("2.1.4", "field extends past the end of its packet or property list");
         }
@@ -126,13 +126,13 @@ final class PacketReader {
 
     /** Reads an unsigned byte. */
     int u8() {
-        need(1);
+        require(1);
         return in.get(index++) & 0xFF;
     }
 
     /** Reads a Two Byte Integer, 0 to 65535. */
     int u16() {
-        need(2);
+        require(2);
         int value = (in.get(index) & 0xFF) << 8 | in.get(index + 1) & 0xFF;
         index += 2;
         return value;
@@ -172,7 +172,7 @@ final class PacketReader {
 
     /** Reads the next {@code length} bytes into a new array. */
     byte[] bytes(int length) {
-        need(length);
+        require(length);
         if (length == 0) {
             return NO_BYTES;
         }
@@ -204,7 +204,7 @@ final class PacketReader {
     }
 
     void skip(int length) {
-        need(length);
+        require(length);
         index += length;
     }
 }

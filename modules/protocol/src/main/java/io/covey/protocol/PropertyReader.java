@@ -9,7 +9,7 @@ final class PropertyReader {
      *
      * @param contents the properties that this packet may have
      */
-    static Properties read(PacketReader in, PacketContents contents) {
+    static Properties read(PacketReader in, PacketRules contents) {
         int length = in.varInt();
         if (length == 0) {
             return Properties.EMPTY;
@@ -42,28 +42,28 @@ final class PropertyReader {
         return builder.build();
     }
 
-    private static boolean mayRepeat(Property property, PacketContents contents) {
+    private static boolean mayRepeat(Property property, PacketRules contents) {
         return property == Property.USER_PROPERTY
-                || property == Property.SUBSCRIPTION_IDENTIFIER && contents == PacketContents.PUBLISH_FROM_SERVER;
+                || property == Property.SUBSCRIPTION_IDENTIFIER && contents == PacketRules.PUBLISH_FROM_SERVER;
     }
 
     /** Rejects properties that only the other side may send in this packet. */
-    private static void checkSender(Property property, PacketContents contents) {
-        if (contents == PacketContents.PUBLISH_FROM_CLIENT && property == Property.SUBSCRIPTION_IDENTIFIER) {
+    private static void checkSender(Property property, PacketRules contents) {
+        if (contents == PacketRules.PUBLISH_FROM_CLIENT && property == Property.SUBSCRIPTION_IDENTIFIER) {
             // [MQTT-3.3.4-6]
             throw ProtocolViolation.protocolError("MQTT-3.3.4-6", "Subscription Identifier in a client's PUBLISH");
         }
-        if (contents == PacketContents.DISCONNECT_FROM_CLIENT && property == Property.SERVER_REFERENCE) {
+        if (contents == PacketRules.DISCONNECT_FROM_CLIENT && property == Property.SERVER_REFERENCE) {
             throw ProtocolViolation.protocolError("3.14.2.2.5", "Server Reference from a client");
         }
-        if (contents == PacketContents.DISCONNECT_FROM_SERVER && property == Property.SESSION_EXPIRY_INTERVAL) {
+        if (contents == PacketRules.DISCONNECT_FROM_SERVER && property == Property.SESSION_EXPIRY_INTERVAL) {
             // [MQTT-3.14.2-2]
             throw ProtocolViolation.protocolError("MQTT-3.14.2-2", "Session Expiry Interval in a server's DISCONNECT");
         }
     }
 
     private static void readValue(
-            Property property, PacketReader in, PacketContents contents, Properties.Builder builder) {
+            Property property, PacketReader in, PacketRules contents, Properties.Builder builder) {
         switch (property.type()) {
             case BYTE -> {
                 int value = in.u8();
@@ -82,7 +82,7 @@ final class PropertyReader {
         }
     }
 
-    private static long checkedNumber(Property property, long value, PacketContents contents) {
+    private static long checkedNumber(Property property, long value, PacketRules contents) {
         if (value != 0) {
             return value;
         }
@@ -121,7 +121,7 @@ final class PropertyReader {
         }
     }
 
-    private static void checkAuthentication(long seen, PacketContents contents) {
+    private static void checkAuthentication(long seen, PacketRules contents) {
         boolean method = (seen >>> Property.AUTHENTICATION_METHOD.id() & 1) != 0;
         boolean data = (seen >>> Property.AUTHENTICATION_DATA.id() & 1) != 0;
         if (data && !method) {

@@ -13,7 +13,7 @@ final class PublishReader {
 
     private static final ByteBuffer NO_BYTES = ByteBuffer.allocate(0);
 
-    private final PacketContents contents;
+    private final PacketRules contents;
     private ByteBuffer lastTopicBytes = NO_BYTES;
     private String lastTopic = "";
 
@@ -22,7 +22,7 @@ final class PublishReader {
      *
      * @param contents the allowed properties, which depend on whether the sender is a client or a server
      */
-    PublishReader(PacketContents contents) {
+    PublishReader(PacketRules contents) {
         this.contents = contents;
     }
 

@@ -5,20 +5,20 @@ final class ReasonReader {
     private ReasonReader() {}
 
     static PubAck pubAck(PacketReader in, ProtocolVersion version) {
-        return pubAck(in, version, PacketContents.PUBACK);
+        return pubAck(in, version, PacketRules.PUBACK);
     }
 
-    static PubAck pubAck(PacketReader in, ProtocolVersion version, PacketContents contents) {
+    static PubAck pubAck(PacketReader in, ProtocolVersion version, PacketRules contents) {
         int packetId = in.packetId();
         ReasonCode reason = reason(in, version, contents);
         return new PubAck(packetId, reason, properties(in, version, contents));
     }
 
     static PubRec pubRec(PacketReader in, ProtocolVersion version) {
-        return pubRec(in, version, PacketContents.PUBREC);
+        return pubRec(in, version, PacketRules.PUBREC);
     }
 
-    static PubRec pubRec(PacketReader in, ProtocolVersion version, PacketContents contents) {
+    static PubRec pubRec(PacketReader in, ProtocolVersion version, PacketRules contents) {
         int packetId = in.packetId();
         ReasonCode reason = reason(in, version, contents);
         return new PubRec(packetId, reason, properties(in, version, contents));
@@ -26,25 +26,25 @@ final class ReasonReader {
 
     static PubRel pubRel(PacketReader in, ProtocolVersion version) {
         int packetId = in.packetId();
-        ReasonCode reason = reason(in, version, PacketContents.PUBREL);
-        return new PubRel(packetId, reason, properties(in, version, PacketContents.PUBREL));
+        ReasonCode reason = reason(in, version, PacketRules.PUBREL);
+        return new PubRel(packetId, reason, properties(in, version, PacketRules.PUBREL));
     }
 
     static PubComp pubComp(PacketReader in, ProtocolVersion version) {
         int packetId = in.packetId();
-        ReasonCode reason = reason(in, version, PacketContents.PUBCOMP);
-        return new PubComp(packetId, reason, properties(in, version, PacketContents.PUBCOMP));
+        ReasonCode reason = reason(in, version, PacketRules.PUBCOMP);
+        return new PubComp(packetId, reason, properties(in, version, PacketRules.PUBCOMP));
     }
 
     static Disconnect disconnect(PacketReader in, ProtocolVersion version, boolean fromClient) {
-        PacketContents contents =
-                fromClient ? PacketContents.DISCONNECT_FROM_CLIENT : PacketContents.DISCONNECT_FROM_SERVER;
+        PacketRules contents =
+                fromClient ? PacketRules.DISCONNECT_FROM_CLIENT : PacketRules.DISCONNECT_FROM_SERVER;
         ReasonCode reason = reason(in, version, contents);
         return new Disconnect(reason, properties(in, version, contents));
     }
 
     static Auth auth(PacketReader in, boolean fromClient) {
-        PacketContents contents = fromClient ? PacketContents.AUTH_FROM_CLIENT : PacketContents.AUTH_FROM_SERVER;
+        PacketRules contents = fromClient ? PacketRules.AUTH_FROM_CLIENT : PacketRules.AUTH_FROM_SERVER;
         if (!in.hasRemaining()) {
             // A packet without a reason code means Success, which clients may not send in AUTH.
             return new Auth(contents.reason(ReasonCode.SUCCESS.value()), Properties.EMPTY);
@@ -59,12 +59,12 @@ final class ReasonReader {
     }
 
     /** Reads the optional reason code, which defaults to Success. */
-    private static ReasonCode reason(PacketReader in, ProtocolVersion version, PacketContents contents) {
+    private static ReasonCode reason(PacketReader in, ProtocolVersion version, PacketRules contents) {
         return version.isV5() && in.hasRemaining() ? contents.reason(in.u8()) : ReasonCode.SUCCESS;
     }
 
     /** Reads the optional Property Length and properties. */
-    private static Properties properties(PacketReader in, ProtocolVersion version, PacketContents contents) {
+    private static Properties properties(PacketReader in, ProtocolVersion version, PacketRules contents) {
         return version.isV5() && in.hasRemaining() ? PropertyReader.read(in, contents) : Properties.EMPTY;
     }
 }

@@ -25,9 +25,9 @@ public final class ServerPacketDecoder {
     private final ProtocolVersion version;
     private final PacketReader reader = new PacketReader("MQTT-3.1.2-24", Integer.MAX_VALUE); // [MQTT-3.1.2-24]
     private final int maximumPacketSizeBytes;
-    private final PacketContents pubAck;
-    private final PacketContents pubRec;
-    private final PublishReader publishReader = new PublishReader(PacketContents.PUBLISH_FROM_SERVER);
+    private final PacketRules pubAck;
+    private final PacketRules pubRec;
+    private final PublishReader publishReader = new PublishReader(PacketRules.PUBLISH_FROM_SERVER);
 
     /**
      * Creates a strict decoder.
@@ -42,8 +42,8 @@ public final class ServerPacketDecoder {
     private ServerPacketDecoder(ProtocolVersion version, int maximumPacketSizeBytes, boolean lenient) {
         this.version = version;
         this.maximumPacketSizeBytes = maximumPacketSizeBytes;
-        pubAck = lenient ? PacketContents.PUBLISH_RESPONSE_LENIENT : PacketContents.PUBACK;
-        pubRec = lenient ? PacketContents.PUBLISH_RESPONSE_LENIENT : PacketContents.PUBREC;
+        pubAck = lenient ? PacketRules.PUBLISH_RESPONSE_LENIENT : PacketRules.PUBACK;
+        pubRec = lenient ? PacketRules.PUBLISH_RESPONSE_LENIENT : PacketRules.PUBREC;
     }
 
     /** Returns a decoder that also accepts the error codes that other brokers put into PUBACK and PUBREC. */
@@ -102,11 +102,11 @@ public final class ServerPacketDecoder {
         }
         boolean sessionPresent = flags == 1 && version != ProtocolVersion.V3_1;
         int code = reader.u8();
-        ReasonCode reason = version.isV5() ? PacketContents.CONNACK.reason(code) : returnCode(code);
+        ReasonCode reason = version.isV5() ? PacketRules.CONNACK.reason(code) : returnCode(code);
         if (sessionPresent && reason != ReasonCode.SUCCESS) {
             throw ProtocolViolation.protocolError("MQTT-3.2.2-6", "Session Present with an error"); // [MQTT-3.2.2-6]
         }
-        return new ConnAck(sessionPresent, reason, properties(PacketContents.CONNACK));
+        return new ConnAck(sessionPresent, reason, properties(PacketRules.CONNACK));
     }
 
     private static ReasonCode returnCode(int code) {
@@ -118,17 +118,17 @@ public final class ServerPacketDecoder {
 
     private SubAck subAck() {
         int packetId = reader.packetId();
-        Properties properties = properties(PacketContents.SUBACK);
-        return new SubAck(packetId, properties, reasons(PacketContents.SUBACK));
+        Properties properties = properties(PacketRules.SUBACK);
+        return new SubAck(packetId, properties, reasons(PacketRules.SUBACK));
     }
 
     private UnsubAck unsubAck() {
         int packetId = reader.packetId();
-        Properties properties = properties(PacketContents.UNSUBACK);
-        return new UnsubAck(packetId, properties, version.isV5() ? reasons(PacketContents.UNSUBACK) : List.of());
+        Properties properties = properties(PacketRules.UNSUBACK);
+        return new UnsubAck(packetId, properties, version.isV5() ? reasons(PacketRules.UNSUBACK) : List.of());
     }
 
-    private List<ReasonCode> reasons(PacketContents contents) {
+    private List<ReasonCode> reasons(PacketRules contents) {
         if (!reader.hasRemaining()) {
             throw ProtocolViolation.protocolError(contents.section(), "acknowledgement has no reason codes");
         }
@@ -150,7 +150,7 @@ public final class ServerPacketDecoder {
         return ReasonReader.disconnect(reader, version, false);
     }
 
-    private Properties properties(PacketContents contents) {
+    private Properties properties(PacketRules contents) {
         return version.isV5() ? PropertyReader.read(reader, contents) : Properties.EMPTY;
     }
 }

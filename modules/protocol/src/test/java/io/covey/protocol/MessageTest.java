@@ -17,7 +17,7 @@ class MessageTest {
                 source.binary(),
                 QoS.of(random.nextInt(3)),
                 random.nextBoolean(),
-                source.properties(PacketContents.WILL, true),
+                source.properties(PacketRules.WILL, true),
                 random.nextLong() >>> random.nextInt(64),
                 random.nextBoolean() ? Message.NEVER : random.nextLong() >>> 1 + random.nextInt(62));
     }

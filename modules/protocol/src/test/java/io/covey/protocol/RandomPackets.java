@@ -33,7 +33,7 @@ final class RandomPackets {
             case 0 -> connect();
             case 1, 2 -> publish(true);
             case 3 -> subscribe();
-            case 4 -> new Unsubscribe(packetId(), properties(PacketContents.UNSUBSCRIBE, true), list(this::string));
+            case 4 -> new Unsubscribe(packetId(), properties(PacketRules.UNSUBSCRIBE, true), list(this::string));
             case 5 -> new PingReq();
             case 6, 7, 8 -> acknowledgement(true);
             case 9 -> disconnect(true);
@@ -45,7 +45,7 @@ final class RandomPackets {
         return switch (random.nextInt(version.isV5() ? 11 : 9)) {
             case 0 -> connAck();
             case 1, 2 -> publish(false);
-            case 3 -> new SubAck(packetId(), properties(PacketContents.SUBACK, false), list(this::subAckCode));
+            case 3 -> new SubAck(packetId(), properties(PacketRules.SUBACK, false), list(this::subAckCode));
             case 4 -> unsubAck();
             case 5 -> new PingResp();
             case 6, 7, 8 -> acknowledgement(false);
@@ -62,7 +62,7 @@ final class RandomPackets {
                 !version.isV5() && random.nextBoolean(),
                 random.nextBoolean(),
                 random.nextInt(65_536),
-                properties(PacketContents.CONNECT, true),
+                properties(PacketRules.CONNECT, true),
                 string(),
                 random.nextBoolean() ? will() : null,
                 userName ? string() : null,
@@ -75,14 +75,14 @@ final class RandomPackets {
                 binary(),
                 QoS.of(random.nextInt(3)),
                 random.nextBoolean(),
-                properties(PacketContents.WILL, true));
+                properties(PacketRules.WILL, true));
     }
 
     Publish publish(boolean fromClient) {
         QoS qos = QoS.of(random.nextInt(3));
         boolean acknowledged = qos != QoS.AT_MOST_ONCE;
         Properties properties = properties(
-                fromClient ? PacketContents.PUBLISH_FROM_CLIENT : PacketContents.PUBLISH_FROM_SERVER, fromClient);
+                fromClient ? PacketRules.PUBLISH_FROM_CLIENT : PacketRules.PUBLISH_FROM_SERVER, fromClient);
         boolean nameless = properties.contains(Property.TOPIC_ALIAS) && random.nextBoolean();
         return new Publish(
                 acknowledged && random.nextBoolean(),
@@ -95,7 +95,7 @@ final class RandomPackets {
     }
 
     private Subscribe subscribe() {
-        return new Subscribe(packetId(), properties(PacketContents.SUBSCRIBE, true), list(this::request));
+        return new Subscribe(packetId(), properties(PacketRules.SUBSCRIBE, true), list(this::request));
     }
 
     private SubscriptionRequest request() {
@@ -112,16 +112,16 @@ final class RandomPackets {
     private ControlPacket acknowledgement(boolean fromClient) {
         int packetId = packetId();
         return switch (random.nextInt(4)) {
-            case 0 -> new PubAck(packetId, code(PUB_ACK_CODES), properties(PacketContents.PUBACK, fromClient));
-            case 1 -> new PubRec(packetId, code(PUB_ACK_CODES), properties(PacketContents.PUBREC, fromClient));
-            case 2 -> new PubRel(packetId, code(0x00, 0x92), properties(PacketContents.PUBREL, fromClient));
-            default -> new PubComp(packetId, code(0x00, 0x92), properties(PacketContents.PUBCOMP, fromClient));
+            case 0 -> new PubAck(packetId, code(PUB_ACK_CODES), properties(PacketRules.PUBACK, fromClient));
+            case 1 -> new PubRec(packetId, code(PUB_ACK_CODES), properties(PacketRules.PUBREC, fromClient));
+            case 2 -> new PubRel(packetId, code(0x00, 0x92), properties(PacketRules.PUBREL, fromClient));
+            default -> new PubComp(packetId, code(0x00, 0x92), properties(PacketRules.PUBCOMP, fromClient));
         };
     }
 
     private Disconnect disconnect(boolean fromClient) {
-        PacketContents contents =
-                fromClient ? PacketContents.DISCONNECT_FROM_CLIENT : PacketContents.DISCONNECT_FROM_SERVER;
+        PacketRules contents =
+                fromClient ? PacketRules.DISCONNECT_FROM_CLIENT : PacketRules.DISCONNECT_FROM_SERVER;
         return new Disconnect(code(DISCONNECT_CODES), properties(contents, fromClient));
     }
 
@@ -137,13 +137,13 @@ final class RandomPackets {
     private ConnAck connAck() {
         ReasonCode reason = version.isV5() ? code(0x00, 0x80, 0x87, 0x9F) : BEFORE_V5[random.nextInt(6)];
         boolean mayHaveSession = reason == ReasonCode.SUCCESS && version != ProtocolVersion.V3_1;
-        return new ConnAck(mayHaveSession && random.nextBoolean(), reason, properties(PacketContents.CONNACK, false));
+        return new ConnAck(mayHaveSession && random.nextBoolean(), reason, properties(PacketRules.CONNACK, false));
     }
 
     private UnsubAck unsubAck() {
         return new UnsubAck(
                 packetId(),
-                properties(PacketContents.UNSUBACK, false),
+                properties(PacketRules.UNSUBACK, false),
                 version.isV5() ? list(() -> code(UNSUB_ACK_CODES)) : List.of());
     }
 
@@ -168,17 +168,17 @@ final class RandomPackets {
     }
 
     /** Some of the properties that the packet may have, in the order of their identifiers. */
-    Properties properties(PacketContents contents, boolean fromClient) {
+    Properties properties(PacketRules contents, boolean fromClient) {
         Properties.Builder builder = Properties.builder();
         if (!version.isV5() || random.nextInt(3) == 0) {
             return Properties.EMPTY;
         }
         boolean method = false;
         for (Property property : Property.values()) {
-            boolean publishId = property == Property.SUBSCRIPTION_IDENTIFIER && contents != PacketContents.SUBSCRIBE;
+            boolean publishId = property == Property.SUBSCRIPTION_IDENTIFIER && contents != PacketRules.SUBSCRIBE;
             boolean misplaced = publishId && fromClient
                     || property == Property.SERVER_REFERENCE && fromClient
-                    || property == Property.SESSION_EXPIRY_INTERVAL && contents == PacketContents.DISCONNECT_FROM_SERVER
+                    || property == Property.SESSION_EXPIRY_INTERVAL && contents == PacketRules.DISCONNECT_FROM_SERVER
                     || property == Property.AUTHENTICATION_DATA && !method;
             if (!contents.allows(property) || misplaced || random.nextInt(3) != 0) {
                 continue;

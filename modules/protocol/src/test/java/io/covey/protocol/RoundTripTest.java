@@ -116,7 +116,7 @@ class RoundTripTest {
         RandomPackets source = new RandomPackets(random, version);
         Decoder decoder = decoder(false, version);
         for (int i = 0; i < 2_000; i++) {
-            Properties properties = source.properties(PacketContents.WILL, true);
+            Properties properties = source.properties(PacketRules.WILL, true);
             Properties forwarded = withoutIntervals(properties);
             long expires = random.nextBoolean() ? Message.NEVER : 5_000;
             Message message =

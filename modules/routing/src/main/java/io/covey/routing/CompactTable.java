@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 abstract class CompactTable {
     private static final int FIRST_CAPACITY = 4;
 
-    private @Nullable Object[] places = new @Nullable Object[1];
+    private @Nullable Object[] slots = new @Nullable Object[1];
     /** The number of slots in use. */
     private int count = 1;
 
@@ -39,11 +39,11 @@ abstract class CompactTable {
         return size == 0;
     }
 
-    private int place(int hash) {
+    private int slot(int hash) {
         int spread = HashTrie.spread(hash);
         int half = Integer.highestOneBit(count);
-        int place = spread & (half << 1) - 1;
-        return place < count ? place : place - half;
+        int slot = spread & (half << 1) - 1;
+        return slot < count ? slot : slot - half;
     }
 
     private int order(Object element, String text, int from, int to, int hash) {
@@ -53,21 +53,21 @@ abstract class CompactTable {
 
     /** Returns the element with this key, or null. */
     final @Nullable Object find(String text, int from, int to, int hash) {
-        Object place = places[place(hash)];
-        if (place instanceof Object[] several) {
-            int at = search(several, text, from, to, hash);
-            return at < 0 ? null : several[at];
+        Object slot = slots[slot(hash)];
+        if (slot instanceof Object[] chain) {
+            int at = search(chain, text, from, to, hash);
+            return at < 0 ? null : chain[at];
         }
-        return place != null && hasKey(place, text, from, to, hash) ? place : null;
+        return slot != null && hasKey(slot, text, from, to, hash) ? slot : null;
     }
 
     /** Returns the index of the element with this key, or {@code -1 - insertionPoint} if there is none. */
-    private int search(Object[] several, String text, int from, int to, int hash) {
+    private int search(Object[] chain, String text, int from, int to, int hash) {
         int low = 0;
-        int high = several.length - 1;
+        int high = chain.length - 1;
         while (low <= high) {
             int middle = (low + high) >>> 1;
-            int order = order(several[middle], text, from, to, hash);
+            int order = order(chain[middle], text, from, to, hash);
             if (order == 0) {
                 return middle;
             }
@@ -82,15 +82,15 @@ abstract class CompactTable {
 
     /** Adds an element and returns null, or returns the existing element with this key. */
     final @Nullable Object putIfAbsent(Object element, String text, int from, int to, int hash) {
-        int index = place(hash);
-        Object place = places[index];
-        Object[] several =
-                place instanceof Object[] array ? array : place == null ? new Object[0] : new Object[] {place};
-        int at = search(several, text, from, to, hash);
+        int index = slot(hash);
+        Object slot = slots[index];
+        Object[] chain =
+                slot instanceof Object[] array ? array : slot == null ? new Object[0] : new Object[] {slot};
+        int at = search(chain, text, from, to, hash);
         if (at >= 0) {
-            return several[at];
+            return chain[at];
         }
-        places[index] = several.length == 0 ? element : inserted(several, -1 - at, element);
+        slots[index] = chain.length == 0 ? element : inserted(chain, -1 - at, element);
         size++;
         if (size > count) {
             grow();
@@ -100,19 +100,19 @@ abstract class CompactTable {
 
     /** Replaces the element with this key, which must exist. */
     final void replace(Object element, String text, int from, int to, int hash) {
-        int index = place(hash);
-        if (places[index] instanceof Object[] several) {
-            several[search(several, text, from, to, hash)] = element;
+        int index = slot(hash);
+        if (slots[index] instanceof Object[] chain) {
+            chain[search(chain, text, from, to, hash)] = element;
         } else {
-            places[index] = element;
+            slots[index] = element;
         }
     }
 
-    private static Object[] inserted(Object[] several, int at, Object element) {
-        Object[] longer = new Object[several.length + 1];
-        System.arraycopy(several, 0, longer, 0, at);
+    private static Object[] inserted(Object[] chain, int at, Object element) {
+        Object[] longer = new Object[chain.length + 1];
+        System.arraycopy(chain, 0, longer, 0, at);
         longer[at] = element;
-        System.arraycopy(several, at, longer, at + 1, several.length - at);
+        System.arraycopy(chain, at, longer, at + 1, chain.length - at);
         return longer;
     }
 
@@ -120,20 +120,20 @@ abstract class CompactTable {
     private void grow() {
         int half = Integer.highestOneBit(count);
         int divided = count - half;
-        if (count == places.length) {
-            places = Arrays.copyOf(places, Math.max(FIRST_CAPACITY, count + (count >> 2)));
+        if (count == slots.length) {
+            slots = Arrays.copyOf(slots, Math.max(FIRST_CAPACITY, count + (count >> 2)));
         }
-        Object place = places[divided];
-        if (place instanceof Object[] several) {
+        Object slot = slots[divided];
+        if (slot instanceof Object[] chain) {
             int moved = 0;
-            for (Object element : several) {
+            for (Object element : chain) {
                 moved += moves(element, half) ? 1 : 0;
             }
-            places[divided] = part(several, half, false, several.length - moved);
-            places[count] = part(several, half, true, moved);
-        } else if (place != null && moves(place, half)) {
-            places[divided] = null;
-            places[count] = place;
+            slots[divided] = part(chain, half, false, chain.length - moved);
+            slots[count] = part(chain, half, true, moved);
+        } else if (slot != null && moves(slot, half)) {
+            slots[divided] = null;
+            slots[count] = slot;
         }
         count++;
     }
@@ -142,13 +142,13 @@ abstract class CompactTable {
         return (HashTrie.spread(hashOf(element)) & half) != 0;
     }
 
-    private @Nullable Object part(Object[] several, int half, boolean moving, int length) {
-        if (length == several.length) {
-            return several;
+    private @Nullable Object part(Object[] chain, int half, boolean moving, int length) {
+        if (length == chain.length) {
+            return chain;
         }
         Object[] part = new Object[length];
         int next = 0;
-        for (Object element : several) {
+        for (Object element : chain) {
             if (moves(element, half) == moving) {
                 part[next++] = element;
             }
@@ -158,42 +158,42 @@ abstract class CompactTable {
 
     /** Removes the element with this key, and returns it; null if there is none. */
     final @Nullable Object remove(String text, int from, int to, int hash) {
-        int index = place(hash);
-        Object place = places[index];
+        int index = slot(hash);
+        Object slot = slots[index];
         Object removed;
-        if (place instanceof Object[] several) {
-            int at = search(several, text, from, to, hash);
+        if (slot instanceof Object[] chain) {
+            int at = search(chain, text, from, to, hash);
             if (at < 0) {
                 return null;
             }
-            removed = several[at];
-            places[index] = several.length == 2 ? several[1 - at] : without(several, at);
-        } else if (place != null && hasKey(place, text, from, to, hash)) {
-            removed = place;
-            places[index] = null;
+            removed = chain[at];
+            slots[index] = chain.length == 2 ? chain[1 - at] : without(chain, at);
+        } else if (slot != null && hasKey(slot, text, from, to, hash)) {
+            removed = slot;
+            slots[index] = null;
         } else {
             return null;
         }
         size--;
         if (size == 0) {
-            places = new @Nullable Object[1];
+            slots = new @Nullable Object[1];
             count = 1;
         }
         return removed;
     }
 
-    private static Object[] without(Object[] several, int at) {
-        Object[] shorter = new Object[several.length - 1];
-        System.arraycopy(several, 0, shorter, 0, at);
-        System.arraycopy(several, at + 1, shorter, at, shorter.length - at);
+    private static Object[] without(Object[] chain, int at) {
+        Object[] shorter = new Object[chain.length - 1];
+        System.arraycopy(chain, 0, shorter, 0, at);
+        System.arraycopy(chain, at + 1, shorter, at, shorter.length - at);
         return shorter;
     }
 
     /** Returns an arbitrary element, or null if the table is empty. */
     final @Nullable Object first() {
         for (int i = 0; i < count; i++) {
-            if (places[i] != null) {
-                return places[i] instanceof Object[] several ? several[0] : places[i];
+            if (slots[i] != null) {
+                return slots[i] instanceof Object[] chain ? chain[0] : slots[i];
             }
         }
         return null;
@@ -202,13 +202,13 @@ abstract class CompactTable {
     /** Passes all elements to the sink, in no particular order. The sink must not change the table. */
     final void each(Consumer<Object> sink) {
         for (int i = 0; i < count; i++) {
-            Object place = places[i];
-            if (place instanceof Object[] several) {
-                for (Object element : several) {
+            Object slot = slots[i];
+            if (slot instanceof Object[] chain) {
+                for (Object element : chain) {
                     sink.accept(element);
                 }
-            } else if (place != null) {
-                sink.accept(place);
+            } else if (slot != null) {
+                sink.accept(slot);
             }
         }
     }

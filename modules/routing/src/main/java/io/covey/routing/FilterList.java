@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The subscriptions of one session in insertion order. Lookup by filter is a linear scan for small lists and uses a
  * hash table for larger ones.
  */
-public final class FilterList<E extends Subscribed> {
+public final class FilterList<E extends FilterEntry> {
     /** The size above which a hash table is faster than a linear scan. */
     private static final int COMPARED_MAX = 8;
 

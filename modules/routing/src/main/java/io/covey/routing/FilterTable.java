@@ -2,18 +2,18 @@ package io.covey.routing;
 
 import org.jspecify.annotations.Nullable;
 
-/** A hash table keyed by Topic Filter. An element is a {@link Subscribed}, a {@link ValueSet}, or a filter string. */
+/** A hash table keyed by Topic Filter. An element is a {@link FilterEntry}, a {@link ValueSet}, or a filter string. */
 final class FilterTable extends CompactTable {
     static String filterOf(Object element) {
         if (element instanceof String filter) {
             return filter;
         }
-        return element instanceof ValueSet<?> values ? values.filter() : ((Subscribed) element).filter();
+        return element instanceof ValueSet<?> values ? values.filter() : ((FilterEntry) element).filter();
     }
 
     @Override
     int hashOf(Object element) {
-        return element instanceof Subscribed one
+        return element instanceof FilterEntry one
                 ? one.filterHash()
                 : filterOf(element).hashCode();
     }

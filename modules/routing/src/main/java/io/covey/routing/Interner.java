@@ -5,16 +5,16 @@ import java.util.Map;
 
 /** A bounded cache that deduplicates equal immutable objects. */
 final class Interner<T> {
-    private static final int REMEMBERED_MAX = 10_000;
+    private static final int CACHED_MAX = 10_000;
 
-    private final Map<T, T> remembered = new HashMap<>();
+    private final Map<T, T> cache = new HashMap<>();
 
     /** Returns the cached object that equals the given one, or caches and returns the given one. */
-    T one(T object) {
-        if (remembered.size() >= REMEMBERED_MAX) {
-            remembered.clear(); // many of them may no longer be in use
+    T intern(T object) {
+        if (cache.size() >= CACHED_MAX) {
+            cache.clear(); // many of them may no longer be in use
         }
-        T present = remembered.putIfAbsent(object, object);
+        T present = cache.putIfAbsent(object, object);
         return present == null ? object : present;
     }
 }

@@ -25,9 +25,9 @@ public final class LocalSubscriptions<S extends Subscriber> {
 
     private final TopicTrie<Entry<S>> trie = new TopicTrie<>();
     private final SharedMembers<Entry<S>> shared = new SharedMembers<>();
-    private final IdentityHashMap<S, Held<S>> sessions = new IdentityHashMap<>();
+    private final IdentityHashMap<S, SessionSubscriptions<S>> sessions = new IdentityHashMap<>();
     /** The subscription counts of each Shared Subscription filter. */
-    private final Map<String, SharedWants> sharedWants = new HashMap<>();
+    private final Map<String, SharedFlagCounts> sharedWants = new HashMap<>();
     /** The filters changed since the last {@link #takeRouteChanges}, each mapped to its last announced route flags. */
     private Map<String, Integer> touched = new LinkedHashMap<>();
 
@@ -37,7 +37,7 @@ public final class LocalSubscriptions<S extends Subscriber> {
 
     private int sharedTransients;
 
-    private final List<Held<S>> matched = new ArrayList<>();
+    private final List<SessionSubscriptions<S>> matched = new ArrayList<>();
     private final Consumer<Entry<S>> merge = this::merge;
     private String publisher = "";
 
@@ -54,12 +54,12 @@ public final class LocalSubscriptions<S extends Subscriber> {
     }
 
     /** One subscription of one session. */
-    private static final class Entry<S extends Subscriber> implements Subscribed {
-        private final Held<S> held;
+    private static final class Entry<S extends Subscriber> implements FilterEntry {
+        private final SessionSubscriptions<S> held;
         private final int filterHash;
         private Subscription subscription;
 
-        private Entry(Held<S> held, Subscription subscription) {
+        private Entry(SessionSubscriptions<S> held, Subscription subscription) {
             this.held = held;
             this.subscription = subscription;
             this.filterHash = subscription.filter().hashCode();
@@ -87,7 +87,7 @@ public final class LocalSubscriptions<S extends Subscriber> {
     }
 
     /** The subscriptions of one session, plus scratch state for merging those that match during {@link #match}. */
-    private static final class Held<S extends Subscriber> {
+    private static final class SessionSubscriptions<S extends Subscriber> {
         private final S session;
         private final FilterList<Entry<S>> entries = new FilterList<>();
         private boolean isMatched;
@@ -95,13 +95,13 @@ public final class LocalSubscriptions<S extends Subscriber> {
         private boolean retainAsPublished;
         private int[] subscriptionIds = NO_IDS;
 
-        private Held(S session) {
+        private SessionSubscriptions(S session) {
             this.session = session;
         }
     }
 
     /** Counts the subscriptions to one Shared Subscription filter by route flag. */
-    private static final class SharedWants {
+    private static final class SharedFlagCounts {
         private int wantQos0;
         private int wantQosAbove0;
 
@@ -123,9 +123,9 @@ public final class LocalSubscriptions<S extends Subscriber> {
      * @return whether the session was subscribed to this filter before
      */
     public boolean add(S session, Subscription subscription) {
-        Held<S> held = sessions.get(session);
+        SessionSubscriptions<S> held = sessions.get(session);
         if (held == null) {
-            held = new Held<>(session);
+            held = new SessionSubscriptions<>(session);
             sessions.put(session, held);
         }
         Entry<S> present = held.entries.get(subscription.filter());
@@ -147,7 +147,7 @@ public final class LocalSubscriptions<S extends Subscriber> {
         touched.putIfAbsent(filter, flags(filter));
         if (TopicFilters.isShared(filter)) {
             shared.add(filter, entry);
-            sharedWants.computeIfAbsent(filter, name -> new SharedWants()).count(entry.wants(), 1);
+            sharedWants.computeIfAbsent(filter, name -> new SharedFlagCounts()).count(entry.wants(), 1);
         } else {
             trie.add(entry);
         }
@@ -170,7 +170,7 @@ public final class LocalSubscriptions<S extends Subscriber> {
     /** Returns the flags of the shard's route for this filter; 0 means that no session has the filter. */
     private int flags(String filter) {
         if (TopicFilters.isShared(filter)) {
-            SharedWants wants = sharedWants.get(filter);
+            SharedFlagCounts wants = sharedWants.get(filter);
             return wants == null ? 0 : wants.flags();
         }
         return trie.wants(filter);
@@ -178,7 +178,7 @@ public final class LocalSubscriptions<S extends Subscriber> {
 
     /** Removes the session's subscription with this filter. Returns false if there is none. */
     public boolean remove(S session, String filter) {
-        Held<S> held = sessions.get(session);
+        SessionSubscriptions<S> held = sessions.get(session);
         Entry<S> entry = held == null ? null : held.entries.remove(filter);
         if (held == null || entry == null) {
             return false;
@@ -193,7 +193,7 @@ public final class LocalSubscriptions<S extends Subscriber> {
 
     /** Removes all subscriptions of a session, because its connection has ended. */
     public void removeAll(S session) {
-        Held<S> held = sessions.remove(session);
+        SessionSubscriptions<S> held = sessions.remove(session);
         if (held == null) {
             return;
         }
@@ -229,7 +229,7 @@ public final class LocalSubscriptions<S extends Subscriber> {
         this.publisher = publisher;
         trie.match(topic, merge);
         for (int i = 0; i < matched.size(); i++) {
-            Held<S> held = matched.get(i);
+            SessionSubscriptions<S> held = matched.get(i);
             QoS effective = qos.min(held.qos);
             int[] ids = held.subscriptionIds;
             held.isMatched = false;
@@ -271,7 +271,7 @@ public final class LocalSubscriptions<S extends Subscriber> {
     }
 
     private void merge(Entry<S> entry) {
-        Held<S> held = entry.held;
+        SessionSubscriptions<S> held = entry.held;
         Subscription subscription = entry.subscription;
         if (subscription.noLocal() && publisher.equals(held.session.clientId())) {
             return; // [MQTT-3.8.3-3]
@@ -324,7 +324,7 @@ public final class LocalSubscriptions<S extends Subscriber> {
 
     /** Returns the session's subscriptions, oldest first. */
     public List<Subscription> subscriptions(S session) {
-        Held<S> held = sessions.get(session);
+        SessionSubscriptions<S> held = sessions.get(session);
         if (held == null) {
             return List.of();
         }
@@ -335,7 +335,7 @@ public final class LocalSubscriptions<S extends Subscriber> {
 
     /** Returns the session's subscription with this filter, or null. */
     public @Nullable Subscription subscription(S session, String filter) {
-        Held<S> held = sessions.get(session);
+        SessionSubscriptions<S> held = sessions.get(session);
         Entry<S> entry = held == null ? null : held.entries.get(filter);
         return entry == null ? null : entry.subscription;
     }

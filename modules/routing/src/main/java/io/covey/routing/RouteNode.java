@@ -60,7 +60,7 @@ record RouteNode(
         RouteNode before = present == null ? EMPTY : present;
         RouteNode after = before.with(filter, end + 1, destinations, common);
         if (after.filters <= SHARED_FILTERS_MAX) {
-            after = common.one(after);
+            after = common.intern(after);
         }
         int total = filters + after.filters - before.filters;
         if (isPlus) {

@@ -31,7 +31,7 @@ public final class RouteTable {
      * @param scratch the scratch space of the calling event loop
      * @return whether there is any destination
      */
-    public boolean match(String topic, boolean qosAbove0, Matches scratch, RouteSink sink) {
+    public boolean match(String topic, boolean qosAbove0, MatchScratch scratch, RouteSink sink) {
         scratch.clear();
         Destinations own = exact.get(topic);
         if (own != null) {
@@ -50,7 +50,7 @@ public final class RouteTable {
      * @param literalOnly whether wildcards must not match this level, because it is the first one and starts with
      *     {@code $}
      */
-    private static void match(RouteNode node, String topic, int from, boolean literalOnly, Matches scratch) {
+    private static void match(RouteNode node, String topic, int from, boolean literalOnly, MatchScratch scratch) {
         if (node.rest() != null && !literalOnly) {
             scratch.add(node.rest()); // before the end of the topic is checked: "sport/#" matches "sport" [MQTT 5.0,
             // 4.7.1.2]

@@ -25,8 +25,8 @@ public final class RouteTableWriter {
             HashTrie.<String, Destinations>empty().edit();
     private RouteNode wildcards = RouteNode.EMPTY;
 
-    private @Nullable Source[] partitions = new Source[32];
-    private final Map<ShardAddress, Source> shards = new LinkedHashMap<>();
+    private @Nullable RouteSource[] partitions = new RouteSource[32];
+    private final Map<ShardAddress, RouteSource> shards = new LinkedHashMap<>();
     /** The shards by index. When a node is removed, the indexes of its shards become null and are used again. */
     private @Nullable ShardAddress[] shardsByIndex = new ShardAddress[8];
 
@@ -41,14 +41,14 @@ public final class RouteTableWriter {
     private final Interner<RouteNode> commonNodes = new Interner<>();
 
     /** The filters of one partition or shard. Their flags are stored in the table's {@link Destinations}. */
-    private static final class Source {
+    private static final class RouteSource {
         private final boolean isPartition;
         private final int index;
         private final FilterTable filters = new FilterTable();
         private long version;
         private long digest;
 
-        private Source(boolean isPartition, int index) {
+        private RouteSource(boolean isPartition, int index) {
             this.isPartition = isPartition;
             this.index = index;
         }
@@ -59,10 +59,10 @@ public final class RouteTableWriter {
      *
      * @param version the version of the partition's routes after this change
      */
-    public RouteChange applyDelta(int partition, long version, List<String> added, List<String> removed) {
-        Source source = source(partition);
-        RouteChange outcome = advance(source, version);
-        if (outcome == RouteChange.APPLIED) {
+    public RouteChangeOutcome applyDelta(int partition, long version, List<String> added, List<String> removed) {
+        RouteSource source = source(partition);
+        RouteChangeOutcome outcome = advance(source, version);
+        if (outcome == RouteChangeOutcome.APPLIED) {
             for (int i = 0; i < removed.size(); i++) {
                 route(source, removed.get(i), 0);
             }
@@ -78,10 +78,10 @@ public final class RouteTableWriter {
      *
      * @param version the version of the shard's routes after this change
      */
-    public RouteChange applyDelta(ShardAddress shard, long version, List<ShardRoute> routes) {
-        Source source = source(shard);
-        RouteChange outcome = advance(source, version);
-        if (outcome == RouteChange.APPLIED) {
+    public RouteChangeOutcome applyDelta(ShardAddress shard, long version, List<ShardRoute> routes) {
+        RouteSource source = source(shard);
+        RouteChangeOutcome outcome = advance(source, version);
+        if (outcome == RouteChangeOutcome.APPLIED) {
             for (int i = 0; i < routes.size(); i++) {
                 route(source, routes.get(i).filter(), routes.get(i).flags());
             }
@@ -89,20 +89,20 @@ public final class RouteTableWriter {
         return outcome;
     }
 
-    private static RouteChange advance(Source source, long version) {
+    private static RouteChangeOutcome advance(RouteSource source, long version) {
         if (version <= source.version) {
-            return RouteChange.STALE;
+            return RouteChangeOutcome.STALE;
         }
         if (version > source.version + 1) {
-            return RouteChange.GAP;
+            return RouteChangeOutcome.GAP;
         }
         source.version = version;
-        return RouteChange.APPLIED;
+        return RouteChangeOutcome.APPLIED;
     }
 
     /** Replaces all routes of a partition. Returns false, and changes nothing, if a later version is known. */
     public boolean replaceAll(int partition, long version, Collection<String> filters) {
-        Source source = source(partition);
+        RouteSource source = source(partition);
         if (version < source.version) {
             return false;
         }
@@ -116,7 +116,7 @@ public final class RouteTableWriter {
 
     /** Replaces all routes of a shard. Returns false, and changes nothing, if a later version is known. */
     public boolean replaceAll(ShardAddress shard, long version, Collection<ShardRoute> routes) {
-        Source source = source(shard);
+        RouteSource source = source(shard);
         if (version < source.version) {
             return false;
         }
@@ -128,7 +128,7 @@ public final class RouteTableWriter {
         return true;
     }
 
-    private void replace(Source source, long version, Map<String, Integer> flags) {
+    private void replace(RouteSource source, long version, Map<String, Integer> flags) {
         List<String> gone = new ArrayList<>();
         source.filters.each(filter -> {
             if (!flags.containsKey((String) filter)) {
@@ -144,7 +144,7 @@ public final class RouteTableWriter {
     public void removeNode(long node) {
         for (ShardAddress shard : new ArrayList<>(shards.keySet())) {
             if (shard.node() == node) {
-                Source source = source(shard);
+                RouteSource source = source(shard);
                 replace(source, source.version, Map.of());
                 shards.remove(shard);
                 ownShards();
@@ -154,23 +154,23 @@ public final class RouteTableWriter {
         }
     }
 
-    private Source source(int partition) {
+    private RouteSource source(int partition) {
         if (partition >= partitions.length) {
             partitions = Arrays.copyOf(partitions, Math.max(partition + 1, 2 * partitions.length));
         }
-        Source source = partitions[partition];
+        RouteSource source = partitions[partition];
         if (source == null) {
-            source = new Source(true, partition);
+            source = new RouteSource(true, partition);
             partitions[partition] = source;
         }
         return source;
     }
 
-    private Source source(ShardAddress shard) {
-        Source source = shards.get(shard);
+    private RouteSource source(ShardAddress shard) {
+        RouteSource source = shards.get(shard);
         if (source == null) {
             int index = freeIndex();
-            source = new Source(false, index);
+            source = new RouteSource(false, index);
             shards.put(shard, source);
             shardsByIndex[index] = shard;
             changed = true;
@@ -198,7 +198,7 @@ public final class RouteTableWriter {
         }
     }
 
-    private void route(Source source, String filter, int flags) {
+    private void route(RouteSource source, String filter, int flags) {
         String topicFilter = TopicFilters.plainFilter(filter);
         boolean wildcard = TopicFilters.hasWildcard(topicFilter);
         Destinations present = wildcard ? RouteNode.find(wildcards, topicFilter) : exact.get(topicFilter);
@@ -217,7 +217,7 @@ public final class RouteTableWriter {
         changed = true;
         Destinations next = changed(present == null ? Destinations.NONE : present, filter, source, flags);
         if (next.isCommon()) {
-            next = commonDestinations.one(next);
+            next = commonDestinations.intern(next);
         }
         if (wildcard) {
             wildcards = wildcards.with(topicFilter, 0, next.isEmpty() ? null : next, commonNodes);
@@ -229,7 +229,7 @@ public final class RouteTableWriter {
     }
 
     /** Returns the flags that the source has for a filter with these destinations, or 0. */
-    private static int flags(Destinations destinations, String filter, Source source) {
+    private static int flags(Destinations destinations, String filter, RouteSource source) {
         if (TopicFilters.isShared(filter)) {
             return SharedDestinations.flags(destinations, filter, source.isPartition, source.index);
         }
@@ -238,7 +238,7 @@ public final class RouteTableWriter {
                 : destinations.flagsOf(source.index);
     }
 
-    private static Destinations changed(Destinations destinations, String filter, Source source, int flags) {
+    private static Destinations changed(Destinations destinations, String filter, RouteSource source, int flags) {
         int index = source.index;
         if (TopicFilters.isShared(filter)) {
             int partition = flags == 0 ? SharedRoute.NO_PARTITION : index;
@@ -264,19 +264,19 @@ public final class RouteTableWriter {
 
     /** Returns the known version of a partition's routes, or 0. */
     public long version(int partition) {
-        Source source = partition < partitions.length ? partitions[partition] : null;
+        RouteSource source = partition < partitions.length ? partitions[partition] : null;
         return source == null ? 0 : source.version;
     }
 
     /** Returns the known version of a shard's routes, or 0. */
     public long version(ShardAddress shard) {
-        Source source = shards.get(shard);
+        RouteSource source = shards.get(shard);
         return source == null ? 0 : source.version;
     }
 
     /** Returns the known routes of a shard. */
     public List<ShardRoute> routes(ShardAddress shard) {
-        Source source = shards.get(shard);
+        RouteSource source = shards.get(shard);
         if (source == null) {
             return List.of();
         }
@@ -294,13 +294,13 @@ public final class RouteTableWriter {
 
     /** Returns a hash of the partition's routes, by which nodes with the same version can compare them. */
     public long digest(int partition) {
-        Source source = partition < partitions.length ? partitions[partition] : null;
+        RouteSource source = partition < partitions.length ? partitions[partition] : null;
         return source == null ? 0 : source.digest;
     }
 
     /** Returns a hash of the shard's routes, by which nodes with the same version can compare them. */
     public long digest(ShardAddress shard) {
-        Source source = shards.get(shard);
+        RouteSource source = shards.get(shard);
         return source == null ? 0 : source.digest;
     }
 
@@ -312,13 +312,13 @@ public final class RouteTableWriter {
     /** Returns a hash of all routes and their versions. */
     public long digest() {
         long digest = 0;
-        for (Source source : partitions) {
+        for (RouteSource source : partitions) {
             if (source != null && source.version > 0) {
                 digest += mix(mix(source.version + source.digest) + source.index);
             }
         }
-        for (Map.Entry<ShardAddress, Source> entry : shards.entrySet()) {
-            Source source = entry.getValue();
+        for (Map.Entry<ShardAddress, RouteSource> entry : shards.entrySet()) {
+            RouteSource source = entry.getValue();
             if (source.version > 0) {
                 ShardAddress shard = entry.getKey();
                 digest += mix(mix(mix(source.version + source.digest) + shard.node()) + shard.shard());

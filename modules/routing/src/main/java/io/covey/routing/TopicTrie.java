@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Most filters have one subscription, which is stored directly. Several are wrapped in a {@link ValueSet}.
  */
-public final class TopicTrie<V extends Subscribed> {
+public final class TopicTrie<V extends FilterEntry> {
     /** The values of all filters without wildcards. */
     private final FilterTable exact = new FilterTable();
 
@@ -98,8 +98,8 @@ public final class TopicTrie<V extends Subscribed> {
     }
 
     @SuppressWarnings("unchecked") // an entry that is not a ValueSet is a V
-    private V value(Object under) {
-        return (V) under;
+    private V value(Object entry) {
+        return (V) entry;
     }
 
     /** Returns whether the trie has no values. */
@@ -114,16 +114,16 @@ public final class TopicTrie<V extends Subscribed> {
 
     /** Returns the combined {@link ShardRoute} flags of the values stored under exactly this filter. */
     public int wants(String filter) {
-        Object under = find(filter);
-        if (under instanceof ValueSet<?> values) {
+        Object entry = find(filter);
+        if (entry instanceof ValueSet<?> values) {
             return values.wants();
         }
-        return under == null ? 0 : value(under).wants();
+        return entry == null ? 0 : value(entry).wants();
     }
 
     /** Passes each filter with values to the sink, in no particular order. */
     public void forEachFilter(Consumer<String> sink) {
-        Consumer<Object> each = under -> sink.accept(FilterTable.filterOf(under));
+        Consumer<Object> each = entry -> sink.accept(FilterTable.filterOf(entry));
         exact.each(each);
         root.each(each);
     }

@@ -40,20 +40,20 @@ final class TrieNode {
         }
 
         @Override
-        int hashOf(Object place) {
-            if (place instanceof TrieNode node) {
+        int hashOf(Object slot) {
+            if (slot instanceof TrieNode node) {
                 return node.hash;
             }
-            String filter = FilterTable.filterOf(place);
+            String filter = FilterTable.filterOf(slot);
             return LevelKey.hash(filter, at, LevelKey.endOfLevel(filter, at));
         }
 
         @Override
-        int compare(Object place, String text, int from, int to) {
-            if (place instanceof TrieNode node) {
+        int compare(Object slot, String text, int from, int to) {
+            if (slot instanceof TrieNode node) {
                 return compare(node.text, node.from, node.to, text, from, to);
             }
-            String filter = FilterTable.filterOf(place);
+            String filter = FilterTable.filterOf(slot);
             return compare(filter, at, LevelKey.endOfLevel(filter, at), text, from, to);
         }
 
@@ -71,16 +71,16 @@ final class TrieNode {
         }
 
         @Override
-        boolean hasKey(Object place, String text, int from, int to, int hash) {
-            return isAt(place, at, text, from, to); // faster than hashing the filter's level
+        boolean hasKey(Object slot, String text, int from, int to, int hash) {
+            return isAt(slot, at, text, from, to); // faster than hashing the filter's level
         }
 
-        private void add(Object place) {
-            if (place instanceof TrieNode node) {
-                putIfAbsent(place, node.text, node.from, node.to, node.hash);
+        private void add(Object slot) {
+            if (slot instanceof TrieNode node) {
+                putIfAbsent(slot, node.text, node.from, node.to, node.hash);
             } else {
-                String filter = FilterTable.filterOf(place);
-                putIfAbsent(place, filter, at, LevelKey.endOfLevel(filter, at), hashOf(place));
+                String filter = FilterTable.filterOf(slot);
+                putIfAbsent(slot, filter, at, LevelKey.endOfLevel(filter, at), hashOf(slot));
             }
         }
     }
@@ -102,12 +102,12 @@ final class TrieNode {
     }
 
     /** Returns whether the slot belongs to the given level of a topic or filter. */
-    private static boolean isAt(Object place, int at, String topic, int start, int end) {
+    private static boolean isAt(Object slot, int at, String topic, int start, int end) {
         int length = end - start;
-        if (place instanceof TrieNode node) {
+        if (slot instanceof TrieNode node) {
             return node.to - node.from == length && node.text.regionMatches(node.from, topic, start, length);
         }
-        String filter = FilterTable.filterOf(place);
+        String filter = FilterTable.filterOf(slot);
         return filter.regionMatches(at, topic, start, length)
                 && (at + length == filter.length() || filter.charAt(at + length) == '/');
     }
@@ -129,9 +129,9 @@ final class TrieNode {
             if (isLevel(filter, at, end, '#')) {
                 return node.rest;
             }
-            Object place = isLevel(filter, at, end, '+') ? node.plus : node.child(filter, at, end, at);
-            if (!(place instanceof TrieNode next)) {
-                return place != null && FilterTable.filterOf(place).equals(filter) ? place : null;
+            Object slot = isLevel(filter, at, end, '+') ? node.plus : node.child(filter, at, end, at);
+            if (!(slot instanceof TrieNode next)) {
+                return slot != null && FilterTable.filterOf(slot).equals(filter) ? slot : null;
             }
             node = next;
             at = end + 1;
@@ -140,19 +140,19 @@ final class TrieNode {
     }
 
     /** Stores the entry of a filter, replacing any previous entry. */
-    void put(String filter, int at, Object under) {
+    void put(String filter, int at, Object entry) {
         if (at > filter.length()) {
-            own = under;
+            own = entry;
             return;
         }
         int end = LevelKey.endOfLevel(filter, at);
         if (isLevel(filter, at, end, '#')) {
-            rest = under;
+            rest = entry;
         } else if (isLevel(filter, at, end, '+')) {
-            plus = joined(plus, filter, at, end, under);
+            plus = joined(plus, filter, at, end, entry);
         } else {
             Object before = child(filter, at, end, at);
-            Object after = joined(before, filter, at, end, under);
+            Object after = joined(before, filter, at, end, entry);
             if (before != after) {
                 setChild(before, after, filter, at, end);
             }
@@ -160,18 +160,18 @@ final class TrieNode {
     }
 
     /** Adds a filter's entry to a slot, and returns the slot's new content. */
-    private static Object joined(@Nullable Object place, String filter, int at, int end, Object under) {
-        if (place instanceof TrieNode node) {
-            node.put(filter, end + 1, under);
+    private static Object joined(@Nullable Object slot, String filter, int at, int end, Object entry) {
+        if (slot instanceof TrieNode node) {
+            node.put(filter, end + 1, entry);
             return node;
         }
-        String present = place == null ? filter : FilterTable.filterOf(place);
-        if (place == null || present.equals(filter)) {
-            return under;
+        String present = slot == null ? filter : FilterTable.filterOf(slot);
+        if (slot == null || present.equals(filter)) {
+            return entry;
         }
         TrieNode node = new TrieNode(filter, at, end);
-        node.put(present, end + 1, place);
-        node.put(filter, end + 1, under);
+        node.put(present, end + 1, slot);
+        node.put(filter, end + 1, entry);
         return node;
     }
 
@@ -224,8 +224,8 @@ final class TrieNode {
     }
 
     /** Removes a filter from a slot, and returns the slot's new content. */
-    private static @Nullable Object without(@Nullable Object place, String filter, int end) {
-        if (!(place instanceof TrieNode node)) {
+    private static @Nullable Object without(@Nullable Object slot, String filter, int end) {
+        if (!(slot instanceof TrieNode node)) {
             return null;
         }
         node.remove(filter, end + 1);
@@ -250,7 +250,7 @@ final class TrieNode {
      * @param from where in the topic the level after this node begins
      * @param literalOnly whether wildcards must not match that level
      */
-    <V extends Subscribed> void match(String topic, int from, int at, boolean literalOnly, Consumer<? super V> sink) {
+    <V extends FilterEntry> void match(String topic, int from, int at, boolean literalOnly, Consumer<? super V> sink) {
         if (!literalOnly) {
             // Before the end of the topic is checked: "sport/#" matches "sport" [MQTT 5.0, 4.7.1.2].
             ValueSet.pass(rest, sink);
@@ -276,19 +276,19 @@ final class TrieNode {
      * Continues matching in a slot. {@code end} and {@code filterEnd} are the end offsets of the slot's level in the
      * topic and in the filters.
      */
-    private static <V extends Subscribed> void match(
-            Object place, String topic, int end, int filterEnd, Consumer<? super V> sink) {
-        if (place instanceof TrieNode node) {
+    private static <V extends FilterEntry> void match(
+            Object slot, String topic, int end, int filterEnd, Consumer<? super V> sink) {
+        if (slot instanceof TrieNode node) {
             node.match(topic, end + 1, filterEnd + 1, false, sink);
-        } else if (TopicFilters.matchesRest(FilterTable.filterOf(place), filterEnd, topic, end)) {
-            ValueSet.pass(place, sink);
+        } else if (TopicFilters.matchesRest(FilterTable.filterOf(slot), filterEnd, topic, end)) {
+            ValueSet.pass(slot, sink);
         }
     }
 
     /** Passes the entry of each filter to the sink. */
     void each(Consumer<Object> sink) {
-        for (Object place : new @Nullable Object[] {own, rest, plus}) {
-            each(place, sink);
+        for (Object slot : new @Nullable Object[] {own, rest, plus}) {
+            each(slot, sink);
         }
         if (children instanceof Children several) {
             several.each(child -> each(child, sink));
@@ -297,11 +297,11 @@ final class TrieNode {
         }
     }
 
-    private static void each(@Nullable Object place, Consumer<Object> sink) {
-        if (place instanceof TrieNode node) {
+    private static void each(@Nullable Object slot, Consumer<Object> sink) {
+        if (slot instanceof TrieNode node) {
             node.each(sink);
-        } else if (place != null) {
-            sink.accept(place);
+        } else if (slot != null) {
+            sink.accept(slot);
         }
     }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The values under one filter, in the order in which they were added. A few values are in an array; more are in a
  * linked hash set.
  */
-final class ValueSet<V extends Subscribed> {
+final class ValueSet<V extends FilterEntry> {
     /** The size above which a hash set is faster than scanning an array. */
     private static final int SMALL_MAX = 8;
 
@@ -30,17 +30,17 @@ final class ValueSet<V extends Subscribed> {
     }
 
     @SuppressWarnings("unchecked") // a trie has only sets of its own values
-    static <V extends Subscribed> ValueSet<V> of(ValueSet<?> values) {
+    static <V extends FilterEntry> ValueSet<V> of(ValueSet<?> values) {
         return (ValueSet<V>) values;
     }
 
     /** Passes the values of a filter's entry to the sink. The entry is null, a single value or a set. */
     @SuppressWarnings("unchecked") // a trie has only values of one type
-    static <V extends Subscribed> void pass(@Nullable Object under, Consumer<? super V> sink) {
-        if (under instanceof ValueSet<?> values) {
+    static <V extends FilterEntry> void pass(@Nullable Object entry, Consumer<? super V> sink) {
+        if (entry instanceof ValueSet<?> values) {
             ValueSet.<V>of(values).forEach(sink);
-        } else if (under != null) {
-            sink.accept((V) under);
+        } else if (entry != null) {
+            sink.accept((V) entry);
         }
     }
 

@@ -10,7 +10,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class FilterListTest {
-    private record Item(String filter, int number) implements Subscribed {
+    private record Item(String filter, int number) implements FilterEntry {
         @Override
         public int wants() {
             return 0;

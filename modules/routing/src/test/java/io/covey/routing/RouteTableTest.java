@@ -16,7 +16,7 @@ class RouteTableTest {
     private static final ShardAddress SHARD_B = new ShardAddress(200, 1);
 
     private final RouteTableWriter writer = new RouteTableWriter();
-    private final Matches scratch = new Matches();
+    private final MatchScratch scratch = new MatchScratch();
 
     /** The destinations of a publish, in order: {@code p3} for a partition, {@code s100.0} for a shard. */
     private List<String> matched(RouteTable table, String topic, boolean qosAbove0) {
@@ -105,9 +105,9 @@ class RouteTableTest {
 
     @Test
     void deltasAreTakenInTheOrderOfTheirVersionsOnly() {
-        assertThat(writer.applyDelta(1, 1, List.of("a"), List.of())).isEqualTo(RouteChange.APPLIED);
-        assertThat(writer.applyDelta(1, 1, List.of("b"), List.of())).isEqualTo(RouteChange.STALE);
-        assertThat(writer.applyDelta(1, 3, List.of("c"), List.of())).isEqualTo(RouteChange.GAP);
+        assertThat(writer.applyDelta(1, 1, List.of("a"), List.of())).isEqualTo(RouteChangeOutcome.APPLIED);
+        assertThat(writer.applyDelta(1, 1, List.of("b"), List.of())).isEqualTo(RouteChangeOutcome.STALE);
+        assertThat(writer.applyDelta(1, 3, List.of("c"), List.of())).isEqualTo(RouteChangeOutcome.GAP);
         assertThat(writer.version(1)).isEqualTo(1);
         assertThat(matched("a")).containsExactly("p1");
         assertThat(matched("b")).isEmpty();
@@ -115,7 +115,7 @@ class RouteTableTest {
 
         assertThat(writer.replaceAll(1, 3, List.of("b", "c"))).isTrue();
         assertThat(writer.replaceAll(1, 2, List.of("a"))).isFalse();
-        assertThat(writer.applyDelta(1, 4, List.of("d"), List.of("b"))).isEqualTo(RouteChange.APPLIED);
+        assertThat(writer.applyDelta(1, 4, List.of("d"), List.of("b"))).isEqualTo(RouteChangeOutcome.APPLIED);
         assertThat(matched("a")).isEmpty();
         assertThat(matched("b")).isEmpty();
         assertThat(matched("c")).containsExactly("p1");
@@ -218,11 +218,11 @@ class RouteTableTest {
             }
         }
         long version = ++versions[partition];
-        assertThat(writer.applyDelta(partition, version, added, removed)).isEqualTo(RouteChange.APPLIED);
+        assertThat(writer.applyDelta(partition, version, added, removed)).isEqualTo(RouteChangeOutcome.APPLIED);
         if (random.nextBoolean()) {
             assertThat(other.replaceAll(partition, version, filters)).isTrue();
         } else {
-            assertThat(other.applyDelta(partition, version, added, removed)).isEqualTo(RouteChange.APPLIED);
+            assertThat(other.applyDelta(partition, version, added, removed)).isEqualTo(RouteChangeOutcome.APPLIED);
         }
         assertThat(other.digest(partition)).isEqualTo(writer.digest(partition));
     }
@@ -237,7 +237,7 @@ class RouteTableTest {
             filters.put(route.filter(), route.flags());
         }
         long version = writer.version(shard) + 1;
-        assertThat(writer.applyDelta(shard, version, List.of(route))).isEqualTo(RouteChange.APPLIED);
+        assertThat(writer.applyDelta(shard, version, List.of(route))).isEqualTo(RouteChangeOutcome.APPLIED);
         List<ShardRoute> all = new ArrayList<>();
         filters.forEach((filter, flags) -> all.add(new ShardRoute(filter, flags)));
         assertThat(other.replaceAll(shard, version, all)).isTrue();

@@ -17,7 +17,7 @@ class TopicTrieTest {
     private final TopicTrie<Wish> trie = new TopicTrie<>();
 
     /** What the tests subscribe. An even number wants messages of QoS 0 only. */
-    private record Wish(String filter, int number) implements Subscribed {
+    private record Wish(String filter, int number) implements FilterEntry {
         @Override
         public int wants() {
             return number % 2 == 0 ? ShardRoute.WANTS_QOS_0 : ShardRoute.WANTS_QOS_0 | ShardRoute.WANTS_QOS_ABOVE_0;
@@ -198,7 +198,7 @@ class TopicTrieTest {
         assertThat(comparisons[0]).isLessThan(10 * count);
     }
 
-    private record Counting(int number, int[] comparisons) implements Subscribed {
+    private record Counting(int number, int[] comparisons) implements FilterEntry {
         @Override
         public String filter() {
             return "a";

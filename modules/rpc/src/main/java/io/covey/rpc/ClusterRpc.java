@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterRpc implements RpcHandler {
     /** The timeout for a node's response. */
-    public static final int MILLIS_MAX = 2_000;
+    public static final int TIMEOUT_MILLIS = 2_000;
 
     /** The size limit of the node name cache. A larger cache is cleared and refilled from later responses. */
     private static final int NAMES_MAX = 10_000;
@@ -35,16 +35,16 @@ public final class ClusterRpc implements RpcHandler {
 
     private final Vertx vertx;
     private final String nodeName;
-    private final Cluster cluster;
-    private final Map<String, BiConsumer<JsonObject, Consumer<JsonObject>>> respondents = new ConcurrentHashMap<>();
+    private final Transport cluster;
+    private final Map<String, BiConsumer<JsonObject, Consumer<JsonObject>>> handlers = new ConcurrentHashMap<>();
     private final Map<Long, String> names = new ConcurrentHashMap<>();
 
     /** The transport that carries requests to the nodes. */
-    public interface Cluster {
+    public interface Transport {
         /**
          * Sends a request like {@link io.covey.broker.Node#ask}. The result is empty while this node is not serving.
          */
-        void ask(@Nullable Long node, byte[] question, int millisMax, Consumer<ScatterGatherResult> done);
+        void ask(@Nullable Long node, byte[] request, int millisMax, Consumer<ScatterGatherResult> done);
     }
 
     /**
@@ -53,7 +53,7 @@ public final class ClusterRpc implements RpcHandler {
      * @param all one response per node that responded; its {@code node} field is the node's name
      * @param silent the names of the nodes that did not respond in time
      */
-    public record Answers(List<JsonObject> all, List<String> silent) {}
+    public record RpcResult(List<JsonObject> all, List<String> silent) {}
 
     /**
      * Creates the RPC endpoint of this node.
@@ -61,7 +61,7 @@ public final class ClusterRpc implements RpcHandler {
      * @param vertx provides the event loop on which handlers and callbacks run
      * @param nodeName the name of this node
      */
-    public ClusterRpc(Vertx vertx, String nodeName, Cluster cluster) {
+    public ClusterRpc(Vertx vertx, String nodeName, Transport cluster) {
         this.vertx = vertx;
         this.nodeName = nodeName;
         this.cluster = cluster;
@@ -73,7 +73,7 @@ public final class ClusterRpc implements RpcHandler {
      * @param present returns the incarnations of the current members
      */
     public void learnNames(Supplier<List<Long>> present) {
-        on(NAMES, (asked, answer) -> answer.accept(new JsonObject())); // every response includes the node name
+        on(NAMES, (request, answer) -> answer.accept(new JsonObject())); // every response includes the node name
         vertx.setPeriodic(NAMES_MILLIS, timer -> {
             if (!names.keySet().containsAll(present.get())) {
                 ask(NAMES, new JsonObject(), answers -> {});
@@ -84,25 +84,25 @@ public final class ClusterRpc implements RpcHandler {
     /**
      * Registers the handler for one kind of request.
      *
-     * @param respondent runs on the management event loop and may respond from any thread
+     * @param handler runs on the management event loop and may respond from any thread
      */
-    public void on(String kind, BiConsumer<JsonObject, Consumer<JsonObject>> respondent) {
-        respondents.put(kind, respondent);
+    public void on(String kind, BiConsumer<JsonObject, Consumer<JsonObject>> handler) {
+        handlers.put(kind, handler);
     }
 
     /** Sends a request to every node. {@code done} runs on the management event loop. */
-    public void ask(String kind, JsonObject question, Consumer<Answers> done) {
-        ask(null, kind, question, done);
+    public void ask(String kind, JsonObject request, Consumer<RpcResult> done) {
+        ask(null, kind, request, done);
     }
 
     /** Sends a request to the node with the given incarnation, or to every node if {@code node} is null. */
-    public void ask(@Nullable Long node, String kind, JsonObject question, Consumer<Answers> done) {
+    public void ask(@Nullable Long node, String kind, JsonObject request, Consumer<RpcResult> done) {
         Context own = vertx.getOrCreateContext();
-        byte[] text = question.copy().put(KIND, kind).toBuffer().getBytes();
-        cluster.ask(node, text, MILLIS_MAX, result -> own.runOnContext(back -> done.accept(read(result))));
+        byte[] text = request.copy().put(KIND, kind).toBuffer().getBytes();
+        cluster.ask(node, text, TIMEOUT_MILLIS, result -> own.runOnContext(back -> done.accept(read(result))));
     }
 
-    private Answers read(ScatterGatherResult result) {
+    private RpcResult read(ScatterGatherResult result) {
         List<JsonObject> all = new ArrayList<>();
         if (names.size() > NAMES_MAX) {
             names.clear();
@@ -112,11 +112,11 @@ public final class ClusterRpc implements RpcHandler {
             names.put(node, answer.getString(NODE));
             all.add(answer);
         });
-        return new Answers(all, result.silent().stream().map(this::name).toList());
+        return new RpcResult(all, result.silent().stream().map(this::name).toList());
     }
 
     /** Returns whether the node with the given incarnation has ever responded. */
-    public boolean hasAnswered(long node) {
+    public boolean hasResponded(long node) {
         return names.containsKey(node);
     }
 
@@ -126,15 +126,15 @@ public final class ClusterRpc implements RpcHandler {
     }
 
     @Override
-    public void answer(byte[] question, Consumer<byte[]> answer) {
+    public void answer(byte[] request, Consumer<byte[]> answer) {
         vertx.runOnContext(turn -> {
-            JsonObject asked = new JsonObject(Buffer.buffer(question));
-            BiConsumer<JsonObject, Consumer<JsonObject>> respondent = respondents.get(asked.getString(KIND));
-            if (respondent != null) { // null if a newer release sends an unknown kind of request
-                respondent.accept(
+            JsonObject asked = new JsonObject(Buffer.buffer(request));
+            BiConsumer<JsonObject, Consumer<JsonObject>> handler = handlers.get(asked.getString(KIND));
+            if (handler != null) { // null if a newer release sends an unknown kind of request
+                handler.accept(
                         asked,
-                        told -> answer.accept(
-                                told.put(NODE, nodeName).toBuffer().getBytes()));
+                        response -> answer.accept(
+                                response.put(NODE, nodeName).toBuffer().getBytes()));
             }
         });
     }

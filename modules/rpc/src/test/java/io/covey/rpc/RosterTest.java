@@ -2,7 +2,7 @@ package io.covey.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.covey.rpc.ClusterRpc.Answers;
+import io.covey.rpc.ClusterRpc.RpcResult;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -11,11 +11,11 @@ class RosterTest {
     private static final List<String> ADDRESSES = List.of("a:1", "b:1", "c:1");
 
     private int expected = 3;
-    private final Roster a = new Roster("a:1", ADDRESSES, () -> expected);
-    private final Roster b = new Roster("b:1", ADDRESSES, () -> expected);
+    private final ExpectedNodes a = new ExpectedNodes("a:1", ADDRESSES, () -> expected);
+    private final ExpectedNodes b = new ExpectedNodes("b:1", ADDRESSES, () -> expected);
 
-    private Answers ofAAndB(String... silent) {
-        return new Answers(
+    private RpcResult ofAAndB(String... silent) {
+        return new RpcResult(
                 List.of(a.describe(new JsonObject().put("node", "a")), b.describe(new JsonObject().put("node", "b"))),
                 List.of(silent));
     }
@@ -40,8 +40,8 @@ class RosterTest {
     @Test
     void aNodeThatNoPeerHasSeenIsNamedByItsAddressOrCounted() {
         assertThat(a.down(ofAAndB())).containsExactly("c:1");
-        assertThat(new Roster("a:1", List.of(), () -> 4).down(ofAAndB()))
-                .containsExactly(Roster.UNKNOWN, Roster.UNKNOWN);
+        assertThat(new ExpectedNodes("a:1", List.of(), () -> 4).down(ofAAndB()))
+                .containsExactly(ExpectedNodes.UNKNOWN, ExpectedNodes.UNKNOWN);
     }
 
     @Test

@@ -28,14 +28,14 @@ final class AuthCacheSync {
     private static final byte PURPOSE = 4;
 
     private final VerifiedPasswordCache passwords;
-    private final ClusterRpc questions;
+    private final ClusterRpc rpc;
     private final Supplier<List<Long>> nodes;
-    private final Set<Long> met = new HashSet<>();
+    private final Set<Long> syncedNodes = new HashSet<>();
 
     /** @param nodes supplies the incarnations of all cluster nodes; empty while this node is not serving */
-    AuthCacheSync(VerifiedPasswordCache passwords, ClusterRpc questions, Supplier<List<Long>> nodes) {
+    AuthCacheSync(VerifiedPasswordCache passwords, ClusterRpc rpc, Supplier<List<Long>> nodes) {
         this.passwords = passwords;
-        this.questions = questions;
+        this.rpc = rpc;
         this.nodes = nodes;
     }
 
@@ -59,38 +59,38 @@ final class AuthCacheSync {
         return ClusterSecret.of(secret, clusterName, true).mac(PURPOSE);
     }
 
-    void begin(Vertx vertx) {
-        questions.on(KIND, (told, answer) -> {
-            passwords.learn(told.getBinary(MACS, new byte[0]));
+    void start(Vertx vertx) {
+        rpc.on(KIND, (request, answer) -> {
+            passwords.learn(request.getBinary(MACS, new byte[0]));
             answer.accept(new JsonObject());
         });
-        vertx.setPeriodic(INTERVAL_MILLIS, timer -> tell());
+        vertx.setPeriodic(INTERVAL_MILLIS, timer -> sendUpdates());
     }
 
-    private void tell() {
-        List<Long> present = nodes.get();
-        if (present.isEmpty()) {
+    private void sendUpdates() {
+        List<Long> liveNodes = nodes.get();
+        if (liveNodes.isEmpty()) {
             return;
         }
-        byte[] news = passwords.takeNews();
-        if (news.length > 0) {
-            questions.ask(null, KIND, message(news), readinessProbe -> {});
+        byte[] newEntries = passwords.takeNewEntries();
+        if (newEntries.length > 0) {
+            rpc.ask(null, KIND, message(newEntries), responses -> {});
         }
-        met.retainAll(present);
-        for (long node : present) {
-            if (questions.hasAnswered(node)
-                    && met.add(node)) { // a node that has not responded yet would miss the transfer
-                tell(node, passwords.all().iterator());
+        syncedNodes.retainAll(liveNodes);
+        for (long node : liveNodes) {
+            if (rpc.hasResponded(node)
+                    && syncedNodes.add(node)) { // a node that has not responded yet would miss the transfer
+                sendUpdates(node, passwords.all().iterator());
             }
         }
     }
 
     /** Sends the chunks to a node one at a time, and stops at the first chunk that it does not acknowledge. */
-    private void tell(long node, Iterator<byte[]> parts) {
+    private void sendUpdates(long node, Iterator<byte[]> parts) {
         if (parts.hasNext()) {
-            questions.ask(node, KIND, message(parts.next()), readinessProbe -> {
-                if (!readinessProbe.all().isEmpty()) {
-                    tell(node, parts);
+            rpc.ask(node, KIND, message(parts.next()), responses -> {
+                if (!responses.all().isEmpty()) {
+                    sendUpdates(node, parts);
                 }
             });
         }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 interface Backend {
     /** Sets the node's incarnation. Called once before {@link #start}, and again whenever an incarnation has ended. */
-    void begin(long incarnation);
+    void beginIncarnation(long incarnation);
 
     /** Starts the backend and joins the cluster. Returns the Vert.x instance that serves clients. Called once. */
     Vertx start();
@@ -31,7 +31,7 @@ interface Backend {
      * Returns the random id that was assigned when the cluster or standalone node first created its data, or the empty
      * string without a data directory. Available once the node is serving. May block.
      */
-    String formation();
+    String dataId();
 
     /** Returns the gateway through which the shard on this event loop sends batches to buckets. */
     BucketGateway gateway(EventLoop loop);
@@ -63,7 +63,7 @@ interface Backend {
      * Describes what this node's buckets are waiting for, or returns the empty string if they are available.
      * Thread-safe.
      */
-    String waitsFor();
+    String pendingCondition();
 
     /**
      * Describes the missing or lagging replicas that involve this node, or returns the empty string if there are none.
@@ -77,12 +77,12 @@ interface Backend {
     byte @Nullable [] backupOf(int partition) throws InterruptedException;
 
     /** Returns the object that migrates this node's buckets to other nodes, or null for a standalone node. */
-    default @Nullable PartitionDrain handOver() {
+    default @Nullable PartitionDrain partitionDrain() {
         return null;
     }
 
     /** Notifies the cluster that this drained node will not return, which reduces the cluster size by one. Blocks. */
-    default void leaveForGood() throws InterruptedException {}
+    default void leavePermanently() throws InterruptedException {}
 
     /**
      * Leaves the cluster after the remaining buckets have migrated to other nodes.

@@ -14,7 +14,7 @@ final class CertificateExpiryLog {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateExpiryLog.class);
 
     private final InstantSource clock;
-    private final Map<String, String> told = new HashMap<>();
+    private final Map<String, String> logged = new HashMap<>();
 
     CertificateExpiryLog(InstantSource clock) {
         this.clock = clock;
@@ -24,17 +24,17 @@ final class CertificateExpiryLog {
      * Checks the expiry of a certificate that is in use. Called periodically.
      *
      * @param owner what uses the certificate, such as "listener tls"
-     * @param refusal the consequence of the expiry, for the log message
+     * @param consequence the consequence of the expiry, for the log message
      */
-    synchronized void look(String owner, String files, Instant expires, String refusal) {
+    synchronized void check(String owner, String files, Instant expires, String consequence) {
         Instant now = clock.instant();
         String certificate = owner + " " + files;
         if (expires.isAfter(now.plus(SOON))) {
-            told.remove(certificate);
+            logged.remove(certificate);
             return;
         }
-        String state = expires.isAfter(now) ? "expires soon" : "has expired: " + refusal;
-        if (!(state + expires).equals(told.put(certificate, state + expires))) {
+        String state = expires.isAfter(now) ? "expires soon" : "has expired: " + consequence;
+        if (!(state + expires).equals(logged.put(certificate, state + expires))) {
             LOG.warn("the certificate of {} {}; files={} expires={}; renew it", owner, state, files, expires);
         }
     }

@@ -7,7 +7,7 @@ import java.time.InstantSource;
 /** Reloads renewed certificates for new connections while the node runs, and warns about expiring ones. */
 final class CertificateWatch {
     /** The interval at which certificate files are checked for changes. */
-    private static final long LOOK_MILLIS = 10_000;
+    private static final long POLL_MILLIS = 10_000;
 
     private final ServerSettings settings;
     private final NodeBridges bridges;
@@ -19,20 +19,20 @@ final class CertificateWatch {
     }
 
     /** Starts the periodic check. The first check runs on the calling thread and blocks on disk I/O. */
-    static void begin(ServerSettings settings, NodeBridges bridges, BrokerMetrics metrics, Vertx timers) {
-        ListenerCertificates.show(settings.listeners(), metrics);
-        EventBusCertificate.show(settings.cluster(), metrics);
+    static void start(ServerSettings settings, NodeBridges bridges, BrokerMetrics metrics, Vertx timers) {
+        ListenerCertificates.registerMetrics(settings.listeners(), metrics);
+        EventBusCertificate.registerMetrics(settings.cluster(), metrics);
         CertificateWatch watch = new CertificateWatch(settings, bridges);
-        watch.look();
+        watch.poll();
         timers.setPeriodic(
-                LOOK_MILLIS,
+                POLL_MILLIS,
                 timer -> timers.executeBlocking(() -> {
-                    watch.look();
+                    watch.poll();
                     return null;
                 }));
     }
 
-    private void look() {
+    private void poll() {
         ListenerCertificates.refresh(settings.listeners());
         ListenerCertificates.warn(settings.listeners(), log);
         EventBusCertificate.warn(settings.cluster(), settings.configuration(), log);

@@ -9,41 +9,41 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compares the system clock with the cluster clock, which determines when sessions and messages expire
- * [no wall clock counts]. Logs any skew and persists it, so that the next startup does not mistake a clock correction
+ * [monotonic expiry]. Logs any skew and persists it, so that the next startup does not mistake a clock correction
  * for elapsed time.
  */
 final class ClockSkewMonitor {
     /** A skew below this threshold is ignored. */
-    static final long OFF_MILLIS = 2_000;
+    static final long SKEW_THRESHOLD_MILLIS = 2_000;
 
-    static final long LOOK_MILLIS = 1_000;
-    private static final long TELL_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
+    static final long POLL_MILLIS = 1_000;
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
     /** The longest plausible downtime. If the system clock implies a longer one, the clock is assumed to be wrong. */
     private static final long DOWN_MILLIS_MAX = TimeUnit.DAYS.toMillis(30);
 
     private static final Logger LOG = LoggerFactory.getLogger(ClockSkewMonitor.class);
 
     private final LongSupplier wallMillis;
-    private final LongSupplier countedMillis;
+    private final LongSupplier clusterMillis;
     private final LongSupplier nanos;
-    private final LongConsumer ahead;
-    private volatile long offMillis;
+    private final LongConsumer skewListener;
+    private volatile long skewMillis;
     /** The skew that was last logged, adjusted for gradual drift since then. */
-    private long toldMillis;
+    private long loggedSkewMillis;
 
-    private long toldNanos;
+    private long loggedAtNanos;
 
     /**
      * @param wallMillis the system clock
-     * @param countedMillis the cluster clock
-     * @param ahead receives how far the system clock is ahead after each check; may block
+     * @param clusterMillis the cluster clock
+     * @param skewListener receives how far the system clock is ahead after each check; may block
      */
-    ClockSkewMonitor(LongSupplier wallMillis, LongSupplier countedMillis, LongSupplier nanos, LongConsumer ahead) {
+    ClockSkewMonitor(LongSupplier wallMillis, LongSupplier clusterMillis, LongSupplier nanos, LongConsumer skewListener) {
         this.wallMillis = wallMillis;
-        this.countedMillis = countedMillis;
+        this.clusterMillis = clusterMillis;
         this.nanos = nanos;
-        this.ahead = ahead;
-        toldNanos = nanos.getAsLong() - TELL_AGAIN_NANOS;
+        this.skewListener = skewListener;
+        loggedAtNanos = nanos.getAsLong() - LOG_INTERVAL_NANOS;
     }
 
     /**
@@ -60,46 +60,46 @@ final class ClockSkewMonitor {
                 : millis - storedMillis > DOWN_MILLIS_MAX ? storedMillis : Math.max(millis, storedMillis);
     }
 
-    /** Compares the two clocks. Call it every {@link #LOOK_MILLIS}, from one thread at a time. */
-    void look() {
-        long before = offMillis;
-        long off = wallMillis.getAsLong() - countedMillis.getAsLong();
-        offMillis = off;
-        if (Math.abs(off - before) < OFF_MILLIS) {
-            toldMillis += off - before;
+    /** Compares the two clocks. Call it every {@link #POLL_MILLIS}, from one thread at a time. */
+    void poll() {
+        long before = skewMillis;
+        long skew = wallMillis.getAsLong() - clusterMillis.getAsLong();
+        skewMillis = skew;
+        if (Math.abs(skew - before) < SKEW_THRESHOLD_MILLIS) {
+            loggedSkewMillis += skew - before;
         }
         long now = nanos.getAsLong();
-        if (Math.abs(off - toldMillis) >= OFF_MILLIS && now - toldNanos >= TELL_AGAIN_NANOS) {
-            toldMillis = off;
-            toldNanos = now;
-            tell(off);
+        if (Math.abs(skew - loggedSkewMillis) >= SKEW_THRESHOLD_MILLIS && now - loggedAtNanos >= LOG_INTERVAL_NANOS) {
+            loggedSkewMillis = skew;
+            loggedAtNanos = now;
+            logSkew(skew);
         }
-        ahead.accept(off);
+        skewListener.accept(skew);
     }
 
-    private static void tell(long off) {
-        if (isRight(off)) {
+    private static void logSkew(long skew) {
+        if (isInSync(skew)) {
             LOG.info("the system clock is in sync with the cluster clock again");
         } else {
             LOG.warn(
                     "clock skew detected: {}; clients, sessions and messages are not affected; synchronize"
                             + " all nodes with NTP, and compare covey_clock_offset_seconds to find the wrong clock",
-                    describe(off));
+                    describe(skew));
         }
     }
 
-    private static boolean isRight(long off) {
-        return Math.abs(off) < OFF_MILLIS;
+    private static boolean isInSync(long skew) {
+        return Math.abs(skew) < SKEW_THRESHOLD_MILLIS;
     }
 
-    private static String describe(long off) {
-        return "the system clock is " + Math.abs(off) / 1_000 + " s " + (off > 0 ? "ahead of" : "behind")
+    private static String describe(long skew) {
+        return "the system clock is " + Math.abs(skew) / 1_000 + " s " + (skew > 0 ? "ahead of" : "behind")
                 + " the cluster clock";
     }
 
     /** Returns how far the system clock is ahead of the cluster clock; negative if it is behind. Thread-safe. */
     double offsetSeconds() {
-        return offMillis / 1_000.0;
+        return skewMillis / 1_000.0;
     }
 
     /**
@@ -107,8 +107,8 @@ final class ClockSkewMonitor {
      * Thread-safe.
      */
     Health.Condition condition() {
-        long off = offMillis;
+        long skew = skewMillis;
         return new Health.Condition(
-                "clock", true, isRight(off) ? "in sync" : describe(off) + "; clients are not affected");
+                "clock", true, isInSync(skew) ? "in sync" : describe(skew) + "; clients are not affected");
     }
 }

@@ -15,7 +15,7 @@ import io.covey.control.NodeMessage;
 import io.covey.control.NodeState;
 import io.covey.control.SteadyClock;
 import io.covey.grid.RefusedMembers;
-import io.covey.local.BucketLoad;
+import io.covey.local.BucketMemoryTracker;
 import io.covey.local.ProcessClock;
 import io.covey.observability.BrokerMetrics;
 import io.covey.routing.ShardAddress;
@@ -36,19 +36,19 @@ import org.slf4j.LoggerFactory;
 final class ClusterBackend implements Backend {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterBackend.class);
     private static final int HALTED = 70;
-    private static final int BEGIN_TRIES_MAX = 20;
+    private static final int BEGIN_ATTEMPTS_MAX = 20;
 
     private final ServerSettings settings;
     private final ClusterSettings cluster;
-    private final BucketLoad load;
+    private final BucketMemoryTracker load;
     private final BrokerMetrics metrics;
     private volatile @Nullable NodeStorage storage;
     private volatile @Nullable ClusterNode member;
     private volatile String startStep = "opening the data directory";
-    private boolean begun;
+    private boolean initialized;
     private long firstIncarnation;
 
-    ClusterBackend(ServerSettings settings, ClusterSettings cluster, BucketLoad load, BrokerMetrics metrics) {
+    ClusterBackend(ServerSettings settings, ClusterSettings cluster, BucketMemoryTracker load, BrokerMetrics metrics) {
         this.settings = settings;
         this.load = load;
         this.metrics = metrics;
@@ -56,14 +56,14 @@ final class ClusterBackend implements Backend {
     }
 
     @Override
-    public void begin(long incarnation) {
-        if (!begun) {
-            begun = true;
+    public void beginIncarnation(long incarnation) {
+        if (!initialized) {
+            initialized = true;
             firstIncarnation = incarnation;
             return;
         }
         IllegalStateException last = null;
-        for (int i = 0; i < BEGIN_TRIES_MAX; i++) {
+        for (int i = 0; i < BEGIN_ATTEMPTS_MAX; i++) {
             try {
                 member().begin(incarnation);
                 return;
@@ -120,9 +120,9 @@ final class ClusterBackend implements Backend {
     }
 
     @Override
-    public String formation() {
+    public String dataId() {
         NodeStorage opened = storage;
-        return opened == null ? "" : opened.formation();
+        return opened == null ? "" : opened.dataId();
     }
 
     @Override
@@ -174,19 +174,19 @@ final class ClusterBackend implements Backend {
     @Override
     public void attach(Node node) {
         NodeState state = node.state();
-        member().attach(departure -> state.bucketTerm(System.nanoTime() / 1_000_000, departure), new Feed(node));
+        member().attach(departure -> state.bucketTerm(System.nanoTime() / 1_000_000, departure), new EventForwarder(node));
     }
 
     /**
      * Forwards cluster events to one incarnation of the node, and starts it once the buckets exist. Messages arrive on
      * any thread; all other events arrive on a single thread.
      */
-    private static final class Feed implements ClusterListener {
+    private static final class EventForwarder implements ClusterListener {
         private final Node node;
         private @Nullable MembershipView newest;
         private boolean started;
 
-        Feed(Node node) {
+        EventForwarder(Node node) {
             this.node = node;
         }
 
@@ -216,7 +216,7 @@ final class ClusterBackend implements Backend {
 
         @Override
         public void processEnded(long incarnation) {
-            node.processEnded(incarnation);
+            node.processExited(incarnation);
         }
 
         @Override
@@ -232,7 +232,7 @@ final class ClusterBackend implements Backend {
         @Override
         public void restart(String reason) {
             // End this incarnation now. If it ran until its lease expired, it would restart the next incarnation too.
-            node.incarnationOver(reason);
+            node.endIncarnation(reason);
         }
 
         @Override
@@ -243,14 +243,14 @@ final class ClusterBackend implements Backend {
     }
 
     @Override
-    public String waitsFor() {
+    public String pendingCondition() {
         ClusterNode running = member;
         if (running == null) {
             return startStep;
         }
         NodeStorage opened = storage;
-        String trouble = opened == null ? "" : opened.trouble();
-        return trouble.isEmpty() ? running.waitsFor() : trouble;
+        String problem = opened == null ? "" : opened.problem();
+        return problem.isEmpty() ? running.waitsFor() : problem;
     }
 
     @Override
@@ -266,14 +266,14 @@ final class ClusterBackend implements Backend {
     }
 
     @Override
-    public void leaveForGood() throws InterruptedException {
-        member().leftForGood();
+    public void leavePermanently() throws InterruptedException {
+        member().recordDrained();
     }
 
     @Override
-    public @Nullable PartitionDrain handOver() {
+    public @Nullable PartitionDrain partitionDrain() {
         ClusterNode running = member;
-        return running == null ? null : running.handOver();
+        return running == null ? null : running.drain();
     }
 
     @Override

@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Tracks the connections of an embedded node by client id, so that a test can close one. Thread-safe. */
 final class ConnectedClients {
-    private final Map<String, Connected> clients = new ConcurrentHashMap<>();
+    private final Map<String, TrackedConnection> clients = new ConcurrentHashMap<>();
 
     /**
      * Passes a new connection to the node, and registers it when its CONNECT arrives. Runs on the shard's event loop.
      */
     ClientInput accept(Node node, int shard, List<EventLoop> loops, ClientConnection wire) {
-        return new Connected(node.connect(shard, wire), loops.get(shard), wire);
+        return new TrackedConnection(node.connect(shard, wire), loops.get(shard), wire);
     }
 
     /** Returns the ids of the connected clients, except ids that the broker assigned. */
@@ -33,20 +33,20 @@ final class ConnectedClients {
 
     /** Closes a client's network connection without a DISCONNECT. Returns false if the client is not connected. */
     boolean disconnect(String clientId) {
-        Connected client = clients.get(clientId);
+        TrackedConnection client = clients.get(clientId);
         if (client != null) {
             client.loop.submit(client.wire::close);
         }
         return client != null;
     }
 
-    private final class Connected implements ClientInput {
+    private final class TrackedConnection implements ClientInput {
         private final ClientInput node;
         private final EventLoop loop;
         private final ClientConnection wire;
         private @Nullable String clientId;
 
-        Connected(ClientInput node, EventLoop loop, ClientConnection wire) {
+        TrackedConnection(ClientInput node, EventLoop loop, ClientConnection wire) {
             this.node = node;
             this.loop = loop;
             this.wire = wire;

@@ -7,12 +7,12 @@ import java.util.Locale;
 /** Records refused, closed and throttled connections in the metrics and the log. Thread-safe. */
 final class ConnectionReport implements ConnectionGate.Observer {
     private final BrokerMetrics metrics;
-    private final Runnable descriptorsUsedUp;
+    private final Runnable onDescriptorsExhausted;
 
-    /** @param descriptorsUsedUp logs that a connection was refused because no file descriptor was available */
-    ConnectionReport(BrokerMetrics metrics, Runnable descriptorsUsedUp) {
+    /** @param onDescriptorsExhausted logs that a connection was refused because no file descriptor was available */
+    ConnectionReport(BrokerMetrics metrics, Runnable onDescriptorsExhausted) {
         this.metrics = metrics;
-        this.descriptorsUsedUp = descriptorsUsedUp;
+        this.onDescriptorsExhausted = onDescriptorsExhausted;
     }
 
     @Override
@@ -20,29 +20,29 @@ final class ConnectionReport implements ConnectionGate.Observer {
         String limit = reason.name().toLowerCase(Locale.ROOT);
         if (reason == ConnectionGate.Refusal.DESCRIPTORS) {
             metrics.countRefusedConnection(listener, limit);
-            descriptorsUsedUp.run();
+            onDescriptorsExhausted.run();
         } else {
-            metrics.reportNotAccepted(listener, limit);
+            metrics.reportLimitReached(listener, limit);
         }
     }
 
     @Override
     public void tooFast(String listener) {
-        metrics.countSlowed(listener, "publish_rate");
+        metrics.countThrottled(listener, "publish_rate");
     }
 
     @Override
     public void throttled(String listener) {
-        metrics.countSlowed(listener, "large_publishes");
+        metrics.countThrottled(listener, "large_publishes");
     }
 
     @Override
-    public void closed(String listener, ConnectionGate.Slowness reason) {
-        metrics.countSlowReader(listener, reason.name().toLowerCase(Locale.ROOT));
+    public void closed(String listener, ConnectionGate.SlowConsumerReason reason) {
+        metrics.countSlowConsumer(listener, reason.name().toLowerCase(Locale.ROOT));
     }
 
     @Override
-    public void notReached(String listener, String remoteAddress, String reason, String why, String remedy) {
-        metrics.reportNotReached(listener, remoteAddress, reason, why, remedy);
+    public void refusedBeforeMqtt(String listener, String remoteAddress, String reason, String why, String remedy) {
+        metrics.reportRefusedBeforeMqtt(listener, remoteAddress, reason, why, remedy);
     }
 }

@@ -13,7 +13,7 @@ import io.covey.config.NodeKeys;
 import io.covey.connection.SessionSettings;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeLifecycle;
-import io.covey.local.BucketLoad;
+import io.covey.local.BucketMemoryTracker;
 import io.covey.management.BridgeStatus;
 import io.covey.management.Drain;
 import io.covey.management.RunningSettings;
@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * Manages the lifecycle of a node: creates its components, runs successive incarnations, and stops the components in
  * order. {@link #run} occupies one thread, the server thread; other threads send it events through a queue.
  */
-final class CoveyServer implements Drain, Reload.Target {
+final class CoveyServer implements Drain, Reload.Reloadable {
     private static final Logger LOG = LoggerFactory.getLogger(CoveyServer.class);
     private static final long START_SECONDS_MAX = 60;
 
@@ -50,9 +50,9 @@ final class CoveyServer implements Drain, Reload.Target {
 
     private static final int STOP_GRACE_SECONDS = 4;
     private static final long REPLICAS_POLL_MILLIS = 100;
-    private static final long ANSWER_POLL_MILLIS = 5;
-    private static final long REPETITIONS_MILLIS = 5_000;
-    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(2);
+    private static final long PROBE_POLL_MILLIS = 5;
+    private static final long REPEATED_LOG_MILLIS = 5_000;
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     private enum Event {
         SERVING,
@@ -67,7 +67,7 @@ final class CoveyServer implements Drain, Reload.Target {
     /** A separate Vert.x instance, so that requests to the management port do not delay clients. */
     private final Vertx managementVertx;
 
-    private final BucketLoad load;
+    private final BucketMemoryTracker load;
     private final ConnectionGate gate;
     private final FileDescriptors descriptors;
     private final RunningNode running;
@@ -75,7 +75,7 @@ final class CoveyServer implements Drain, Reload.Target {
     private final GracefulLeave gracefulLeave;
     private final ReadinessProbe readinessProbe = new ReadinessProbe(System::nanoTime);
     private final NodeHealth health;
-    private final NodeStatistics figures;
+    private final NodeStatistics statistics;
     private final VerifiedPasswordCache passwords;
     private final ManagementPort management;
     private final SecureRandom random = new SecureRandom();
@@ -83,7 +83,7 @@ final class CoveyServer implements Drain, Reload.Target {
     private final CountDownLatch ended = new CountDownLatch(1);
 
     private volatile SessionSettings sessions;
-    private volatile @Nullable AuthenticatorChain logIn;
+    private volatile @Nullable AuthenticatorChain authenticatorChain;
     private volatile @Nullable NodeBridges bridges;
     private volatile @Nullable Thread runner;
     private volatile boolean failed;
@@ -93,26 +93,26 @@ final class CoveyServer implements Drain, Reload.Target {
         this.sessions = settings.node().session();
         this.environment = environment;
         this.managementVertx = LocalBackend.vertx(1, 1, !environment.hasManagementPort());
-        this.load = new BucketLoad(
+        this.load = new BucketMemoryTracker(
                 settings.partitions(),
                 settings.bucketMemoryBytes(),
                 metrics::countDropped,
                 metrics::countExpiredSessions,
-                settings.sessionUpkeep(metrics::reportAbsentLosses));
+                settings.sessionMaintenance(metrics::reportEvictions));
         load.logDropsTo(metrics::logDrop);
         metrics.hideUserNames(settings.configuration().get(NodeKeys.LOG_HIDE_USER_NAMES));
         metrics.lookUpLimitsIn(this::activeLimit);
         this.gate = new ConnectionGate(
-                settings.connections(), settings.clients(), new ConnectionReport(metrics, this::descriptorsUsedUp));
+                settings.connections(), settings.clients(), new ConnectionReport(metrics, this::onDescriptorsExhausted));
         this.descriptors = FileDescriptors.ofProcess(gate);
         this.running =
-                new RunningNode(settings.node().membership().minimumMembers(), load::watchBy, this::clusterMillis);
+                new RunningNode(settings.node().membership().minimumMembers(), load::setObserver, this::clusterMillis);
         this.passwords = AuthCacheSync.passwords(settings.cluster());
         this.management = new ManagementPort(managementVertx, settings, metrics, passwords);
         this.backend = environment.backend(settings, load, metrics);
-        this.gracefulLeave = new GracefulLeave(backend, gate::connections, environment::tell);
+        this.gracefulLeave = new GracefulLeave(backend, gate::connections, environment::logProgress);
         this.health = new NodeHealth(running, backend, gracefulLeave, readinessProbe);
-        this.figures = new NodeStatistics(settings, metrics, load, gate, running, backend);
+        this.statistics = new NodeStatistics(settings, metrics, load, gate, running, backend);
     }
 
     /** Returns the active value of a limit, which differs from the configured one if it is derived or was reloaded. */
@@ -125,21 +125,21 @@ final class CoveyServer implements Drain, Reload.Target {
         };
     }
 
-    private void descriptorsUsedUp() {
+    private void onDescriptorsExhausted() {
         descriptors.refused();
     }
 
     /** Runs the node until {@link #stop} is called. Throws if the node fails to start or cannot continue. */
     void run() {
         runner = Thread.currentThread();
-        figures.show(health, readinessProbe);
+        statistics.registerMetrics(health, readinessProbe);
         try {
             settings.management().check(settings.configuration());
-            AuthenticatorChain byMethods = settings.auth()
+            AuthenticatorChain chain = settings.auth()
                     .open(AccessRules.open(settings.configuration(), metrics::reportNotPermitted), passwords);
-            logIn = byMethods;
+            authenticatorChain = chain;
             long incarnation = random.nextLong() >>> 1;
-            backend.begin(incarnation);
+            backend.beginIncarnation(incarnation);
             if (environment.hasManagementPort()) { // opened first, so that operators can diagnose a slow startup
                 await(management.open(
                         descriptors.managementConnectionsMax(),
@@ -150,31 +150,31 @@ final class CoveyServer implements Drain, Reload.Target {
                         new NodeBackup(settings.partitions(), backend, running)));
             }
             if (settings.cluster() != null) {
-                environment.waitsForOthers(); // do not block a caller that starts several nodes sequentially
+                environment.waitingForCluster(); // do not block a caller that starts several nodes sequentially
             }
-            managementVertx.setPeriodic(REPETITIONS_MILLIS, timer -> metrics.logRepetitions());
+            managementVertx.setPeriodic(REPEATED_LOG_MILLIS, timer -> metrics.logSummaries());
             Vertx vertx = backend.start();
             VertxEventLoops deployed = await(VertxEventLoops.deploy(
                     vertx, settings.shards(), settings.turnIntervalMicros(), backend.clock()::millis));
-            health.loopsRun(deployed.loops());
-            figures.show(deployed);
+            health.setLoops(deployed.loops());
+            statistics.registerMetrics(deployed);
             NodeBridges opened = NodeBridges.open(settings, backend, deployed, metrics, managementVertx);
             bridges = opened;
-            Authenticator users = opened.before(slowed(byMethods));
+            Authenticator users = opened.before(withFlappingThrottle(chain));
             health.watch(opened);
-            figures.publishFromNowOn(vertx);
+            statistics.startPublishing(vertx);
             watchClock();
-            managementVertx.setPeriodic(ReadinessProbe.LOOK_MILLIS, timer -> {
-                if (gracefulLeave.takesClients()) { // a draining node would refuse its own probe
-                    readinessProbe.look();
+            managementVertx.setPeriodic(ReadinessProbe.POLL_MILLIS, timer -> {
+                if (gracefulLeave.acceptsClients()) { // a draining node would refuse its own probe
+                    readinessProbe.poll();
                 }
             });
-            CertificateWatch.begin(settings, opened, metrics, managementVertx);
-            watchRevocations(byMethods);
+            CertificateWatch.start(settings, opened, metrics, managementVertx);
+            watchRevocations(chain);
             while (runIncarnation(incarnation, users, deployed)) {
                 metrics.countRestart();
                 incarnation = random.nextLong() >>> 1;
-                backend.begin(incarnation);
+                backend.beginIncarnation(incarnation);
             }
         } catch (InterruptedException e) {
             LOG.info("shutdown requested during startup");
@@ -185,19 +185,19 @@ final class CoveyServer implements Drain, Reload.Target {
             }
             LOG.info("shutdown requested during startup; cause={}", failure.toString());
         } finally {
-            gracefulLeave.hurry(
+            gracefulLeave.shortenDeadline(
                     STOP_TIME); // Sets a deadline in case the node exits without SIGTERM. Until its port closes, the
             // management API still queries event loops and members that are stopping.
             managementVertx.exceptionHandler(late -> LOG.debug("a management request failed during shutdown", late));
             backend.stop(Math.max(1_000, gracefulLeave.millisLeft()));
             close();
-            environment.tell("stopped; node=" + settings.nodeName());
+            environment.logProgress("stopped; node=" + settings.nodeName());
             ended.countDown();
         }
     }
 
     private void close() {
-        AuthenticatorChain users = logIn;
+        AuthenticatorChain users = authenticatorChain;
         if (users != null) {
             users.close();
         }
@@ -215,16 +215,16 @@ final class CoveyServer implements Drain, Reload.Target {
         return Objects.requireNonNull(bridges, "the bridges must be created before the first incarnation");
     }
 
-    private Authenticator slowed(Authenticator authenticator) {
+    private Authenticator withFlappingThrottle(Authenticator authenticator) {
         int takeovers = settings.configuration().get(MqttKeys.TAKEOVER_RATE);
         return takeovers == 0
                 ? authenticator
                 : new FlappingThrottle(
                         takeovers,
-                        metrics::takeoversLately,
+                        metrics::recentTakeovers,
                         (seconds, task) ->
                                 managementVertx.setTimer(TimeUnit.SECONDS.toMillis(seconds), timer -> task.run()),
-                        peer -> metrics.countSlowed(peer.listener(), "takeovers"),
+                        peer -> metrics.countThrottled(peer.listener(), "takeovers"),
                         authenticator);
     }
 
@@ -245,9 +245,9 @@ final class CoveyServer implements Drain, Reload.Target {
         health.watch(clock);
         metrics.addClockOffset(clock::offsetSeconds);
         managementVertx.setPeriodic(
-                ClockSkewMonitor.LOOK_MILLIS,
+                ClockSkewMonitor.POLL_MILLIS,
                 timer -> managementVertx.executeBlocking(() -> {
-                    clock.look();
+                    clock.poll();
                     return clock;
                 }));
     }
@@ -257,15 +257,15 @@ final class CoveyServer implements Drain, Reload.Target {
     }
 
     /** Enables viewing and changing settings through the management port. Call it before {@link #run}. */
-    void changeBy(RunningSettings changed) {
-        management.changeBy(changed);
+    void useRunningSettings(RunningSettings changed) {
+        management.useRunningSettings(changed);
     }
 
     /** Reloads the user files immediately if they have changed. */
     @Override
-    public void readUsersAgain() {
+    public void reloadUsers() {
         management.refresh();
-        AuthenticatorChain users = logIn;
+        AuthenticatorChain users = authenticatorChain;
         if (users != null) {
             users.refresh();
         }
@@ -279,16 +279,16 @@ final class CoveyServer implements Drain, Reload.Target {
 
     /** Applies the bridge settings of a reloaded configuration. */
     @Override
-    public void follow(Configuration now) {
+    public void reconfigureBridges(Configuration now) {
         NodeBridges opened = bridges;
         if (opened != null) {
-            opened.follow(now);
+            opened.reconfigure(now);
         }
     }
 
     @Override
     public void changeRules(Configuration configuration) {
-        AuthenticatorChain users = logIn;
+        AuthenticatorChain users = authenticatorChain;
         if (users == null) {
             throw new ConfigurationException("the node is still starting; retry when it is ready");
         }
@@ -317,9 +317,9 @@ final class CoveyServer implements Drain, Reload.Target {
     }
 
     /** Requests a shutdown without waiting for it. */
-    void tellToStop() {
+    void requestStop() {
         running.markStopping();
-        gracefulLeave.hurry(STOP_TIME);
+        gracefulLeave.shortenDeadline(STOP_TIME);
         events.add(Event.STOP);
         Thread main = runner;
         if (!health.hasStarted() && main != null) {
@@ -329,7 +329,7 @@ final class CoveyServer implements Drain, Reload.Target {
 
     /** Requests a shutdown and waits for it. Returns false on timeout. */
     boolean stop() {
-        tellToStop();
+        requestStop();
         boolean inTime = false;
         try {
             inTime = ended.await(STOP_TIME.toSeconds() + STOP_GRACE_SECONDS, TimeUnit.SECONDS);
@@ -348,22 +348,22 @@ final class CoveyServer implements Drain, Reload.Target {
         MqttListeners listeners = null;
         Node current = node(incarnation, authenticator, loops.loops());
         running.use(current, loops.loops());
-        health.joins();
+        health.markJoining();
         backend.attach(current);
         boolean mayOpen = false;
         while (true) {
-            long pollMillis = health.hasReplicas() ? ANSWER_POLL_MILLIS : REPLICAS_POLL_MILLIS;
+            long pollMillis = health.hasReplicas() ? PROBE_POLL_MILLIS : REPLICAS_POLL_MILLIS;
             Event event = mayOpen ? events.poll(pollMillis, TimeUnit.MILLISECONDS) : events.take();
             if (event == null || event == Event.SERVING) {
                 if (event != null) {
                     backend.clock().hold();
-                    readinessProbe.ask(current);
+                    readinessProbe.probe(current);
                 }
                 health.replicasBehind(backend.replicasBehind());
-                readinessProbe.look();
-                boolean complete = health.hasReplicas() && readinessProbe.hasAnswered();
-                mayOpen = !complete && gracefulLeave.takesClients() && !running.isStopping();
-                if (complete && gracefulLeave.takesClients() && !running.isStopping()) {
+                readinessProbe.poll();
+                boolean complete = health.hasReplicas() && readinessProbe.hasSucceeded();
+                mayOpen = !complete && gracefulLeave.acceptsClients() && !running.isStopping();
+                if (complete && gracefulLeave.acceptsClients() && !running.isStopping()) {
                     bridges().serve(current);
                     descriptors.measure();
                     listeners = await(MqttListeners.open(
@@ -388,11 +388,11 @@ final class CoveyServer implements Drain, Reload.Target {
                 : Math.max(
                         settings.node().membership().minimumMembers(),
                         cluster.buckets().backupCount() + 1);
-        if (gracefulLeave.drain(current, listeners, nodesMin, bridges()::rest)) { // another node takes over the bridges
+        if (gracefulLeave.drain(current, listeners, nodesMin, bridges()::suspend)) { // another node takes over the bridges
             health.listening(false);
-            readinessProbe.ask(null);
+            readinessProbe.probe(null);
             stop(current);
-            backend.leaveForGood();
+            backend.leavePermanently();
             gracefulLeave.markDrained();
         }
     }
@@ -442,8 +442,8 @@ final class CoveyServer implements Drain, Reload.Target {
             descriptors.watch(managementVertx, settings.connections().connectionsMax());
         }
         health.listening(true);
-        figures.publish();
-        environment.ready(settings, listeners::port, management.address(), figures.uptimeMillis());
+        statistics.publish();
+        environment.ready(settings, listeners::port, management.address(), statistics.uptimeMillis());
     }
 
     /**
@@ -453,16 +453,16 @@ final class CoveyServer implements Drain, Reload.Target {
     private void endIncarnation(Event event, Node incarnation, @Nullable MqttListeners listeners)
             throws InterruptedException {
         health.listening(false);
-        readinessProbe.ask(null);
-        bridges().rest();
+        readinessProbe.probe(null);
+        bridges().suspend();
         if (event == Event.RESTART) {
-            environment.waitsForOthers();
+            environment.waitingForCluster();
         }
         if (event == Event.STOP && !gracefulLeave.isDrained()) {
-            environment.tell("stopping; node=" + settings.nodeName());
-            gracefulLeave.sendAway(incarnation, listeners);
+            environment.logProgress("stopping; node=" + settings.nodeName());
+            gracefulLeave.disconnectClients(incarnation, listeners);
             if (incarnation.state().serving()) {
-                String problem = gracefulLeave.moveData();
+                String problem = gracefulLeave.migrateData();
                 if (!problem.isEmpty()) {
                     LOG.warn("leaving the cluster without migrating all partitions; reason={}", problem);
                 }
@@ -471,7 +471,7 @@ final class CoveyServer implements Drain, Reload.Target {
         }
         if (listeners != null) {
             try {
-                await(listeners.close(event == Event.STOP ? CLOSE_PATIENCE : Duration.ZERO));
+                await(listeners.close(event == Event.STOP ? CLOSE_TIMEOUT : Duration.ZERO));
             } catch (IllegalStateException e) {
                 LOG.warn("the listeners did not close cleanly; reason={}", e.getMessage());
             }

@@ -6,9 +6,9 @@ import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.ConfigurationLoader;
 import io.covey.control.EventLoop;
-import io.covey.local.BucketLoad;
+import io.covey.local.BucketMemoryTracker;
 import io.covey.observability.BrokerMetrics;
-import io.covey.routing.Matches;
+import io.covey.routing.MatchScratch;
 import io.covey.routing.RouteSink;
 import io.covey.routing.ShardAddress;
 import io.covey.wire.ConnectionAcceptor;
@@ -33,7 +33,7 @@ public final class EmbeddedNode {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedNode.class);
 
     /** The configuration sections that an embedded node rejects, each with the reason. */
-    private static final Map<String, String> NOT_HERE = Map.of(
+    private static final Map<String, String> UNSUPPORTED_SECTIONS = Map.of(
             "cluster", "it runs standalone",
             "storage", "it keeps everything in memory",
             "management", "it has no management port",
@@ -49,7 +49,7 @@ public final class EmbeddedNode {
     private EmbeddedNode(ServerSettings settings, List<Bucket> buckets) {
         this.settings = settings;
         this.buckets = buckets;
-        this.server = new CoveyServer(settings, new OtherProgram());
+        this.server = new CoveyServer(settings, new EmbeddedEnvironment());
     }
 
     /**
@@ -87,7 +87,7 @@ public final class EmbeddedNode {
         all.put("node.event-loops", "1");
         all.put("listeners.tcp.port", "0");
         values.forEach((key, value) -> {
-            String why = NOT_HERE.get(key.replaceFirst("\\..*", ""));
+            String why = UNSUPPORTED_SECTIONS.get(key.replaceFirst("\\..*", ""));
             if (why != null) {
                 throw new ConfigurationException(key + ": not allowed in an embedded broker, since " + why);
             }
@@ -141,16 +141,16 @@ public final class EmbeddedNode {
             public void shard(ShardAddress shard) {}
         };
         return current != null
-                && (current.state().routes().match(topic, true, new Matches(), anyone)
-                        || current.state().routes().match(topic, false, new Matches(), anyone));
+                && (current.state().routes().match(topic, true, new MatchScratch(), anyone)
+                        || current.state().routes().match(topic, false, new MatchScratch(), anyone));
     }
 
-    private final class OtherProgram implements Environment {
+    private final class EmbeddedEnvironment implements Environment {
         @Override
-        public Backend backend(ServerSettings same, BucketLoad load, BrokerMetrics metrics) {
+        public Backend backend(ServerSettings same, BucketMemoryTracker load, BrokerMetrics metrics) {
             return new LocalBackend(same, load, metrics, buckets, true, (reason, cause) -> {
                 LOG.error("fatal error, stopping the embedded broker; reason={}", reason, cause);
-                server.tellToStop();
+                server.requestStop();
             });
         }
 
@@ -166,7 +166,7 @@ public final class EmbeddedNode {
         }
 
         @Override
-        public void waitsForOthers() {} // an embedded node has no cluster
+        public void waitingForCluster() {} // an embedded node has no cluster
 
         @Override
         public void ready(ServerSettings same, ToIntFunction<String> portOf, String management, long millis) {
@@ -179,7 +179,7 @@ public final class EmbeddedNode {
         }
 
         @Override
-        public void tell(String line) {
+        public void logProgress(String line) {
             LOG.debug(line);
         }
     }

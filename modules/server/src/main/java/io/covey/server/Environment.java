@@ -2,7 +2,7 @@ package io.covey.server;
 
 import io.covey.broker.Node;
 import io.covey.control.EventLoop;
-import io.covey.local.BucketLoad;
+import io.covey.local.BucketMemoryTracker;
 import io.covey.observability.BrokerMetrics;
 import io.covey.wire.ConnectionAcceptor;
 import java.util.List;
@@ -14,7 +14,7 @@ import java.util.function.ToIntFunction;
  */
 interface Environment {
     /** Creates the backend that hosts the node's buckets, without starting it. */
-    Backend backend(ServerSettings settings, BucketLoad load, BrokerMetrics metrics);
+    Backend backend(ServerSettings settings, BucketMemoryTracker load, BrokerMetrics metrics);
 
     /** Returns whether the node opens the management port. */
     boolean hasManagementPort();
@@ -23,7 +23,7 @@ interface Environment {
     ConnectionAcceptor acceptor(Node incarnation, List<EventLoop> loops);
 
     /** Signals that the node has started waiting for the other cluster nodes. */
-    void waitsForOthers();
+    void waitingForCluster();
 
     /**
      * Signals that clients can connect. Called once per incarnation.
@@ -35,5 +35,5 @@ interface Environment {
     void ready(ServerSettings settings, ToIntFunction<String> ports, String management, long millis);
 
     /** Logs a progress message about the shutdown or drain. */
-    void tell(String line);
+    void logProgress(String line);
 }

@@ -33,7 +33,7 @@ final class EventBusCertificate {
     private static final String METRIC_LABEL = "cluster.event-bus";
 
     private static final Key<String> CERTIFICATE = ClusterKeys.EVENT_BUS_CERTIFICATE_FILE;
-    private static final Key<String> AUTHORITIES = ClusterKeys.EVENT_BUS_CA_FILE;
+    private static final Key<String> CA_FILE = ClusterKeys.EVENT_BUS_CA_FILE;
 
     /** The OID of the serverAuth extended key usage. Every node acts as both TLS client and TLS server. */
     private static final String SERVER_AUTHENTICATION = "1.3.6.1.5.5.7.3.1";
@@ -43,26 +43,26 @@ final class EventBusCertificate {
     /** Returns the TLS settings of the event bus, or null if no certificate is configured. */
     static ClusterSettings.@Nullable EventBusTls of(Configuration configuration) {
         if (configuration.text(CERTIFICATE).isEmpty()) {
-            for (Key<String> key : List.of(ClusterKeys.EVENT_BUS_KEY_FILE, AUTHORITIES)) {
+            for (Key<String> key : List.of(ClusterKeys.EVENT_BUS_KEY_FILE, CA_FILE)) {
                 if (!configuration.text(key).isEmpty()) {
                     throw missing(configuration, CERTIFICATE, key, "the path of a certificate");
                 }
             }
             return null;
         }
-        if (configuration.text(AUTHORITIES).isEmpty()) {
-            throw missing(configuration, AUTHORITIES, CERTIFICATE, "the path of a CA file");
+        if (configuration.text(CA_FILE).isEmpty()) {
+            throw missing(configuration, CA_FILE, CERTIFICATE, "the path of a CA file");
         }
         ServerCertificate certificate = certificate(configuration);
-        ClientTrustManager authorities = authorities(configuration);
+        ClientTrustManager trustManager = trustManager(configuration);
         String alias = Objects.requireNonNull(alias(certificate));
         X509Certificate[] chain = Objects.requireNonNull(certificate.getCertificateChain(alias));
-        check(configuration, chain, authorities);
-        return stores(Objects.requireNonNull(certificate.getPrivateKey(alias)), chain, authorities);
+        check(configuration, chain, trustManager);
+        return stores(Objects.requireNonNull(certificate.getPrivateKey(alias)), chain, trustManager);
     }
 
     /** Registers the metric for the certificate's expiry. */
-    static void show(@Nullable ClusterSettings cluster, BrokerMetrics metrics) {
+    static void registerMetrics(@Nullable ClusterSettings cluster, BrokerMetrics metrics) {
         ClusterSettings.EventBusTls tls = cluster == null ? null : cluster.tls();
         if (tls != null) {
             metrics.addCertificate(METRIC_LABEL, tls::expires);
@@ -74,14 +74,14 @@ final class EventBusCertificate {
         ClusterSettings.EventBusTls tls = cluster == null ? null : cluster.tls();
         if (tls != null) {
             String files = configuration.text(CERTIFICATE) + " (loaded only at startup)";
-            log.look("the event bus", files, tls.expires(), "the other nodes reject it");
+            log.check("the event bus", files, tls.expires(), "the other nodes reject it");
         }
     }
 
     private static ConfigurationException missing(
-            Configuration configuration, Key<?> key, Key<?> because, String takes) {
+            Configuration configuration, Key<?> key, Key<?> because, String expected) {
         return new ConfigurationException(key + ": missing, since " + because + " is set (from "
-                + configuration.source(because) + "); expected " + takes);
+                + configuration.source(because) + "); expected " + expected);
     }
 
     private static ServerCertificate certificate(Configuration configuration) {
@@ -91,17 +91,17 @@ final class EventBusCertificate {
                     Path.of(configuration.text(CERTIFICATE)),
                     key.isEmpty() ? null : Path.of(key),
                     configuration.text(ClusterKeys.EVENT_BUS_KEY_PASSWORD)));
-        } catch (CertificateException mistake) {
+        } catch (CertificateException error) {
             throw configuration.unusable(
-                    mistake.isOfKeyFile() && !key.isEmpty() ? ClusterKeys.EVENT_BUS_KEY_FILE : CERTIFICATE, mistake);
+                    error.isOfKeyFile() && !key.isEmpty() ? ClusterKeys.EVENT_BUS_KEY_FILE : CERTIFICATE, error);
         }
     }
 
-    private static ClientTrustManager authorities(Configuration configuration) {
+    private static ClientTrustManager trustManager(Configuration configuration) {
         try {
-            return ClientTrustManager.read(Path.of(configuration.text(AUTHORITIES)));
-        } catch (CertificateException mistake) {
-            throw configuration.unusable(AUTHORITIES, mistake);
+            return ClientTrustManager.read(Path.of(configuration.text(CA_FILE)));
+        } catch (CertificateException error) {
+            throw configuration.unusable(CA_FILE, error);
         }
     }
 
@@ -116,10 +116,10 @@ final class EventBusCertificate {
     }
 
     /** Fails at startup if the other nodes would reject this certificate on every connection. */
-    private static void check(Configuration configuration, X509Certificate[] chain, ClientTrustManager authorities) {
+    private static void check(Configuration configuration, X509Certificate[] chain, ClientTrustManager trustManager) {
         String why;
         try {
-            authorities.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
+            trustManager.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
             List<String> purposes = chain[0].getExtendedKeyUsage();
             if (purposes == null || purposes.contains(SERVER_AUTHENTICATION)) {
                 return;
@@ -130,18 +130,18 @@ final class EventBusCertificate {
         }
         throw new ConfigurationException(CERTIFICATE + ": '" + configuration.text(CERTIFICATE) + "' (from "
                 + configuration.source(CERTIFICATE) + ") would be rejected by the other nodes: " + why
-                + "; expected a currently valid certificate issued by a CA in " + AUTHORITIES
+                + "; expected a currently valid certificate issued by a CA in " + CA_FILE
                 + "; an extended key usage must include serverAuth and clientAuth");
     }
 
     private static ClusterSettings.EventBusTls stores(
-            PrivateKey key, X509Certificate[] chain, ClientTrustManager authorities) {
+            PrivateKey key, X509Certificate[] chain, ClientTrustManager trustManager) {
         String password = UUID.randomUUID().toString();
         try {
             KeyStore identity = empty();
             identity.setKeyEntry("node", key, password.toCharArray(), chain);
             KeyStore trusted = empty();
-            X509Certificate[] issuers = authorities.getAcceptedIssuers();
+            X509Certificate[] issuers = trustManager.getAcceptedIssuers();
             for (int i = 0; i < issuers.length; i++) {
                 trusted.setCertificateEntry("authority-" + i, issuers[i]);
             }

@@ -19,51 +19,51 @@ public final class ExpectedFailures extends TurboFilter {
     /** The number of stack frames searched for the class that threw the exception. */
     private static final int FRAMES_MAX = 12;
 
-    private static final List<Expected> EXPECTED = List.of(
+    private static final List<KnownFailure> EXPECTED = List.of(
             // After a network partition heals, both sides respond to an earlier operation, and the second response is
             // rejected. Each operation has its own logger.
-            new Expected("com.hazelcast.", failure -> failure.getClass()
+            new KnownFailure("com.hazelcast.", failure -> failure.getClass()
                     .getName()
                     .equals("com.hazelcast.spi.exception.ResponseAlreadySentException")),
             // A partition migrates to a member that is not ready yet. The migration is retried.
-            new Expected(
+            new KnownFailure(
                     "com.hazelcast.internal.partition.operation.",
                     failure -> failure instanceof IllegalStateException
                             && String.valueOf(failure.getMessage())
                                     .startsWith("Migration operation is received before startup is completed")),
             // After a network partition, an expelled member claims to be the master. It then rejoins.
-            new Expected(
+            new KnownFailure(
                     "com.hazelcast.internal.cluster.impl.operations.FetchMembersViewOp",
                     failure -> failure instanceof IllegalArgumentException
                             && String.valueOf(failure.getMessage())
                                     .endsWith(" claims mastership but it is not a member!")),
             // SIGTERM arrives during discovery, or the other members refuse this one. Covey logs its own error.
-            new Expected(
+            new KnownFailure(
                     "com.hazelcast.internal.cluster.impl.DiscoveryJoiner",
                     failure -> failure instanceof InterruptedException
                             || failure.getClass()
                                     .getName()
                                     .equals("com.hazelcast.core.HazelcastInstanceNotActiveException")),
             // The configured address does not belong to this machine. Covey logs its own error.
-            new Expected(
+            new KnownFailure(
                     "com.hazelcast.instance.AddressPicker", failure -> failure.getClass() == RuntimeException.class),
             // A client connects while a listener is closing.
-            new Expected(
+            new KnownFailure(
                     "io.netty.bootstrap.ServerBootstrap",
                     failure -> failure instanceof IllegalStateException
                             && isThrownIn(failure, "io.vertx.core.net.impl.VertxEventLoopGroup")),
             // A connection cannot be accepted because file descriptors ran out. FileDescriptors logs that.
-            new Expected(
+            new KnownFailure(
                     "io.netty.channel.DefaultChannelPipeline",
                     failure -> failure instanceof IOException
                             && String.valueOf(failure.getMessage()).startsWith("Too many open files")),
             // Sending to a member that has just left fails, and fails a second time when the connection closes.
-            new Expected(
+            new KnownFailure(
                     "io.vertx.core.impl.ContextImpl",
                     failure -> failure instanceof IllegalStateException
                             && isThrownIn(failure, "io.vertx.core.eventbus.impl.clustered.OutboundConnection")));
 
-    private record Expected(String logger, Predicate<Throwable> failure) {}
+    private record KnownFailure(String logger, Predicate<Throwable> failure) {}
 
     private static boolean isThrownIn(Throwable failure, String className) {
         StackTraceElement[] frames = failure.getStackTrace();
@@ -91,7 +91,7 @@ public final class ExpectedFailures extends TurboFilter {
     }
 
     private static boolean isExpected(String logger, Throwable failure) {
-        for (Expected each : EXPECTED) {
+        for (KnownFailure each : EXPECTED) {
             if (logger.startsWith(each.logger) && each.failure.test(failure)) {
                 return true;
             }

@@ -71,7 +71,7 @@ final class FileDescriptors {
         long others = Math.max(0, all - clients);
         gate.affordable((int) Math.max(1, Math.min(Integer.MAX_VALUE, max - reserve() - others)));
         if (all > max - reserve() / 2) {
-            tell(0); // a burst of connections used up the reserve before any could be refused
+            logRefused(0); // a burst of connections used up the reserve before any could be refused
         }
     }
 
@@ -81,7 +81,7 @@ final class FileDescriptors {
      * @param connectionsMax the configured connection limit
      */
     void watch(Vertx vertx, int connectionsMax) {
-        warnWhereFew(connectionsMax);
+        warnIfLimitIsLow(connectionsMax);
         vertx.setPeriodic(POLL_MILLIS, timer -> {
             if (gate.sockets() > gate.affordable() / 2) {
                 vertx.executeBlocking(() -> {
@@ -92,7 +92,7 @@ final class FileDescriptors {
         });
     }
 
-    private void warnWhereFew(int connectionsMax) {
+    private void warnIfLimitIsLow(int connectionsMax) {
         int wanted = connectionsMax == Integer.MAX_VALUE ? CONNECTIONS_WANTED : connectionsMax;
         int affordable = gate.affordable();
         if (affordable < wanted) {
@@ -109,10 +109,10 @@ final class FileDescriptors {
 
     /** Records a connection that was refused for lack of descriptors. Logs at most once a minute. */
     void refused() {
-        tell(1);
+        logRefused(1);
     }
 
-    private void tell(int refusedNow) {
+    private void logRefused(int refusedNow) {
         long count;
         synchronized (this) {
             refused += refusedNow;

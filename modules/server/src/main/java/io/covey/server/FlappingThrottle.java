@@ -19,7 +19,7 @@ final class FlappingThrottle implements Authenticator {
     private final int perMinuteMax;
     private final ToIntFunction<String> takeovers;
     private final Timer timer;
-    private final Consumer<Peer> slowed;
+    private final Consumer<Peer> onDelayed;
     private final Authenticator next;
 
     /** Runs a task after a delay, on any thread. */
@@ -30,25 +30,25 @@ final class FlappingThrottle implements Authenticator {
     /**
      * @param perMinuteMax the takeovers per minute allowed for one client id; each further one adds a second of delay
      * @param takeovers returns the number of recent takeovers of a client id
-     * @param slowed is notified of each delayed client
+     * @param onDelayed is notified of each delayed client
      */
     FlappingThrottle(
-            int perMinuteMax, ToIntFunction<String> takeovers, Timer timer, Consumer<Peer> slowed, Authenticator next) {
+            int perMinuteMax, ToIntFunction<String> takeovers, Timer timer, Consumer<Peer> onDelayed, Authenticator next) {
         this.perMinuteMax = perMinuteMax;
         this.takeovers = takeovers;
         this.timer = timer;
-        this.slowed = slowed;
+        this.onDelayed = onDelayed;
         this.next = next;
     }
 
     @Override
     public void authenticate(Connect connect, Peer peer, Consumer<AuthenticationStep> answer) {
-        int beyond = takeovers.applyAsInt(connect.clientId()) - perMinuteMax;
-        if (beyond <= 0) {
+        int excess = takeovers.applyAsInt(connect.clientId()) - perMinuteMax;
+        if (excess <= 0) {
             next.authenticate(connect, peer, answer);
         } else {
-            slowed.accept(peer);
-            timer.after(Math.min(beyond, WAIT_SECONDS_MAX), () -> next.authenticate(connect, peer, answer));
+            onDelayed.accept(peer);
+            timer.after(Math.min(excess, WAIT_SECONDS_MAX), () -> next.authenticate(connect, peer, answer));
         }
     }
 

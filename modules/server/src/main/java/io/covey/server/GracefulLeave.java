@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * <p>Each step gets a share of the remaining time. After SIGTERM, the next step runs even if one times out. A drain
  * fails if the buckets cannot be migrated.
  *
- * <p>The steps run on the server thread. Any thread may call {@link #progress} and {@link #hurry}.
+ * <p>The steps run on the server thread. Any thread may call {@link #progress} and {@link #shortenDeadline}.
  */
 final class GracefulLeave {
     /** The longest period over which a drain spreads the client disconnects. */
@@ -33,7 +33,7 @@ final class GracefulLeave {
      * The longest period over which client disconnects are spread after SIGTERM. Docker kills the process after 10 s,
      * and the node needs that time to persist and migrate data. A client loses nothing by being disconnected early.
      */
-    private static final long HURRIED_SPREAD_MILLIS_MAX = 2_000;
+    private static final long SHUTDOWN_SPREAD_MILLIS_MAX = 2_000;
 
     /** Disconnecting clients may take a quarter of the remaining time. */
     private static final int SPREAD_SHARE = 4;
@@ -44,9 +44,9 @@ final class GracefulLeave {
     private static final long POLL_MILLIS = 100;
 
     /** The interval at which a migrating node checks that a target node remains. */
-    private static final long HEIRS_MILLIS = 1_000;
+    private static final long TARGET_POLL_MILLIS = 1_000;
 
-    private static final String NO_HEIR = "no other node is available to take over the data";
+    private static final String NO_TARGET = "no other node is available to take over the data";
 
     private static final Logger LOG = LoggerFactory.getLogger(GracefulLeave.class);
 
@@ -75,7 +75,7 @@ final class GracefulLeave {
     }
 
     /** Returns whether the node may accept clients. False once it has started to disconnect them. */
-    boolean takesClients() {
+    boolean acceptsClients() {
         return !disconnected && state != State.DRAINED;
     }
 
@@ -100,7 +100,7 @@ final class GracefulLeave {
     }
 
     /** Shortens the deadline, so that all remaining steps together take at most the given time. */
-    void hurry(Duration time) {
+    void shortenDeadline(Duration time) {
         long sooner = System.nanoTime() + time.toNanos();
         if (state == State.SERVING || sooner - deadlineNanos < 0) {
             deadlineNanos = sooner;
@@ -112,12 +112,12 @@ final class GracefulLeave {
     }
 
     Drain.Progress progress() {
-        PartitionDrain handOver = backend.handOver();
+        PartitionDrain partitionDrain = backend.partitionDrain();
         return new Drain.Progress(
                 state(),
                 detail,
                 connections.getAsInt(),
-                handOver == null ? 0 : handOver.partitionsHere(),
+                partitionDrain == null ? 0 : partitionDrain.partitionsHere(),
                 state == State.DRAINING ? millisLeft() / 1_000 : 0,
                 state == State.FAILED ? missing : 0);
     }
@@ -134,8 +134,8 @@ final class GracefulLeave {
         missing = problem.isEmpty() || !serves(node) ? 0 : missing();
         if (problem.isEmpty()) {
             begins.run();
-            sendAway(node, listeners);
-            problem = moveData();
+            disconnectClients(node, listeners);
+            problem = migrateData();
         }
         if (!problem.isEmpty()) {
             detail = problem;
@@ -154,18 +154,18 @@ final class GracefulLeave {
     }
 
     private int missing() {
-        PartitionDrain handOver = backend.handOver();
-        return handOver == null ? 0 : handOver.missing();
+        PartitionDrain partitionDrain = backend.partitionDrain();
+        return partitionDrain == null ? 0 : partitionDrain.missing();
     }
 
     private String announceLeave(int nodesMin) throws InterruptedException {
-        PartitionDrain handOver = backend.handOver();
-        if (handOver == null) {
+        PartitionDrain partitionDrain = backend.partitionDrain();
+        if (partitionDrain == null) {
             return "a standalone node cannot be drained, because no other node can take over its data; stop"
                     + " it with SIGTERM, which keeps its sessions and retained messages on disk";
         }
         detail = "checking that enough nodes remain";
-        return handOver.announce(nodesMin);
+        return partitionDrain.announce(nodesMin);
     }
 
     /** Records that the drain has completed. */
@@ -176,16 +176,16 @@ final class GracefulLeave {
     }
 
     /** Closes the listeners and disconnects all clients gradually, to avoid a reconnect storm on the other nodes. */
-    void sendAway(Node node, @Nullable MqttListeners listeners) throws InterruptedException {
+    void disconnectClients(Node node, @Nullable MqttListeners listeners) throws InterruptedException {
         if (disconnected) {
             return;
         }
         disconnected = true;
-        PartitionDrain handOver = backend.handOver();
-        if (state == State.SERVING && handOver != null) {
-            handOver.announce(); // so that nodes stopping together do not migrate data to each other
+        PartitionDrain partitionDrain = backend.partitionDrain();
+        if (state == State.SERVING && partitionDrain != null) {
+            partitionDrain.announce(); // so that nodes stopping together do not migrate data to each other
         }
-        long spreadMax = state == State.DRAINING ? SPREAD_MILLIS_MAX : HURRIED_SPREAD_MILLIS_MAX;
+        long spreadMax = state == State.DRAINING ? SPREAD_MILLIS_MAX : SHUTDOWN_SPREAD_MILLIS_MAX;
         long spread = Math.min(spreadMax, millisLeft() / SPREAD_SHARE);
         beginStep("disconnecting clients over at most " + spread + " ms");
         if (listeners != null) {
@@ -203,41 +203,41 @@ final class GracefulLeave {
      * Migrates all buckets to other nodes and waits for their confirmation. Returns the reason for a failure, or the
      * empty string on success.
      */
-    String moveData() throws InterruptedException {
-        PartitionDrain handOver = backend.handOver();
-        if (handOver == null) {
+    String migrateData() throws InterruptedException {
+        PartitionDrain partitionDrain = backend.partitionDrain();
+        if (partitionDrain == null) {
             return ""; // a standalone node keeps its data on disk
         }
-        handOver.announce();
-        if (handOver.heirs() == 0) {
-            return NO_HEIR;
+        partitionDrain.announce();
+        if (partitionDrain.remainingNodes() == 0) {
+            return NO_TARGET;
         }
         beginStep("migrating partitions");
-        handOver.begin();
-        String problem = awaitMoved(handOver);
+        partitionDrain.begin();
+        String problem = awaitMoved(partitionDrain);
         if (!problem.isEmpty()) {
             return problem;
         }
         beginStep("waiting for the other nodes to confirm all replicas");
-        return waitUntil(() -> handOver.behind().isEmpty()) ? "" : handOver.behind();
+        return waitUntil(() -> partitionDrain.behind().isEmpty()) ? "" : partitionDrain.behind();
     }
 
     /** Waits for the migration. Returns the reason for a failure, or the empty string on success. */
-    private String awaitMoved(PartitionDrain handOver) throws InterruptedException {
-        long lookedMillis = millisLeft();
-        while (!handOver.isWithoutData()) {
-            if (!handOver.failure().isEmpty()) {
-                return handOver.failure();
+    private String awaitMoved(PartitionDrain partitionDrain) throws InterruptedException {
+        long checkedMillis = millisLeft();
+        while (!partitionDrain.isWithoutData()) {
+            if (!partitionDrain.failure().isEmpty()) {
+                return partitionDrain.failure();
             }
             if (millisLeft() < RESERVE_MILLIS) {
-                return handOver.partitionsHere() + " partitions were not migrated in time";
+                return partitionDrain.partitionsHere() + " partitions were not migrated in time";
             }
             // A drain can wait for a target node to appear, but a shutdown cannot.
-            if (state == State.SERVING && lookedMillis - millisLeft() > HEIRS_MILLIS) {
-                if (handOver.heirs() == 0) {
-                    return NO_HEIR;
+            if (state == State.SERVING && checkedMillis - millisLeft() > TARGET_POLL_MILLIS) {
+                if (partitionDrain.remainingNodes() == 0) {
+                    return NO_TARGET;
                 }
-                lookedMillis = millisLeft();
+                checkedMillis = millisLeft();
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }

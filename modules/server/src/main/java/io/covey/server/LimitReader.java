@@ -37,7 +37,7 @@ final class LimitReader {
 
     static SessionSettings session(Configuration configuration) {
         return new SessionSettings(
-                new SessionSettings.Times(
+                new SessionSettings.Timeouts(
                         configuration.seconds(MqttKeys.CONNECT_TIMEOUT),
                         configuration.seconds(MqttKeys.KEEP_ALIVE_MAX)),
                 new SessionSettings.Expiry(
@@ -46,7 +46,7 @@ final class LimitReader {
                                 .get(MqttKeys.SESSION_EXPIRY_DEFAULT_WHEN_ABSENT)
                                 .toSeconds(),
                         configuration.get(MqttKeys.MESSAGE_EXPIRY_MAX).toSeconds()),
-                new SessionSettings.Packets(
+                new SessionSettings.PacketLimits(
                         configuration.get(MqttKeys.MAX_PACKET_SIZE),
                         configuration.get(MqttKeys.CLIENT_ID_LENGTH),
                         configuration.get(MqttKeys.TOPIC_LENGTH),
@@ -61,8 +61,8 @@ final class LimitReader {
                         configuration.get(MqttKeys.MAX_INFLIGHT),
                         configuration.get(MqttKeys.PENDING_PUBLISHES),
                         configuration.get(MqttKeys.PENDING_PUBLISH_BYTES)),
-                refusedBeyond(configuration),
-                new SessionSettings.Queue(
+                rejectionRate(configuration),
+                new SessionSettings.QueueSettings(
                         configuration.get(MqttKeys.QUEUE_TRANSIENT_MESSAGES),
                         queueBytes(configuration, MqttKeys.QUEUE_TRANSIENT_BYTES),
                         queueBytes(configuration, MqttKeys.QUEUE_UNREAD_BYTES),
@@ -70,7 +70,7 @@ final class LimitReader {
                 configuration.get(MqttKeys.SUBSCRIPTIONS_PER_CLIENT),
                 new ClientIdPatterns(configuration.get(MqttKeys.RETAIN_AS_PUBLISHED_CLIENTS)),
                 automaticFilters(configuration),
-                new SessionSettings.Information(
+                new SessionSettings.ServerInformation(
                         configuration.get(MqttKeys.RESPONSE_INFORMATION),
                         configuration.get(MqttKeys.SERVER_REFERENCE)));
     }
@@ -103,8 +103,8 @@ final class LimitReader {
                 tooFast(configuration));
     }
 
-    private static ClientLimits.TooFast tooFast(Configuration configuration) {
-        return ClientLimits.TooFast.valueOf(
+    private static ClientLimits.RateLimitAction tooFast(Configuration configuration) {
+        return ClientLimits.RateLimitAction.valueOf(
                 configuration.get(MqttKeys.CLIENT_TOO_FAST).toUpperCase(Locale.ROOT));
     }
 
@@ -112,11 +112,11 @@ final class LimitReader {
      * Returns the rate limit for the action {@code refuse}, which the session enforces. The network layer enforces the
      * other actions.
      */
-    private static SessionSettings.Rate refusedBeyond(Configuration configuration) {
-        return tooFast(configuration) == ClientLimits.TooFast.REFUSE
-                ? new SessionSettings.Rate(
+    private static SessionSettings.RateLimit rejectionRate(Configuration configuration) {
+        return tooFast(configuration) == ClientLimits.RateLimitAction.REFUSE
+                ? new SessionSettings.RateLimit(
                         configuration.get(MqttKeys.CLIENT_MESSAGE_RATE), configuration.get(MqttKeys.CLIENT_BYTE_RATE))
-                : SessionSettings.Rate.UNLIMITED;
+                : SessionSettings.RateLimit.UNLIMITED;
     }
 
     /** Returns the limit for buffered output, which shares direct memory with buffered input. */
@@ -150,7 +150,7 @@ final class LimitReader {
                 (int) share(configuration.get(MqttKeys.SESSIONS), partitions, Integer.MAX_VALUE),
                 (int) share(configuration.get(MqttKeys.RETAINED_MESSAGES), partitions, Integer.MAX_VALUE),
                 share(configuration.get(MqttKeys.RETAINED_BYTES), partitions, Long.MAX_VALUE),
-                BucketLimits.DEFAULT.handedAheadMin());
+                BucketLimits.DEFAULT.prefetchMin());
     }
 
     private static QueueOverflow overflow(String name) {

@@ -32,7 +32,7 @@ final class ListenAddresses {
     }
 
     /** Returns the address that a local program uses to connect to a listener with this host. */
-    static String reachedAt(String host) {
+    static String connectAddress(String host) {
         return isAny(host) || isLocalhost(host) ? IPV4_LOOPBACK : host;
     }
 

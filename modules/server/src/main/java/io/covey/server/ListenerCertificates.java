@@ -47,7 +47,7 @@ final class ListenerCertificates {
                     ListenerKeys.CERTIFICATES,
                     ListenerKeys.CLIENT_CA_FILE,
                     ListenerKeys.CRL_FILE)) {
-                refuseWithoutTls(configuration, file.named(name), listener);
+                rejectWithoutTls(configuration, file.named(name), listener);
             }
             return null;
         }
@@ -57,18 +57,18 @@ final class ListenerCertificates {
                     + listener.type() + " (from " + configuration.source(ListenerKeys.TYPE.named(name))
                     + "); expected the path of a certificate, as PEM or PKCS#12");
         }
-        ClientTrustManager authorities = authorities(configuration, name);
+        ClientTrustManager trustManager = trustManager(configuration, name);
         ServerCertificates certificates = certificates(configuration, name, certificate, key);
         boolean javaTls =
                 configuration.get(ListenerKeys.TLS_LIBRARY.named(name)).equals("java");
         return new TlsSettings(
                 certificates,
-                authorities,
+                trustManager,
                 configuration.get(ListenerKeys.CLIENT_CERTIFICATES.named(name)).equals("required"),
-                () -> certificates.revision() + (authorities == null ? 0 : authorities.revision()),
+                () -> certificates.revision() + (trustManager == null ? 0 : trustManager.revision()),
                 identity(configuration, name),
-                chain -> authorities == null ? null : authorities.revocation(chain),
-                () -> javaTls || (authorities != null && authorities.hasEdDsaOrP521Key()));
+                chain -> trustManager == null ? null : trustManager.revocation(chain),
+                () -> javaTls || (trustManager != null && trustManager.hasEdDsaOrP521Key()));
     }
 
     /** Returns how client certificates map to user names and client ids, or null if the values in CONNECT are used. */
@@ -133,23 +133,23 @@ final class ListenerCertificates {
         ServerCertificates alone;
         try {
             alone = ServerCertificates.read(first, List.of());
-        } catch (CertificateException mistake) {
+        } catch (CertificateException error) {
             throw configuration.unusable(
-                    (mistake.isOfKeyFile() && !key.isEmpty() ? ListenerKeys.KEY_FILE : ListenerKeys.CERTIFICATE_FILE)
+                    (error.isOfKeyFile() && !key.isEmpty() ? ListenerKeys.KEY_FILE : ListenerKeys.CERTIFICATE_FILE)
                             .named(name),
-                    mistake);
+                    error);
         }
         List<Path> further = configuration.get(ListenerKeys.CERTIFICATES.named(name)).stream()
                 .map(Path::of)
                 .toList();
         try {
             return further.isEmpty() ? alone : ServerCertificates.read(first, further);
-        } catch (CertificateException mistake) {
-            throw configuration.unusable(ListenerKeys.CERTIFICATES.named(name), mistake);
+        } catch (CertificateException error) {
+            throw configuration.unusable(ListenerKeys.CERTIFICATES.named(name), error);
         }
     }
 
-    private static @Nullable ClientTrustManager authorities(Configuration configuration, String name) {
+    private static @Nullable ClientTrustManager trustManager(Configuration configuration, String name) {
         String file = configuration.get(ListenerKeys.CLIENT_CA_FILE.named(name));
         String lists = configuration.get(ListenerKeys.CRL_FILE.named(name));
         if (file.isEmpty()) {
@@ -161,20 +161,20 @@ final class ListenerCertificates {
             }
             return null;
         }
-        ClientTrustManager authorities;
+        ClientTrustManager trustManager;
         try {
-            authorities = ClientTrustManager.read(Path.of(file));
-        } catch (CertificateException mistake) {
-            throw configuration.unusable(ListenerKeys.CLIENT_CA_FILE.named(name), mistake);
+            trustManager = ClientTrustManager.read(Path.of(file));
+        } catch (CertificateException error) {
+            throw configuration.unusable(ListenerKeys.CLIENT_CA_FILE.named(name), error);
         }
         try {
-            return lists.isEmpty() ? authorities : authorities.withRevocationLists(Path.of(lists));
-        } catch (CertificateException mistake) {
-            throw configuration.unusable(ListenerKeys.CRL_FILE.named(name), mistake);
+            return lists.isEmpty() ? trustManager : trustManager.withRevocationLists(Path.of(lists));
+        } catch (CertificateException error) {
+            throw configuration.unusable(ListenerKeys.CRL_FILE.named(name), error);
         }
     }
 
-    private static void refuseWithoutTls(Configuration configuration, Key<?> key, Configuration.Listener listener) {
+    private static void rejectWithoutTls(Configuration configuration, Key<?> key, Configuration.Listener listener) {
         if (!configuration.text(key).isEmpty()) {
             Key<String> type = ListenerKeys.TYPE.named(listener.name());
             throw new ConfigurationException(key + ": '" + configuration.text(key) + "' (from "
@@ -199,30 +199,30 @@ final class ListenerCertificates {
     static void warn(List<ListenerSettings> listeners, CertificateExpiryLog log) {
         certificates(listeners).forEach((listener, certificates) -> {
             for (ServerCertificate each : certificates.each()) {
-                log.look("listener " + listener, each.files(), each.expires(), "clients reject it");
+                log.check("listener " + listener, each.files(), each.expires(), "clients reject it");
             }
         });
         for (ListenerSettings listener : listeners) {
-            if (listener.tls() != null && listener.tls().authorities() instanceof ClientTrustManager authorities) {
-                log.look(
+            if (listener.tls() != null && listener.tls().authorities() instanceof ClientTrustManager trustManager) {
+                log.check(
                         "a client CA of listener " + listener.name(),
                         ListenerKeys.CLIENT_CA_FILE.named(listener.name()).name(),
-                        authorities.nextExpiry(),
+                        trustManager.nextExpiry(),
                         "its clients are rejected");
             }
         }
     }
 
     /** Registers the metrics for the expiry of certificates and revocation lists. */
-    static void show(List<ListenerSettings> listeners, BrokerMetrics metrics) {
+    static void registerMetrics(List<ListenerSettings> listeners, BrokerMetrics metrics) {
         certificates(listeners)
                 .forEach((listener, certificates) -> metrics.addCertificate(listener, certificates::expires));
         for (ListenerSettings listener : listeners) {
             if (listener.tls() != null
-                    && listener.tls().authorities() instanceof ClientTrustManager authorities
-                    && authorities.listsExpire() != null) {
+                    && listener.tls().authorities() instanceof ClientTrustManager trustManager
+                    && trustManager.listsExpire() != null) {
                 metrics.addRevocationLists(
-                        listener.name(), () -> Objects.requireNonNullElse(authorities.listsExpire(), Instant.MAX));
+                        listener.name(), () -> Objects.requireNonNullElse(trustManager.listsExpire(), Instant.MAX));
             }
         }
     }
@@ -231,8 +231,8 @@ final class ListenerCertificates {
     static int revision(List<ListenerSettings> listeners) {
         int revision = 0;
         for (ListenerSettings listener : listeners) {
-            if (listener.tls() != null && listener.tls().authorities() instanceof ClientTrustManager authorities) {
-                revision += authorities.revision();
+            if (listener.tls() != null && listener.tls().authorities() instanceof ClientTrustManager trustManager) {
+                revision += trustManager.revision();
             }
         }
         return revision;
@@ -242,8 +242,8 @@ final class ListenerCertificates {
     static void refresh(List<ListenerSettings> listeners) {
         certificates(listeners).values().forEach(ServerCertificates::refresh);
         for (ListenerSettings listener : listeners) {
-            if (listener.tls() != null && listener.tls().authorities() instanceof ClientTrustManager authorities) {
-                authorities.refresh();
+            if (listener.tls() != null && listener.tls().authorities() instanceof ClientTrustManager trustManager) {
+                trustManager.refresh();
             }
         }
     }

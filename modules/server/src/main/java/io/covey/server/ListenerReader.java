@@ -86,7 +86,7 @@ final class ListenerReader {
     /**
      * Rejects a non-loopback listener unless authentication is configured or anonymous access is explicitly allowed.
      */
-    static void refuseUnprotected(Configuration configuration, List<ListenerSettings> listeners) {
+    static void rejectUnprotected(Configuration configuration, List<ListenerSettings> listeners) {
         boolean anonymousByDefault = configuration.get(AuthKeys.ALLOW_ANONYMOUS)
                 && configuration.source(AuthKeys.ALLOW_ANONYMOUS).startsWith("default");
         for (ListenerSettings listener : listeners) {

@@ -6,7 +6,7 @@ import io.covey.bucket.Bucket;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeLink;
 import io.covey.control.SteadyClock;
-import io.covey.local.BucketLoad;
+import io.covey.local.BucketMemoryTracker;
 import io.covey.local.HaltSwitch;
 import io.covey.local.LocalBuckets;
 import io.covey.local.ProcessClock;
@@ -31,7 +31,7 @@ final class LocalBackend implements Backend {
     private static final int CLOSE_SECONDS_MAX = 5;
 
     private final ServerSettings settings;
-    private final BucketLoad load;
+    private final BucketMemoryTracker load;
     private final BrokerMetrics metrics;
     private final List<Bucket> kept;
     private final HaltSwitch haltSwitch;
@@ -51,7 +51,7 @@ final class LocalBackend implements Backend {
      */
     LocalBackend(
             ServerSettings settings,
-            BucketLoad load,
+            BucketMemoryTracker load,
             BrokerMetrics metrics,
             List<Bucket> kept,
             boolean mayPause,
@@ -115,9 +115,9 @@ final class LocalBackend implements Backend {
     }
 
     @Override
-    public String formation() {
+    public String dataId() {
         NodeStorage opened = storage;
-        return opened == null ? "" : opened.formation();
+        return opened == null ? "" : opened.dataId();
     }
 
     @Override
@@ -133,7 +133,7 @@ final class LocalBackend implements Backend {
     }
 
     @Override
-    public void begin(long newIncarnation) {
+    public void beginIncarnation(long newIncarnation) {
         incarnation = newIncarnation;
         node = null;
     }
@@ -154,9 +154,9 @@ final class LocalBackend implements Backend {
     }
 
     @Override
-    public String waitsFor() {
+    public String pendingCondition() {
         NodeStorage opened = storage;
-        return buckets == null ? startStep : opened == null ? "" : opened.trouble();
+        return buckets == null ? startStep : opened == null ? "" : opened.problem();
     }
 
     @Override

@@ -33,15 +33,15 @@ public final class ManagementEndpoint {
                     Path.of(certificate),
                     key.isEmpty() ? null : Path.of(key),
                     configuration.text(ManagementKeys.KEY_PASSWORD)));
-        } catch (CertificateException mistake) {
-            Key<String> named = mistake.isOfKeyFile() && !key.isEmpty() ? KEY : CERTIFICATE;
-            throw configuration.unusable(named, mistake);
+        } catch (CertificateException error) {
+            Key<String> named = error.isOfKeyFile() && !key.isEmpty() ? KEY : CERTIFICATE;
+            throw configuration.unusable(named, error);
         }
     }
 
     /** Returns the address to connect to: the loopback address if the port listens on all addresses. */
     public static String host(Configuration configuration) {
-        return ListenAddresses.reachedAt(configuration.get(ManagementKeys.HOST));
+        return ListenAddresses.connectAddress(configuration.get(ManagementKeys.HOST));
     }
 
     /** Returns the readable token file of the local node with this management port, or null if there is none. */

@@ -25,7 +25,7 @@ import io.covey.management.TraceRoutes;
 import io.covey.observability.BrokerMetrics;
 import io.covey.observability.Health;
 import io.covey.rpc.ClusterRpc;
-import io.covey.rpc.Roster;
+import io.covey.rpc.ExpectedNodes;
 import io.covey.wire.ListenerFailure;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -62,7 +62,7 @@ final class ManagementPort {
     }
 
     /** Enables the routes that show and change settings. Call it before {@link #open}. */
-    void changeBy(RunningSettings changed) {
+    void useRunningSettings(RunningSettings changed) {
         changeable = changed;
     }
 
@@ -79,15 +79,15 @@ final class ManagementPort {
         ManagementAccess access = management.access(opened);
         warnOfLocalTrust(access);
         users = opened;
-        management.show(metrics);
+        management.registerMetrics(metrics);
         vertx.setPeriodic(
-                ManagementUsers.LOOK_MILLIS,
+                ManagementUsers.POLL_MILLIS,
                 timer -> vertx.executeBlocking(() -> {
                     opened.refresh();
                     management.refreshCertificate();
                     return null;
                 }));
-        ClusterRpc questions = questions(node);
+        ClusterRpc rpc = rpc(node);
         String host = settings.configuration().get(ManagementKeys.HOST);
         int wanted = settings.configuration().get(ManagementKeys.PORT);
         return ManagementServer.listen(
@@ -100,15 +100,15 @@ final class ManagementPort {
                         health,
                         node,
                         drain,
-                        questions,
-                        routes(questions, health, node, drain, bridges, backup))
+                        rpc,
+                        routes(rpc, health, node, drain, bridges, backup))
                 .onSuccess(server -> {
                     port = server.port();
                     LOG.info(
                             "management port open; host={} port={} remoteAccess={}",
                             host,
                             server.port(),
-                            management.open(opened));
+                            management.describeRemoteAccess(opened));
                 })
                 .recover(failure -> Future.failedFuture(new ConfigurationException("management.port: cannot listen on "
                         + host + ":" + wanted + ": " + ListenerFailure.reason(failure))))
@@ -132,51 +132,51 @@ final class ManagementPort {
     }
 
     private List<Routes> routes(
-            ClusterRpc questions,
+            ClusterRpc rpc,
             Health health,
             RunningNode node,
             Drain drain,
             Supplier<List<BridgeStatus>> bridges,
             BackupRoutes.Source backup) {
         String cluster = settings.configuration().get(ClusterKeys.NAME);
-        ClientHistories histories = new ClientHistories(vertx, questions, metrics.history(), health);
+        ClientHistories histories = new ClientHistories(vertx, rpc, metrics.history(), health);
         List<Routes> all = new ArrayList<>(List.of(
                 new DashboardRoutes(),
-                new TraceRoutes(vertx, questions, node, settings.nodeName()),
-                new ExplainRoutes(vertx, questions, histories, node, node, metrics),
+                new TraceRoutes(vertx, rpc, node, settings.nodeName()),
+                new ExplainRoutes(vertx, rpc, histories, node, node, metrics),
                 new OpenApiRoutes(settings.nodeName(), cluster),
-                new ClusterRoutes(vertx, cluster, node, questions, metrics, health, drain, bridges),
-                new TopicRoutes(vertx, node, questions),
+                new ClusterRoutes(vertx, cluster, node, rpc, metrics, health, drain, bridges),
+                new TopicRoutes(vertx, node, rpc),
                 new BackupRoutes(vertx, backup),
-                new ClientRoutes(vertx, node, questions, metrics.history(), histories, health),
+                new ClientRoutes(vertx, node, rpc, metrics.history(), histories, health),
                 new RefusalRoutes(histories)));
         RunningSettings changed = changeable;
         if (changed != null) {
-            all.add(new SettingsRoutes(vertx, settings.nodeName(), questions, roster(questions, node), changed));
+            all.add(new SettingsRoutes(vertx, settings.nodeName(), rpc, roster(rpc, node), changed));
         }
         return all;
     }
 
-    private Roster roster(ClusterRpc questions, RunningNode node) {
+    private ExpectedNodes roster(ClusterRpc rpc, RunningNode node) {
         Configuration configuration = settings.configuration();
         boolean clustered = settings.cluster() != null;
         int configured = clustered ? ClusterReader.expectedMembers(configuration) : 1;
-        Roster roster = new Roster(
+        ExpectedNodes roster = new ExpectedNodes(
                 configuration.get(ClusterKeys.HOST) + ":" + configuration.text(ClusterKeys.PORT),
                 clustered ? configuration.get(ClusterKeys.MEMBERS) : List.of(),
                 () -> node.membersExpected() > 0 ? node.membersExpected() : configured);
-        roster.follow(vertx, questions, node::nodes);
+        roster.follow(vertx, rpc, node::nodes);
         return roster;
     }
 
-    private ClusterRpc questions(RunningNode node) {
-        ClusterRpc questions = new ClusterRpc(vertx, settings.nodeName(), node::ask);
-        node.answerBy(questions);
-        questions.learnNames(node::nodes);
+    private ClusterRpc rpc(RunningNode node) {
+        ClusterRpc rpc = new ClusterRpc(vertx, settings.nodeName(), node::ask);
+        node.setRpcHandler(rpc);
+        rpc.learnNames(node::nodes);
         if (passwords.areShared()) {
-            new AuthCacheSync(passwords, questions, node::nodes).begin(vertx);
+            new AuthCacheSync(passwords, rpc, node::nodes).start(vertx);
         }
-        return questions;
+        return rpc;
     }
 
     private List<String> hosts() {

@@ -8,7 +8,7 @@ import io.covey.config.ManagementKeys;
 import io.covey.config.UnusableFileException;
 import io.covey.management.ManagementAccess;
 import io.covey.management.ManagementAccess.LocalTrust;
-import io.covey.management.Operators;
+import io.covey.management.ManagementAuthenticator;
 import io.covey.observability.BrokerMetrics;
 import io.covey.tls.ServerCertificate;
 import java.io.IOException;
@@ -81,7 +81,7 @@ record ManagementSettings(
         }
     }
 
-    ManagementAccess access(Operators users) {
+    ManagementAccess access(ManagementAuthenticator users) {
         return new ManagementAccess(users, hosts, metricsOpen, localTrust, certificate);
     }
 
@@ -93,7 +93,7 @@ record ManagementSettings(
     }
 
     /** Registers the metric for the certificate's expiry. */
-    void show(BrokerMetrics metrics) {
+    void registerMetrics(BrokerMetrics metrics) {
         ServerCertificate shown = certificate;
         if (shown != null) {
             metrics.addCertificate("(management)", shown::expires);
@@ -103,7 +103,7 @@ record ManagementSettings(
     /** Logs a warning if the certificate has expired or expires soon. */
     void warn(CertificateExpiryLog log) {
         if (certificate != null) {
-            log.look(
+            log.check(
                     "the management port",
                     certificate.files(),
                     certificate.expires(),
@@ -112,9 +112,9 @@ record ManagementSettings(
     }
 
     /** Describes what remote clients can access, for the log. */
-    String open(Operators users) {
+    String describeRemoteAccess(ManagementAuthenticator users) {
         String withoutCredentials = metricsOpen ? "health and metrics" : "health";
-        return users.areNamed()
+        return users.hasCredentials()
                 ? withoutCredentials + ", the rest with credentials"
                 : withoutCredentials + " only, until management.users-file or management.tokens-file is set";
     }
@@ -131,15 +131,15 @@ record ManagementSettings(
                     }
                 }
             }
-        } catch (UnusableFileException mistake) {
-            throw configuration.unusable(ManagementKeys.USERS_FILE, mistake);
+        } catch (UnusableFileException error) {
+            throw configuration.unusable(ManagementKeys.USERS_FILE, error);
         }
         try {
             if (tokensFile != null) {
                 ApiTokenFile.read(tokensFile);
             }
-        } catch (UnusableFileException mistake) {
-            throw configuration.unusable(ManagementKeys.TOKENS_FILE, mistake);
+        } catch (UnusableFileException error) {
+            throw configuration.unusable(ManagementKeys.TOKENS_FILE, error);
         }
     }
 }

@@ -6,7 +6,7 @@ import io.covey.broker.Peer;
 import io.covey.config.ConfigurationException;
 import io.covey.config.UnusableFileException;
 import io.covey.config.WatchedFile;
-import io.covey.management.Operators;
+import io.covey.management.ManagementAuthenticator;
 import io.covey.protocol.Connect;
 import io.covey.protocol.Properties;
 import io.covey.protocol.ProtocolVersion;
@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * Authenticates users and API tokens on the management port. As for MQTT clients, passwords are verified on a separate
  * thread.
  */
-final class ManagementUsers implements Operators {
+final class ManagementUsers implements ManagementAuthenticator {
     /** The interval at which the files are checked for changes. */
-    static final long LOOK_MILLIS = 2_000;
+    static final long POLL_MILLIS = 2_000;
 
     /** The maximum number of pending password verifications. */
     private static final int WAITING_MAX = 16;
@@ -56,7 +56,7 @@ final class ManagementUsers implements Operators {
     }
 
     @Override
-    public boolean areNamed() {
+    public boolean hasCredentials() {
         return users != null || tokens != null;
     }
 
@@ -66,11 +66,11 @@ final class ManagementUsers implements Operators {
     }
 
     @Override
-    public void identify(@Nullable String user, byte[] secret, Consumer<Answer> answer) {
+    public void authenticate(@Nullable String user, byte[] secret, Consumer<Result> answer) {
         if (user == null) {
             answer.accept(ofToken(secret));
         } else if (users == null) {
-            answer.accept(Answer.WRONG);
+            answer.accept(Result.WRONG);
         } else {
             Connect connect = new Connect(ProtocolVersion.V5, false, true, 0, Properties.EMPTY, "", null, user, secret);
             users.authenticate(
@@ -80,21 +80,21 @@ final class ManagementUsers implements Operators {
         }
     }
 
-    private Answer ofUser(String user, ReasonCode reason) {
+    private Result ofUser(String user, ReasonCode reason) {
         if (reason == ReasonCode.SUCCESS) {
-            return operators.contains(user) ? Answer.OPERATE : Answer.READ;
+            return operators.contains(user) ? Result.OPERATE : Result.READ;
         }
-        return reason == ReasonCode.SERVER_BUSY ? Answer.BUSY : Answer.WRONG;
+        return reason == ReasonCode.SERVER_BUSY ? Result.BUSY : Result.WRONG;
     }
 
-    private Answer ofToken(byte[] token) {
+    private Result ofToken(byte[] token) {
         if (tokens == null) {
-            return Answer.WRONG;
+            return Result.WRONG;
         }
-        return switch (tokens.content().rightOf(token)) {
-            case NONE -> Answer.WRONG;
-            case READ -> Answer.READ;
-            case OPERATE -> Answer.OPERATE;
+        return switch (tokens.content().accessLevelOf(token)) {
+            case NONE -> Result.WRONG;
+            case READ -> Result.READ;
+            case OPERATE -> Result.OPERATE;
         };
     }
 

@@ -37,7 +37,7 @@ record MemoryLayout(long allMib, long heapMib, long buffersMib, long storedMib) 
     }
 
     /** Describes the budget for the log, with the setting that controls each part. */
-    String sentence() {
+    String describe() {
         String heap = heapMib + " MiB heap (COVEY_JAVA_OPTS=-Xmx), including up to " + storedMib
                 + " MiB of sessions and messages (mqtt.memory-limit); " + buffersMib
                 + " MiB network buffers (COVEY_JAVA_OPTS=-XX:MaxDirectMemorySize)";

@@ -7,7 +7,7 @@ import io.covey.bridge.BridgeState;
 import io.covey.bridge.Bridges;
 import io.covey.broker.Authenticator;
 import io.covey.broker.Node;
-import io.covey.bucket.Drop;
+import io.covey.bucket.DropReport;
 import io.covey.config.Configuration;
 import io.covey.config.MqttKeys;
 import io.covey.control.EventLoop;
@@ -47,15 +47,15 @@ final class NodeBridges {
     private final Bridges bridges;
     private final BrokerMetrics metrics;
     private Configuration configuration;
-    private volatile List<BridgeSettings> present;
+    private volatile List<BridgeSettings> current;
 
     private NodeBridges(ServerSettings settings, Backend backend, Bridges bridges, BrokerMetrics metrics) {
         this.metrics = metrics;
         this.backend = backend;
         this.bridges = bridges;
         configuration = settings.configuration();
-        present = settings.bridges();
-        showCertificates(List.of(), present);
+        current = settings.bridges();
+        registerCertificateMetrics(List.of(), current);
     }
 
     /** @param timers runs the periodic check of which bridges this node is responsible for */
@@ -68,7 +68,7 @@ final class NodeBridges {
                 loops,
                 settings.configuration().get(MqttKeys.MAX_PACKET_SIZE),
                 name -> events(metrics.bridge(name)));
-        timers.setPeriodic(Bridges.LOOK_MILLIS, timer -> bridges.look());
+        timers.setPeriodic(Bridges.POLL_MILLIS, timer -> bridges.poll());
         return new NodeBridges(settings, backend, bridges, metrics);
     }
 
@@ -78,10 +78,10 @@ final class NodeBridges {
      */
     void refresh(CertificateExpiryLog log) {
         bridges.refresh();
-        for (BridgeSettings bridge : present) {
+        for (BridgeSettings bridge : current) {
             ClientCertificate certificate = bridge.certificate();
             if (certificate != null) {
-                log.look(
+                log.check(
                         "bridge " + bridge.name(),
                         certificate.files(),
                         certificate.expires(),
@@ -119,8 +119,8 @@ final class NodeBridges {
     }
 
     /** Suspends the bridges, because the node has stopped serving clients. */
-    void rest() {
-        bridges.rest();
+    void suspend() {
+        bridges.stopAll();
     }
 
     /**
@@ -128,7 +128,7 @@ final class NodeBridges {
      *
      * @throws io.covey.config.ConfigurationException if a setting is invalid; no bridge is changed then
      */
-    synchronized void follow(Configuration now) {
+    synchronized void reconfigure(Configuration now) {
         BridgeChanges changes = use(now);
         configuration = now;
         if (!changes.isEmpty()) {
@@ -170,17 +170,17 @@ final class NodeBridges {
     }
 
     private BridgeChanges use(Configuration now) {
-        String formation = now.names("bridges").isEmpty() ? "" : backend.formation();
-        BridgeChanges changes = BridgeChanges.between(present, BridgeSettings.all(now, formation));
-        showCertificates(present, changes.all());
-        present = changes.all();
-        bridges.use(changes.all());
+        String formation = now.names("bridges").isEmpty() ? "" : backend.dataId();
+        BridgeChanges changes = BridgeChanges.between(current, BridgeSettings.all(now, formation));
+        registerCertificateMetrics(current, changes.all());
+        current = changes.all();
+        bridges.applySettings(changes.all());
         metrics.nameBridges(changes.all().stream().map(BridgeSettings::name).toList());
         return changes;
     }
 
     /** Replaces the certificate expiry metrics of the previous bridges with those of the current ones. */
-    private void showCertificates(List<BridgeSettings> before, List<BridgeSettings> now) {
+    private void registerCertificateMetrics(List<BridgeSettings> before, List<BridgeSettings> now) {
         before.forEach(bridge -> metrics.removeCertificate(CERTIFICATE_LABEL + bridge.name()));
         for (BridgeSettings bridge : now) {
             ClientCertificate certificate = bridge.certificate();

@@ -32,7 +32,7 @@ final class NodeHealth implements Health {
     }
 
     /** Records that the event loops have started. */
-    void loopsRun(List<EventLoop> ofShards) {
+    void setLoops(List<EventLoop> ofShards) {
         loops = ofShards;
     }
 
@@ -45,7 +45,7 @@ final class NodeHealth implements Health {
     }
 
     /** Records that a new incarnation has started and has no replicas yet. */
-    void joins() {
+    void markJoining() {
         replicasBehind = NOT_JOINED;
     }
 
@@ -89,7 +89,7 @@ final class NodeHealth implements Health {
         boolean serving = current != null && current.state().serving();
         int members = running.members();
         int needed = running.membersNeeded();
-        String waitsFor = backend.waitsFor();
+        String waitsFor = backend.pendingCondition();
         String behind = replicasBehind;
         ClockSkewMonitor watched = clock;
         NodeBridges opened = bridges;
@@ -120,7 +120,7 @@ final class NodeHealth implements Health {
 
     private Condition runningCondition() {
         boolean stopping = running.isStopping();
-        boolean draining = !gracefulLeave.takesClients(); // a node that rejected a drain keeps serving
+        boolean draining = !gracefulLeave.acceptsClients(); // a node that rejected a drain keeps serving
         return new Condition(
                 "running",
                 !stopping && !draining,

@@ -3,7 +3,7 @@ package io.covey.server;
 import io.covey.broker.Node;
 import io.covey.config.MqttKeys;
 import io.covey.grid.RefusedMembers;
-import io.covey.local.BucketLoad;
+import io.covey.local.BucketMemoryTracker;
 import io.covey.observability.BrokerMetrics;
 import io.covey.observability.Health;
 import io.covey.observability.LoopLag;
@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 final class NodeStatistics {
     private final ServerSettings settings;
     private final BrokerMetrics metrics;
-    private final BucketLoad load;
+    private final BucketMemoryTracker load;
     private final ConnectionGate gate;
     private final RunningNode running;
     private final Backend backend;
@@ -30,7 +30,7 @@ final class NodeStatistics {
     NodeStatistics(
             ServerSettings settings,
             BrokerMetrics metrics,
-            BucketLoad load,
+            BucketMemoryTracker load,
             ConnectionGate gate,
             RunningNode running,
             Backend backend) {
@@ -50,7 +50,7 @@ final class NodeStatistics {
     }
 
     /** Registers the process-wide metrics. */
-    void show(Health health, ReadinessProbe readinessProbe) {
+    void registerMetrics(Health health, ReadinessProbe readinessProbe) {
         metrics.addBuckets(load::owned, this::oldestQueuedSeconds, load::bytes, load.bytesMax());
         metrics.addListeners(gate::halfOpen, gate::outputBytes);
         metrics.addLink(backend::linkDropped);
@@ -60,12 +60,12 @@ final class NodeStatistics {
         metrics.addPartitions(settings.partitions(), backend::ownedPartitions, backend::underReplicatedPartitions);
         metrics.addCluster(running::members, running::membersNeeded, running::routes);
         metrics.addHealth(health);
-        metrics.addSilence(readinessProbe::silentSeconds);
+        metrics.addSelfTestDelay(readinessProbe::silentSeconds);
         metrics.lookUpSessionsIn(running);
     }
 
     /** Registers the traffic and lag metrics of the event loops. */
-    void show(VertxEventLoops deployed) {
+    void registerMetrics(VertxEventLoops deployed) {
         for (int shard = 0; shard < settings.shards(); shard++) {
             LoopTraffic traffic = deployed.traffic(shard);
             metrics.addTraffic(
@@ -75,7 +75,7 @@ final class NodeStatistics {
     }
 
     /** Starts publishing the $SYS messages periodically, if they are enabled. */
-    void publishFromNowOn(Vertx vertx) {
+    void startPublishing(Vertx vertx) {
         if (publishSeconds > 0) {
             vertx.setPeriodic(TimeUnit.SECONDS.toMillis(publishSeconds), timer -> publish());
         }
@@ -85,9 +85,9 @@ final class NodeStatistics {
     void publish() {
         Node current = running.node();
         if (publishSeconds > 0 && current != null && !running.isStopping()) {
-            current.exchangeFigures(
-                    status.figures(),
-                    members -> current.tellSystemTopics(status.messages(
+            current.exchangeStatistics(
+                    status.statistics(),
+                    members -> current.publishSystemTopics(status.messages(
                             members, uptimeMillis(), backend.clock().millis())));
         }
     }

@@ -38,7 +38,7 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
     private final ServerSettings settings;
     private final StorageMetrics metrics;
     private final StorageDirectory directory;
-    private final List<RecoveredReplica> copies;
+    private final List<RecoveredReplica> replicas;
     private final DiskJournal journal;
     private final StorageSettings storage;
     private final Consumer<String> startStep;
@@ -56,8 +56,8 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
         String cluster = settings.cluster() == null ? "" : settings.cluster().clusterName();
         directory = StorageDirectory.open(path, settings.nodeName(), cluster, settings.partitions());
         try {
-            copies = directory.recover(settings.buckets(), this);
-            beginTime();
+            replicas = directory.recover(settings.buckets(), this);
+            initializeClock();
             startStep.accept("syncing the recovered data to disk");
             journal = directory.begin(storage, this);
         } catch (StorageException refused) {
@@ -65,11 +65,11 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
             throw refused;
         }
         logContents(path);
-        this.metrics.watch(journal::figures);
+        this.metrics.watch(journal::statistics);
         this.metrics.recovered(
-                copies.stream().filter(RecoveredReplica::isSound).count(),
-                copies.stream().filter(copy -> copy.damage() != null).count(),
-                copies.stream()
+                replicas.stream().filter(RecoveredReplica::isIntact).count(),
+                replicas.stream().filter(copy -> copy.damage() != null).count(),
+                replicas.stream()
                         .filter(copy -> copy.bucket() == null && copy.damage() == null)
                         .count());
     }
@@ -80,9 +80,9 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
      */
     private void logContents(Path path) {
         BucketStatistics held = BucketStatistics.NONE;
-        for (RecoveredReplica copy : copies) {
+        for (RecoveredReplica copy : replicas) {
             Bucket bucket = copy.bucket();
-            held = bucket == null ? held : held.plus(bucket.figures());
+            held = bucket == null ? held : held.plus(bucket.statistics());
         }
         LOG.info(
                 "data directory {}; path={} sessions={} queuedMessages={} retainedMessages={}",
@@ -94,8 +94,8 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
     }
 
     /** Initializes the process clock from the recovered data, before any component uses it. */
-    private void beginTime() {
-        long storedMillis = copies.stream()
+    private void initializeClock() {
+        long storedMillis = replicas.stream()
                 .map(RecoveredReplica::bucket)
                 .mapToLong(bucket -> bucket == null ? 0 : bucket.timeMillis())
                 .max()
@@ -107,7 +107,7 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
     /** Persists how far the system clock is ahead of the cluster clock, if that has changed significantly. */
     void recordClockAhead(long millis) {
         try {
-            if (Math.abs(millis - directory.clockAhead()) >= ClockSkewMonitor.OFF_MILLIS) {
+            if (Math.abs(millis - directory.clockAhead()) >= ClockSkewMonitor.SKEW_THRESHOLD_MILLIS) {
                 directory.recordClockAhead(millis);
             }
         } catch (StorageException notNow) {
@@ -116,7 +116,7 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
     }
 
     /** Returns the random id of the stored data. A standalone node generates and persists it on first use. */
-    synchronized String formation() {
+    synchronized String dataId() {
         if (settings.cluster() == null && directory.formation().isEmpty()) {
             directory.recordFormation(UUID.randomUUID().toString());
         }
@@ -143,7 +143,7 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
      */
     List<Bucket> buckets() {
         List<Bucket> buckets = new ArrayList<>();
-        for (RecoveredReplica copy : copies) {
+        for (RecoveredReplica copy : replicas) {
             Bucket bucket = copy.bucket();
             if (copy.damage() != null && !salvages(settings)) {
                 journal.close();
@@ -158,7 +158,7 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
                         copy.partition(),
                         copy.damage());
             }
-            if (copy.isSound() && bucket != null) {
+            if (copy.isIntact() && bucket != null) {
                 journal.adopt(copy.partition(), bucket);
             }
             buckets.add(bucket == null ? new Bucket(settings.buckets()) : bucket);
@@ -172,7 +172,7 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
      */
     ClusterStorage clusterStorage() {
         return new ClusterStorage(
-                directory, journal, copies, storage.durability(), recoveryMembers(settings), salvages(settings));
+                directory, journal, replicas, storage.durability(), recoveryMembers(settings), salvages(settings));
     }
 
     /** Returns the storage of a clustered node that writes nothing to disk. */
@@ -199,9 +199,9 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
     }
 
     /** Registers the listener for the disk-full state. It is called immediately, and again on every change. */
-    synchronized void listenForFull(Consumer<Boolean> told) {
-        onFull = told;
-        told.accept(full);
+    synchronized void listenForFull(Consumer<Boolean> listener) {
+        onFull = listener;
+        listener.accept(full);
     }
 
     @Override
@@ -237,13 +237,13 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
     }
 
     @Override
-    public void renewing(boolean now) {
+    public void syncRecovering(boolean now) {
         renewing = now;
-        metrics.renewing(now);
+        metrics.syncRecovering(now);
     }
 
     /** Returns why this node currently acknowledges nothing, or the empty string. Thread-safe. */
-    String trouble() {
+    String problem() {
         return renewing ? "fsync failed: nothing is acknowledged until all buckets are rewritten" : "";
     }
 

@@ -20,7 +20,7 @@ final class ProxyAddresses {
         for (String written : configuration.get(key)) {
             try {
                 ranges.add(AddressRange.of(written));
-            } catch (IllegalArgumentException mistake) {
+            } catch (IllegalArgumentException error) {
                 throw new ConfigurationException(key + ": '" + written + "' (from " + configuration.source(key)
                         + ") is not allowed; expected addresses, such as 10.0.0.7, or CIDR ranges, such as"
                         + " 10.0.0.0/8,"

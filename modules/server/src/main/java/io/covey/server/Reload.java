@@ -32,7 +32,7 @@ final class Reload implements Runnable, RunningSettings {
     private static final List<Key<?>> RULES = List.of(AccessKeys.RULES, AccessKeys.FILE);
 
     private final Function<Map<String, String>, Configuration> source;
-    private final Target target;
+    private final Reloadable target;
 
     /** The file that the node authenticates against, even if the configuration names another one by now. */
     private final String passwordFile;
@@ -46,15 +46,15 @@ final class Reload implements Runnable, RunningSettings {
     private volatile Configuration inForce;
 
     /** The node to which changed settings are applied. */
-    interface Target {
+    interface Reloadable {
         /** Reloads the user files. */
-        void readUsersAgain();
+        void reloadUsers();
 
         /** Throws a {@link ConfigurationException} if a file with users, keys or tokens is invalid. */
         void checkUsers();
 
         /** Applies the bridge settings, or throws a {@link ConfigurationException}. */
-        void follow(Configuration now);
+        void reconfigureBridges(Configuration now);
 
         /** Applies the ACL rules, or throws a {@link ConfigurationException}. */
         void changeRules(Configuration now);
@@ -67,7 +67,7 @@ final class Reload implements Runnable, RunningSettings {
      * @param source loads the configuration again, with the given overrides on top
      * @param started the configuration that the node started with
      */
-    Reload(Function<Map<String, String>, Configuration> source, Target target, Configuration started) {
+    Reload(Function<Map<String, String>, Configuration> source, Reloadable target, Configuration started) {
         this.source = source;
         this.target = target;
         this.inForce = started;
@@ -96,7 +96,7 @@ final class Reload implements Runnable, RunningSettings {
     @Override
     public synchronized List<String> reload() {
         try {
-            target.readUsersAgain();
+            target.reloadUsers();
             Configuration now = source.apply(changes);
             // The watcher of access.file waits until the file is stable, and reports errors only to the log.
             apply(now, !now.get(AccessKeys.FILE).isEmpty());
@@ -129,11 +129,11 @@ final class Reload implements Runnable, RunningSettings {
     /** Applies a configuration completely, or not at all. */
     private void apply(Configuration now, boolean rereadRules) {
         Configuration before = inForce;
-        target.follow(now);
+        target.reconfigureBridges(now);
         try {
             use(now, rereadRules);
         } catch (ConfigurationException invalid) {
-            target.follow(before);
+            target.reconfigureBridges(before);
             use(before, false);
             throw invalid;
         }
@@ -156,7 +156,7 @@ final class Reload implements Runnable, RunningSettings {
     }
 
     @Override
-    public Configuration inForce() {
+    public Configuration effective() {
         return inForce;
     }
 
@@ -189,8 +189,8 @@ final class Reload implements Runnable, RunningSettings {
     public List<String> users() {
         try {
             return PasswordFile.read(passwordFile()).names();
-        } catch (PasswordFileException mistake) {
-            throw new ConfigurationException(String.valueOf(mistake.getMessage()));
+        } catch (PasswordFileException error) {
+            throw new ConfigurationException(String.valueOf(error.getMessage()));
         }
     }
 
@@ -200,8 +200,8 @@ final class Reload implements Runnable, RunningSettings {
             return Objects.requireNonNull(PasswordFile.empty()
                     .with(user, password.getBytes(StandardCharsets.UTF_8))
                     .hashOf(user));
-        } catch (PasswordFileException mistake) {
-            throw new ConfigurationException(String.valueOf(mistake.getMessage()));
+        } catch (PasswordFileException error) {
+            throw new ConfigurationException(String.valueOf(error.getMessage()));
         }
     }
 
@@ -213,7 +213,7 @@ final class Reload implements Runnable, RunningSettings {
     @Override
     public boolean deleteUser(String user) {
         if (!users().contains(user)) {
-            target.readUsersAgain(); // another node may have changed a shared file
+            target.reloadUsers(); // another node may have changed a shared file
             return false;
         }
         changeUsers(users -> users.without(user));
@@ -223,9 +223,9 @@ final class Reload implements Runnable, RunningSettings {
     private void changeUsers(PasswordFile.Change change) {
         try {
             PasswordFile.change(passwordFile(), change);
-        } catch (PasswordFileException mistake) {
-            throw new ConfigurationException(String.valueOf(mistake.getMessage()));
+        } catch (PasswordFileException error) {
+            throw new ConfigurationException(String.valueOf(error.getMessage()));
         }
-        target.readUsersAgain();
+        target.reloadUsers();
     }
 }

@@ -30,7 +30,7 @@ final class RunningNode implements Sessions, RunningBroker, TraceSource {
     private final Consumer<@Nullable QueueObserver> buckets;
     private final LongSupplier clusterMillis;
     private volatile @Nullable Node node;
-    private volatile @Nullable RpcHandler respondent;
+    private volatile @Nullable RpcHandler rpcHandler;
     private volatile List<EventLoop> loops = List.of();
     private volatile @Nullable Tracer tracer;
     private volatile boolean stopping;
@@ -48,11 +48,11 @@ final class RunningNode implements Sessions, RunningBroker, TraceSource {
     void use(Node node, List<EventLoop> loopsOfShards) {
         loops = loopsOfShards;
         this.node = node;
-        RpcHandler answering = respondent;
-        if (answering != null) {
-            node.answerBy(answering);
+        RpcHandler handler = rpcHandler;
+        if (handler != null) {
+            node.setRpcHandler(handler);
         }
-        node.traceBy(tracer);
+        node.setTracer(tracer);
     }
 
     @Override
@@ -61,7 +61,7 @@ final class RunningNode implements Sessions, RunningBroker, TraceSource {
         buckets.accept(now);
         Node current = node;
         if (current != null) {
-            current.traceBy(now);
+            current.setTracer(now);
         }
     }
 
@@ -79,8 +79,8 @@ final class RunningNode implements Sessions, RunningBroker, TraceSource {
     }
 
     /** Sets the RPC handler for all incarnations of the node. Call it before the first incarnation starts. */
-    void answerBy(RpcHandler answering) {
-        respondent = answering;
+    void setRpcHandler(RpcHandler handler) {
+        rpcHandler = handler;
     }
 
     /**
@@ -158,7 +158,7 @@ final class RunningNode implements Sessions, RunningBroker, TraceSource {
     }
 
     @Override
-    public void list(SessionSelection selection, MaintenanceCommand.Order order, int max, SessionsCallback answer) {
+    public void list(SessionSelection selection, MaintenanceCommand.SortOrder order, int max, SessionsCallback answer) {
         Node current = serving();
         if (current == null) {
             answer.unavailable(NOT_SERVING);
@@ -176,7 +176,7 @@ final class RunningNode implements Sessions, RunningBroker, TraceSource {
             LOG.info(
                     "deleting sessions on operator request; clientIds={} minOfflineMillis={}",
                     selection.clientIds(),
-                    selection.absentMillisMin());
+                    selection.offlineMillisMin());
             current.endSessions(selection, answer);
         }
     }

@@ -6,7 +6,7 @@ import io.covey.config.ClusterKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ListenerKeys;
 import io.covey.control.EventLoop;
-import io.covey.local.BucketLoad;
+import io.covey.local.BucketMemoryTracker;
 import io.covey.observability.BrokerMetrics;
 import io.covey.observability.BuildInfo;
 import io.covey.wire.ConnectionAcceptor;
@@ -24,12 +24,12 @@ import org.slf4j.LoggerFactory;
 public final class ServerProcess {
     private static final Logger LOG = LoggerFactory.getLogger(CoveyServer.class);
     private static final int HALTED = 70;
-    private static final int NOT_IN_ORDER = 1;
+    private static final int UNCLEAN_EXIT = 1;
 
     private final ServerSettings settings;
     private final CoveyServer server;
-    private final AtomicBoolean toldToStop = new AtomicBoolean();
-    private final SystemdNotifier notice = new SystemdNotifier(System.getenv());
+    private final AtomicBoolean stopRequested = new AtomicBoolean();
+    private final SystemdNotifier systemd = new SystemdNotifier(System.getenv());
 
     /**
      * Creates the node without starting it.
@@ -38,7 +38,7 @@ public final class ServerProcess {
      */
     public ServerProcess(Configuration configuration) {
         this.settings = ServerSettings.of(configuration);
-        this.server = new CoveyServer(settings, new OwnProcess());
+        this.server = new CoveyServer(settings, new ProcessEnvironment());
     }
 
     /**
@@ -61,7 +61,7 @@ public final class ServerProcess {
      */
     public Runnable enableReload(Function<Map<String, String>, Configuration> source) {
         Reload reload = new Reload(source, server, settings.configuration());
-        server.changeBy(reload);
+        server.useRunningSettings(reload);
         return reload;
     }
 
@@ -88,7 +88,7 @@ public final class ServerProcess {
                 Runtime.getRuntime().maxMemory() >> 20);
         LOG.info("limits; {}", settings.limits());
         MemoryLayout memory = MemoryLayout.of(settings);
-        LOG.info("memory; {}", memory.sentence());
+        LOG.info("memory; {}", memory.describe());
         if (!memory.warning().isEmpty()) {
             LOG.warn("{}", memory.warning());
         }
@@ -102,8 +102,8 @@ public final class ServerProcess {
     public void stopBecause(String cause) {
         LOG.info("received {}, shutting down", cause);
         int drainSeconds = settings.configuration().seconds(ClusterKeys.DRAIN_ON_STOP);
-        if (!toldToStop.getAndSet(true) && drainSeconds > 0 && server.health().isLeased()) {
-            notice.drains(drainSeconds);
+        if (!stopRequested.getAndSet(true) && drainSeconds > 0 && server.health().isLeased()) {
+            systemd.extendStopTimeout(drainSeconds);
             try {
                 new ShutdownDrain(server).run(drainSeconds);
             } catch (InterruptedException sooner) {
@@ -118,15 +118,15 @@ public final class ServerProcess {
         boolean inTime = server.stop();
         if (!server.hasFailed()) {
             // After a signal the JVM would exit with 128 plus the signal number, but a graceful stop should return 0.
-            Runtime.getRuntime().halt(inTime || !server.health().hasStarted() ? 0 : NOT_IN_ORDER);
+            Runtime.getRuntime().halt(inTime || !server.health().hasStarted() ? 0 : UNCLEAN_EXIT);
         }
     }
 
-    private final class OwnProcess implements Environment {
+    private final class ProcessEnvironment implements Environment {
         private boolean wasReady;
 
         @Override
-        public Backend backend(ServerSettings settings, BucketLoad load, BrokerMetrics metrics) {
+        public Backend backend(ServerSettings settings, BucketMemoryTracker load, BrokerMetrics metrics) {
             return settings.cluster() == null
                     ? new LocalBackend(
                             settings, load, metrics, LocalBackend.emptyBuckets(settings), false, (reason, cause) -> {
@@ -147,8 +147,8 @@ public final class ServerProcess {
         }
 
         @Override
-        public void waitsForOthers() {
-            notice.ready("waiting for other nodes");
+        public void waitingForCluster() {
+            systemd.ready("waiting for other nodes");
         }
 
         @Override
@@ -173,11 +173,11 @@ public final class ServerProcess {
                         + " management=" + management + " after " + millis + " ms");
             }
             LOG.info("ready; node={} afterMillis={}", settings.nodeName(), millis);
-            notice.ready("serving clients");
+            systemd.ready("serving clients");
         }
 
         @Override
-        public void tell(String line) {
+        public void logProgress(String line) {
             LOG.info(line);
         }
     }

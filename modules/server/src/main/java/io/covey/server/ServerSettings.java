@@ -15,7 +15,7 @@ import io.covey.config.MqttKeys;
 import io.covey.config.NodeKeys;
 import io.covey.config.StorageKeys;
 import io.covey.connection.SessionSettings;
-import io.covey.local.BucketLoad;
+import io.covey.local.BucketMemoryTracker;
 import io.covey.storage.Durability;
 import io.covey.storage.StorageSettings;
 import io.covey.wire.ClientLimits;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param bucketMemoryBytes the memory limit for all buckets on this node
  * @param storage the disk settings, or null if buckets are kept in memory only
  * @param cluster the cluster settings, or null for a standalone node
- * @param bridges the bridges; their default client ids are provisional until {@link Backend#formation} is known
+ * @param bridges the bridges; their default client ids are provisional until {@link Backend#dataId} is known
  */
 record ServerSettings(
         Configuration configuration,
@@ -67,10 +67,10 @@ record ServerSettings(
 
     /** @param passwords additional users and their passwords, supplied by an embedding program */
     static ServerSettings of(Configuration configuration, Map<String, String> passwords) {
-        PortConflicts.refuse(configuration);
+        PortConflicts.check(configuration);
         List<ListenerSettings> listeners = ListenerReader.read(configuration);
         if (passwords.isEmpty()) {
-            ListenerReader.refuseUnprotected(configuration, listeners);
+            ListenerReader.rejectUnprotected(configuration, listeners);
         }
         String name = configuration.get(NodeKeys.NAME);
         int configuredLoops = configuration.get(NodeKeys.EVENT_LOOPS);
@@ -94,7 +94,7 @@ record ServerSettings(
                 // Half of the output limit is for queued QoS 0 messages that have not been encoded yet.
                 node(configuration)
                         .withUnreadBytesMax(LimitReader.outputLimit(configuration) / 2 / loops)
-                        .with(new NodeSettings.Queue(buckets.queueMessagesMax(), buckets.queueBytesMax())),
+                        .with(new NodeSettings.QueueSettings(buckets.queueMessagesMax(), buckets.queueBytesMax())),
                 buckets,
                 LimitReader.bucketMemory(configuration),
                 ManagementSettings.of(configuration),
@@ -130,16 +130,16 @@ record ServerSettings(
     private static NodeSettings node(Configuration configuration) {
         SessionSettings session = LimitReader.session(configuration);
         if (!configuration.get(ClusterKeys.ENABLED)) {
-            return timed(NodeSettings.SINGLE.with(session), configuration);
+            return withTimings(NodeSettings.SINGLE.with(session), configuration);
         }
         int members = ClusterReader.expectedMembers(configuration);
         int minimum = configuration.get(ClusterKeys.MINIMUM_MEMBERS);
         NodeSettings clustered = NodeSettings.clustered(members, minimum > 0 ? minimum : members / 2 + 1)
                 .with(session);
-        return timed(clustered, configuration);
+        return withTimings(clustered, configuration);
     }
 
-    private static NodeSettings timed(NodeSettings node, Configuration configuration) {
+    private static NodeSettings withTimings(NodeSettings node, Configuration configuration) {
         // A standalone node sends no batches over the network, so it gains nothing from lingering.
         int lingerMicros = node.membership().single() ? 0 : configuration.micros(ClusterKeys.BATCH_LINGER);
         return node.withLingering(lingerMicros, configuration.micros(ClusterKeys.BATCH_LAZY_LINGER))
@@ -161,13 +161,13 @@ record ServerSettings(
     }
 
     /** Returns the policy for evicting messages of offline clients when memory is low. */
-    BucketLoad.Upkeep sessionUpkeep(Consumer<OfflineDropCounts> lost) {
+    BucketMemoryTracker.EvictionPolicy sessionMaintenance(Consumer<OfflineDropCounts> lost) {
         // An operator who chose to reject publishes to a full queue does not want messages evicted under memory
         // pressure either.
-        boolean makesRoom = configuration.get(MqttKeys.MEMORY_OVERFLOW).equals("drop-longest-absent")
+        boolean evicts = configuration.get(MqttKeys.MEMORY_OVERFLOW).equals("drop-longest-absent")
                 && buckets.queueOverflow() != QueueOverflow.REFUSE;
-        return new BucketLoad.Upkeep(
-                makesRoom,
+        return new BucketMemoryTracker.EvictionPolicy(
+                evicts,
                 lost,
                 buckets.bucketBytesMax(),
                 node.session().expiry().sessionSecondsMax());

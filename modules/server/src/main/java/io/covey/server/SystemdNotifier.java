@@ -18,7 +18,7 @@ final class SystemdNotifier {
     /** The maximum duration of the shutdown that follows a drain. */
     private static final int STOP_SECONDS = 40;
 
-    private final boolean isWanted;
+    private final boolean enabled;
     private final String program;
 
     SystemdNotifier(Map<String, String> environment) {
@@ -26,7 +26,7 @@ final class SystemdNotifier {
     }
 
     SystemdNotifier(Map<String, String> environment, String program) {
-        this.isWanted = environment.containsKey("NOTIFY_SOCKET");
+        this.enabled = environment.containsKey("NOTIFY_SOCKET");
         this.program = program;
     }
 
@@ -35,17 +35,17 @@ final class SystemdNotifier {
      * next notification.
      */
     void ready(String status) {
-        tell("--ready", "--status=" + status);
+        send("--ready", "--status=" + status);
     }
 
     /** Extends systemd's stop timeout by the drain timeout, which the unit file does not know. */
-    void drains(int secondsMax) {
+    void extendStopTimeout(int secondsMax) {
         long micros = TimeUnit.SECONDS.toMicros((long) secondsMax + STOP_SECONDS);
-        tell("--status=draining before shutdown", "EXTEND_TIMEOUT_USEC=" + micros);
+        send("--status=draining before shutdown", "EXTEND_TIMEOUT_USEC=" + micros);
     }
 
-    private void tell(String... words) {
-        if (!isWanted) {
+    private void send(String... words) {
+        if (!enabled) {
             return;
         }
         List<String> command = new ArrayList<>(List.of(program));

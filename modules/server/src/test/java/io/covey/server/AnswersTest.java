@@ -14,7 +14,7 @@ import io.covey.bucket.BucketLimits;
 import io.covey.connection.AuthenticationStep;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeLifecycle;
-import io.covey.local.BucketLoad;
+import io.covey.local.BucketMemoryTracker;
 import io.covey.local.LocalBuckets;
 import io.covey.protocol.ReasonCode;
 import io.covey.wire.VertxEventLoops;
@@ -42,7 +42,7 @@ class AnswersTest {
     private final LocalBuckets buckets = new LocalBuckets(
             PARTITIONS,
             BucketLimits.DEFAULT,
-            new BucketLoad(PARTITIONS, 1L << 40, (reason, count) -> {}),
+            new BucketMemoryTracker(PARTITIONS, 1L << 40, (reason, count) -> {}),
             System::currentTimeMillis,
             (reason, cause) -> {
                 throw new AssertionError(reason, cause);
@@ -84,8 +84,8 @@ class AnswersTest {
         node.ownedPartitions(buckets.ownedPartitions());
         node.start(buckets.begin(1));
         assertThat(serving.await(30, TimeUnit.SECONDS)).isTrue();
-        readinessProbe.ask(node);
-        await(readinessProbe::hasAnswered);
+        readinessProbe.probe(node);
+        await(readinessProbe::hasSucceeded);
     }
 
     /** A gateway that holds the batches of silent partitions back. Any thread may release a batch, which then goes on from its shard's loop. */
@@ -98,7 +98,7 @@ class AnswersTest {
             }
 
             @Override
-            public void submit(int partition, Batch batch, Answer answer) {
+            public void submit(int partition, Batch batch, BatchCallback answer) {
                 if (silent.test(partition)) {
                     held.add(() -> loop.submit(() -> gateway.submit(partition, batch, answer)));
                 } else {
@@ -110,7 +110,7 @@ class AnswersTest {
 
     @AfterEach
     void stop() throws Exception {
-        readinessProbe.ask(null);
+        readinessProbe.probe(null);
         logger.detachAppender(told);
         vertx.close().await(30, TimeUnit.SECONDS);
         buckets.close();
@@ -119,7 +119,7 @@ class AnswersTest {
     /** Waits for answers while the clock of {@link ReadinessProbe} stands still. */
     private void await(BooleanSupplier condition) throws InterruptedException {
         while (!condition.getAsBoolean()) {
-            readinessProbe.look();
+            readinessProbe.poll();
             TimeUnit.MILLISECONDS.sleep(2);
         }
     }
@@ -127,7 +127,7 @@ class AnswersTest {
     private void pass(int count) {
         for (int i = 0; i < count; i++) {
             seconds++;
-            readinessProbe.look();
+            readinessProbe.poll();
         }
     }
 
@@ -135,7 +135,7 @@ class AnswersTest {
     void aGatewayThatNeverAnswersTakesReadinessAwayAfterTheTimeThatATakeoverMayTake() {
         assertThat(readinessProbe.condition().met()).isTrue();
         silent = partition -> true;
-        pass(ReadinessProbe.PATIENCE_SECONDS - 1);
+        pass(ReadinessProbe.TIMEOUT_SECONDS - 1);
         assertThat(readinessProbe.condition().met())
                 .as("a takeover, or a busy node")
                 .isTrue();
@@ -145,7 +145,7 @@ class AnswersTest {
         assertThat(readinessProbe.condition().met()).isFalse();
         assertThat(readinessProbe.condition().detail())
                 .containsPattern("no response for 3\\d s; pending: a CONNECT at event loop \\d for partition \\d");
-        assertThat(readinessProbe.silentSeconds()).isGreaterThanOrEqualTo(ReadinessProbe.PATIENCE_SECONDS);
+        assertThat(readinessProbe.silentSeconds()).isGreaterThanOrEqualTo(ReadinessProbe.TIMEOUT_SECONDS);
         pass(100);
         assertThat(told.list).as("said once").hasSize(1);
     }
@@ -173,7 +173,7 @@ class AnswersTest {
         for (int i = 0; i < 300; i++) {
             pass(1);
             // On a busy machine the event loops need more real time to answer than the test lets pass.
-            await(() -> readinessProbe.silentSeconds() < ReadinessProbe.PATIENCE_SECONDS / 2);
+            await(() -> readinessProbe.silentSeconds() < ReadinessProbe.TIMEOUT_SECONDS / 2);
             assertThat(readinessProbe.condition().met()).isTrue();
         }
         assertThat(told.list).isEmpty();
@@ -183,7 +183,7 @@ class AnswersTest {
     void aProcessThatStoodStillDoesNotCountThatTime() throws Exception {
         pass(3);
         seconds += 3_600;
-        readinessProbe.look();
+        readinessProbe.poll();
         assertThat(readinessProbe.condition().met()).isTrue();
         await(() -> readinessProbe.silentSeconds() == 0);
     }

@@ -36,7 +36,7 @@ class ExpiryLogTest {
         told.list.clear();
         now = EXPIRES.minus(beforeTheEnd);
         for (int i = 0; i < 3; i++) {
-            log.look("bridge plant", "plant.pem", expires, "the remote broker rejects it");
+            log.check("bridge plant", "plant.pem", expires, "the remote broker rejects it");
         }
         return told.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
     }

@@ -10,7 +10,7 @@ class FileDescriptorsTest {
     private final ConnectionGate gate =
             new ConnectionGate(ConnectionGate.Limits.NONE, ClientLimits.NONE, new ConnectionGate.Observer() {
                 @Override
-                public void notReached(
+                public void refusedBeforeMqtt(
                         String listener, String remoteAddress, String reason, String why, String remedy) {}
 
                 @Override
@@ -20,7 +20,7 @@ class FileDescriptorsTest {
                 public void tooFast(String listener) {}
 
                 @Override
-                public void closed(String listener, ConnectionGate.Slowness reason) {}
+                public void closed(String listener, ConnectionGate.SlowConsumerReason reason) {}
             });
 
     private int affordable(long open, long max) {

@@ -9,7 +9,7 @@ import io.covey.bucket.Batch;
 import io.covey.bucket.BucketLimits;
 import io.covey.connection.AuthenticationStep;
 import io.covey.control.NodeLifecycle;
-import io.covey.local.BucketLoad;
+import io.covey.local.BucketMemoryTracker;
 import io.covey.local.LocalBuckets;
 import io.covey.observability.BrokerMetrics;
 import io.covey.protocol.QoS;
@@ -35,7 +35,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A whole node with real sockets, whose clients demand more than it can do [everything is bounded]. */
+/** A whole node with real sockets, whose clients demand more than it can do [bounded resources]. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class FloodTest {
     private static final int PARTITIONS = 7;
@@ -43,7 +43,7 @@ class FloodTest {
     private static final int PAYLOAD_BYTES = 4 << 10;
 
     private final BrokerMetrics metrics = new BrokerMetrics();
-    private final BucketLoad load = new BucketLoad(PARTITIONS, 1L << 40, metrics::countDropped);
+    private final BucketMemoryTracker load = new BucketMemoryTracker(PARTITIONS, 1L << 40, metrics::countDropped);
     private final LocalBuckets buckets = new LocalBuckets(
             PARTITIONS,
             new BucketLimits(1_000_000, 1L << 40, 1L << 40, 128),
@@ -73,7 +73,7 @@ class FloodTest {
         }
 
         @Override
-        public void submit(int partition, Batch batch, Answer answer) {
+        public void submit(int partition, Batch batch, BatchCallback answer) {
             if (holds) {
                 held.add(() -> gateway.submit(partition, batch, answer));
             } else {
@@ -122,7 +122,7 @@ class FloodTest {
         ConnectionGate gate =
                 new ConnectionGate(ConnectionGate.Limits.NONE, ClientLimits.NONE, new ConnectionGate.Observer() {
                     @Override
-                    public void notReached(
+                    public void refusedBeforeMqtt(
                             String listener, String remoteAddress, String reason, String why, String remedy) {}
 
                     @Override
@@ -134,7 +134,7 @@ class FloodTest {
                     public void tooFast(String listener) {}
 
                     @Override
-                    public void closed(String listener, ConnectionGate.Slowness reason) {
+                    public void closed(String listener, ConnectionGate.SlowConsumerReason reason) {
                         throw new AssertionError(reason.toString());
                     }
                 });
@@ -210,7 +210,7 @@ class FloodTest {
 
     @Test
     @DisplayName(
-            "[everything is bounded] fifty publishers that do not wait fill no memory while the buckets stand still, and lose nothing")
+            "[bounded resources] fifty publishers that do not wait fill no memory while the buckets stand still, and lose nothing")
     void floodingPublishersAreNotReadWhileBucketsStandStill() throws Exception {
         int messages = 400; // of each publisher: 53 MiB of QoS 1 and 2 in all
         VertxEventLoops loops = start();
@@ -252,7 +252,7 @@ class FloodTest {
 
     @Test
     @DisplayName(
-            "[everything is bounded] a subscriber that does not read costs a bounded queue, and its publishers and others nothing")
+            "[bounded resources] a subscriber that does not read costs a bounded queue, and its publishers and others nothing")
     void aStalledSubscriberSlowsNobody() throws Exception {
         int chunk = 500;
         int messages = 10 * chunk;

@@ -23,7 +23,7 @@ class ManagementCertificateTest {
                 "test"));
         BrokerMetrics metrics = new BrokerMetrics();
 
-        settings.show(metrics);
+        settings.registerMetrics(metrics);
 
         assertThat(settings.certificate()).isNotNull();
         assertThat(metrics.scrape()).contains("covey_certificate_expiry_seconds{listener=\"(management)\"}");

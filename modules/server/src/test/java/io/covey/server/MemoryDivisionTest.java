@@ -9,7 +9,7 @@ class MemoryDivisionTest {
     void theSentenceNamesEachPartAndWhatChangesIt() {
         MemoryLayout division = new MemoryLayout(256, 107, 25, 53);
 
-        assertThat(division.sentence())
+        assertThat(division.describe())
                 .isEqualTo(
                         "of 256 MiB: 107 MiB heap (COVEY_JAVA_OPTS=-Xmx), including up to 53 MiB of sessions and messages"
                                 + " (mqtt.memory-limit); 25 MiB network buffers (COVEY_JAVA_OPTS=-XX:MaxDirectMemorySize);"
@@ -21,7 +21,7 @@ class MemoryDivisionTest {
     void withoutTheLauncherOnlyTheJvmsPartIsKnown() {
         MemoryLayout division = new MemoryLayout(0, 512, 512, 256);
 
-        assertThat(division.sentence()).startsWith("512 MiB heap").doesNotContain("left");
+        assertThat(division.describe()).startsWith("512 MiB heap").doesNotContain("left");
         assertThat(division.warning()).isEmpty();
     }
 

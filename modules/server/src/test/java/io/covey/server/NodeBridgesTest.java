@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationLoader;
-import io.covey.local.BucketLoad;
+import io.covey.local.BucketMemoryTracker;
 import io.covey.observability.BrokerMetrics;
 import io.covey.wire.VertxEventLoops;
 import io.vertx.core.Vertx;
@@ -50,12 +50,12 @@ class NodeBridgesTest {
 
     private NodeBridges open(Configuration configuration) throws Exception {
         ServerSettings settings = ServerSettings.of(configuration);
-        BucketLoad load = new BucketLoad(
+        BucketMemoryTracker load = new BucketMemoryTracker(
                 settings.partitions(),
                 settings.bucketMemoryBytes(),
                 metrics::countDropped,
                 metrics::countExpiredSessions,
-                settings.sessionUpkeep(metrics::reportAbsentLosses));
+                settings.sessionMaintenance(metrics::reportEvictions));
         LocalBackend backend = new LocalBackend(settings, load, metrics, List.of(), true, (reason, cause) -> {});
         VertxEventLoops loops = VertxEventLoops.deploy(vertx, 1, 0, System::currentTimeMillis)
                 .toCompletionStage()
@@ -84,7 +84,7 @@ class NodeBridgesTest {
         bridges.refresh(new CertificateExpiryLog(InstantSource.fixed(Instant.EPOCH)));
         assertThat(daysLeft()).as("the renewed one").isEqualTo(90);
 
-        bridges.follow(configuration("address=mqtt://127.0.0.1"));
+        bridges.reconfigure(configuration("address=mqtt://127.0.0.1"));
         assertThat(metrics.scrape()).doesNotContain("bridges.plant");
     }
 
@@ -92,7 +92,7 @@ class NodeBridgesTest {
     void aBridgeWithoutACertificateCanChange() throws Exception {
         NodeBridges bridges = open(configuration("address=mqtt://127.0.0.1"));
 
-        bridges.follow(configuration("address=mqtt://127.0.0.2"));
+        bridges.reconfigure(configuration("address=mqtt://127.0.0.2"));
 
         assertThat(bridges.list()).singleElement().satisfies(bridge -> assertThat(bridge.toString())
                 .contains("127.0.0.2"));

@@ -20,7 +20,7 @@ class NodeStorageTest {
                 null, Map.of(), List.of("storage.directory=" + directory.resolve(name), "storage.reserve=0")));
         try (NodeStorage storage =
                 Objects.requireNonNull(NodeStorage.open(settings, new BrokerMetrics(), step -> {}))) {
-            return storage.formation();
+            return storage.dataId();
         }
     }
 

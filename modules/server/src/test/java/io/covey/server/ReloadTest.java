@@ -29,19 +29,19 @@ class ReloadTest {
     }
 
     /** Notes which configurations the node was told to use. */
-    private static class Node implements Reload.Target {
+    private static class Node implements Reload.Reloadable {
         final List<Configuration> bridges = new ArrayList<>();
         final List<Configuration> rules = new ArrayList<>();
         final List<Configuration> limits = new ArrayList<>();
 
         @Override
-        public void readUsersAgain() {}
+        public void reloadUsers() {}
 
         @Override
         public void checkUsers() {}
 
         @Override
-        public void follow(Configuration now) {
+        public void reconfigureBridges(Configuration now) {
             bridges.add(now);
         }
 
@@ -92,7 +92,7 @@ class ReloadTest {
                 changes -> configuration("log.level=warn"),
                 new Node() {
                     @Override
-                    public void follow(Configuration now) {
+                    public void reconfigureBridges(Configuration now) {
                         throw new ConfigurationException("bridges.plant.topics: missing");
                     }
                 },
@@ -118,8 +118,8 @@ class ReloadTest {
         reload.run();
 
         assertThat(root.getLevel()).isEqualTo(Level.DEBUG);
-        assertThat(reload.inForce().text("mqtt.connections")).isEqualTo("9");
-        assertThat(reload.inForce().source("log.level")).isEqualTo("a change at run time");
+        assertThat(reload.effective().text("mqtt.connections")).isEqualTo("9");
+        assertThat(reload.effective().source("log.level")).isEqualTo("a change at run time");
     }
 
     @Test
@@ -134,7 +134,7 @@ class ReloadTest {
                 .hasMessageContaining("'mistake' is not allowed");
 
         assertThat(root.getLevel()).isEqualTo(Level.ERROR);
-        assertThat(reload.inForce().text("log.level")).isEqualTo("error");
+        assertThat(reload.effective().text("log.level")).isEqualTo("error");
     }
 
     @Test
@@ -156,6 +156,6 @@ class ReloadTest {
         assertThatThrownBy(reload::reload).hasMessageContaining("'mistake' is not allowed");
 
         assertThat(root.getLevel()).isEqualTo(Level.ERROR);
-        assertThat(reload.inForce().text("access.rules")).isEmpty();
+        assertThat(reload.effective().text("access.rules")).isEmpty();
     }
 }

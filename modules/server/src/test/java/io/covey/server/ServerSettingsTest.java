@@ -143,7 +143,7 @@ class ServerSettingsTest {
                 to("mqtt.address.wait", "9", s -> s.clients().addressWaitSecondsMax(), 9),
                 to("mqtt.client.message-rate", "9", s -> s.clients().messagesPerSecond(), 9),
                 to("mqtt.client.byte-rate", "9", s -> s.clients().bytesPerSecond(), 9),
-                to("mqtt.client.too-fast", "refuse", s -> s.clients().tooFast(), ClientLimits.TooFast.REFUSE),
+                to("mqtt.client.too-fast", "refuse", s -> s.clients().tooFast(), ClientLimits.RateLimitAction.REFUSE),
                 to("mqtt.half-open-connections", "9", s -> s.connections().halfOpenMax(), 9),
                 to("mqtt.large-publish-bytes", "4000000", s -> s.connections().publishBytesMax(), 4_000_000L),
                 to(
@@ -212,7 +212,7 @@ class ServerSettingsTest {
                         "true",
                         s -> s.node().session().packets().payloadFormatChecked(),
                         true),
-                to("mqtt.session.stuck-after", "3", s -> s.node().upkeep().stuckMillis(), 3_000),
+                to("mqtt.session.stuck-after", "3", s -> s.node().maintenance().stuckMillis(), 3_000),
                 to("mqtt.sys-topics.interval", "0", s -> s.configuration().seconds(MqttKeys.SYS_TOPICS_INTERVAL), 0),
                 to("mqtt.connect-timeout", "3", s -> s.node().session().times().connectSecondsMax(), 3),
                 to("mqtt.queue.messages", "9", s -> s.buckets().queueMessagesMax(), 9),
@@ -227,7 +227,7 @@ class ServerSettingsTest {
                 to(
                         "mqtt.memory-overflow",
                         "refuse",
-                        s -> s.sessionUpkeep(lost -> {}).makesRoom(),
+                        s -> s.sessionMaintenance(lost -> {}).evicts(),
                         false),
                 to("mqtt.bucket.bytes", "2000000", s -> s.buckets().bucketBytesMax(), 2_000_000L));
     }
@@ -272,8 +272,8 @@ class ServerSettingsTest {
         List<String> refusing = new ArrayList<>(limits);
         refusing.add("mqtt.client.too-fast=refuse");
 
-        assertThat(settings(limits).node().session().refusedBeyond()).isEqualTo(SessionSettings.Rate.UNLIMITED);
-        assertThat(settings(refusing).node().session().refusedBeyond()).isEqualTo(new SessionSettings.Rate(9, 99));
+        assertThat(settings(limits).node().session().publishRateLimit()).isEqualTo(SessionSettings.RateLimit.UNLIMITED);
+        assertThat(settings(refusing).node().session().publishRateLimit()).isEqualTo(new SessionSettings.RateLimit(9, 99));
     }
 
     /** BridgeSettingsTest has the keys of bridges. */

@@ -30,7 +30,7 @@ class ServiceNoticeTest {
     /** A drain may take a day, but a unit kills a service that takes longer to stop than it says. */
     @Test
     void aDrainGetsItsTime() throws Exception {
-        new SystemdNotifier(Map.of("NOTIFY_SOCKET", "/run/systemd/notify"), program.toString()).drains(300);
+        new SystemdNotifier(Map.of("NOTIFY_SOCKET", "/run/systemd/notify"), program.toString()).extendStopTimeout(300);
 
         while (!Files.exists(told)) {
             Thread.sleep(10);

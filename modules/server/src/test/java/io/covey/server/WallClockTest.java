@@ -39,7 +39,7 @@ class WallClockTest {
     private void pass(int seconds) {
         for (int i = 0; i < seconds; i++) {
             counted += 1_000;
-            clock.look();
+            clock.poll();
         }
     }
 

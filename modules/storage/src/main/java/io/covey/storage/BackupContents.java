@@ -15,7 +15,7 @@ public record BackupContents(int partitions, int buckets, long sessions, long qu
     }
 
     BackupContents plus(Bucket bucket) {
-        BucketStatistics held = bucket.figures();
+        BucketStatistics held = bucket.statistics();
         return new BackupContents(
                 partitions,
                 buckets + 1,

@@ -109,11 +109,11 @@ public final class BackupFile {
         return part.array();
     }
 
-    private interface Written {
+    private interface StreamWriter {
         void to(DataOutputStream out) throws IOException;
     }
 
-    private static byte[] bytes(Written written) {
+    private static byte[] bytes(StreamWriter written) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
             written.to(new DataOutputStream(bytes));
@@ -165,11 +165,11 @@ public final class BackupFile {
     private static boolean isBetter(RecoveredReplica copy, RecoveredReplica than) {
         Bucket mine = copy.bucket();
         Bucket other = than.bucket();
-        if (!copy.isSound() || mine == null) {
+        if (!copy.isIntact() || mine == null) {
             return false;
         }
         return other == null
-                || !than.isSound() && mine.version().compareTo(other.version()) >= 0
+                || !than.isIntact() && mine.version().compareTo(other.version()) >= 0
                 || mine.version().compareTo(other.version()) > 0;
     }
 }

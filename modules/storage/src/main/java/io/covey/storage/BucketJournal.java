@@ -34,7 +34,7 @@ public interface BucketJournal {
         }
 
         @Override
-        public boolean writeWhole(int partition, Bucket bucket) {
+        public boolean writeSnapshot(int partition, Bucket bucket) {
             return true;
         }
 
@@ -87,7 +87,7 @@ public interface BucketJournal {
      * Writes a full snapshot of a bucket received from another node. Returns false if it cannot be written now, in
      * which case the replica must not confirm it.
      */
-    boolean writeWhole(int partition, Bucket bucket);
+    boolean writeSnapshot(int partition, Bucket bucket);
 
     /** Writes a full snapshot unless the bucket's current version is already stored. Returns false on failure. */
     boolean ensureWritten(int partition, Bucket bucket);

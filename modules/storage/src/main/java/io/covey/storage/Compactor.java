@@ -32,7 +32,7 @@ final class Compactor {
     private static final long QUIET_PERIOD_MILLIS = 1_000;
 
     /** How long to wait for an idle partition to supply its snapshot before moving on to the next. */
-    private static final long PATIENCE_MILLIS = 5_000;
+    private static final long SNAPSHOT_TIMEOUT_MILLIS = 5_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
 
@@ -51,13 +51,13 @@ final class Compactor {
     private volatile long usableBytes = Long.MAX_VALUE;
     private volatile boolean closed;
     // Whether the full disk and the write failure have been reported. Guarded by {@code this}.
-    private boolean toldFull;
-    private boolean toldFailure;
+    private boolean reportedFull;
+    private boolean reportedFailure;
 
     // The earliest time of the next compaction. Confined to the compactor's thread.
     private long nextCompactionNanos = System.nanoTime();
-    private boolean toldNoCompaction;
-    private long lookedAtEnd;
+    private boolean reportedCompactionFailure;
+    private long lastLogEnd;
 
     private boolean woken;
     private volatile boolean wanted;
@@ -81,7 +81,7 @@ final class Compactor {
     }
 
     void start() {
-        watchSpace();
+        checkFreeSpace();
         thread.start();
     }
 
@@ -133,23 +133,23 @@ final class Compactor {
      */
     void writeFailed(IOException failure) {
         synchronized (this) {
-            if (!toldFailure) {
-                toldFailure = true;
+            if (!reportedFailure) {
+                reportedFailure = true;
                 LOG.error(
                         "cannot write the log, rejecting messages until it is writable; cause={}", failure.toString());
             }
             full = true;
-            tell(true);
+            notifyFull(true);
         }
     }
 
     /** Reports to the listener whether the disk is full, if that has changed since the last report. */
-    private synchronized boolean tell(boolean fullNow) {
-        if (fullNow == toldFull) {
+    private synchronized boolean notifyFull(boolean fullNow) {
+        if (fullNow == reportedFull) {
             return false;
         }
-        toldFull = fullNow;
-        toldFailure &= fullNow;
+        reportedFull = fullNow;
+        reportedFailure &= fullNow;
         events.full(fullNow);
         return true;
     }
@@ -161,37 +161,37 @@ final class Compactor {
     private void run() {
         while (!closed) {
             try {
-                watchSpace();
+                checkFreeSpace();
                 fillReserve();
                 deleteDropped();
                 if (System.nanoTime() - nextCompactionNanos >= 0) {
-                    compactWhereDue();
+                    compactIfDue();
                 }
                 long end = log.end();
-                pause(end == lookedAtEnd ? QUIET_PERIOD_MILLIS : PERIOD_MILLIS);
-                lookedAtEnd = end;
+                pause(end == lastLogEnd ? QUIET_PERIOD_MILLIS : PERIOD_MILLIS);
+                lastLogEnd = end;
             } catch (IOException failure) {
                 events.failed("snapshot");
-                if (!toldNoCompaction) {
-                    toldNoCompaction = true;
+                if (!reportedCompactionFailure) {
+                    reportedCompactionFailure = true;
                     LOG.warn("log compaction failed, will retry; cause={}", failure.toString());
                 }
                 // Back off: an immediate retry would keep the partition threads busy with snapshots.
-                nextCompactionNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
+                nextCompactionNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(SNAPSHOT_TIMEOUT_MILLIS);
                 pause(PERIOD_MILLIS);
             }
         }
     }
 
-    private void compactWhereDue() throws IOException {
+    private void compactIfDue() throws IOException {
         if (reserve.isTight(usableBytes)) {
-            log.completeForRoom();
+            log.rollEarly();
             compact();
         } else if (wanted || log.bytes() > Math.max(settings.logBytesMin(), snapshotBytes())) {
             wanted = false;
             compact();
         }
-        toldNoCompaction = false;
+        reportedCompactionFailure = false;
     }
 
     private void pause(long millisMax) {
@@ -210,7 +210,7 @@ final class Compactor {
         }
     }
 
-    private void watchSpace() {
+    private void checkFreeSpace() {
         try {
             usableBytes = disk.usableBytes(); // read this first, since the flush may throw
             if (log.isBroken()) {
@@ -222,7 +222,7 @@ final class Compactor {
         synchronized (this) {
             // Check and report under one lock, or this could report free space just after a write has failed on a full
             // disk.
-            boolean fullNow = log.isBroken() || reserve.isLacking() || usableBytes < settings.reserveBytes();
+            boolean fullNow = log.isBroken() || reserve.isDepleted() || usableBytes < settings.reserveBytes();
             full = fullNow;
             report(fullNow);
         }
@@ -236,10 +236,10 @@ final class Compactor {
     }
 
     private void report(boolean fullNow) {
-        if (!tell(fullNow)) {
+        if (!notifyFull(fullNow)) {
             return;
         }
-        if (fullNow && !reserve.isLacking() && usableBytes >= settings.reserveBytes()) {
+        if (fullNow && !reserve.isDepleted() && usableBytes >= settings.reserveBytes()) {
             LOG.error("cannot write the log, rejecting messages until it is writable; directory={}", disk);
         } else if (fullNow) {
             LOG.error(
@@ -281,7 +281,7 @@ final class Compactor {
         for (int partition : pinning) {
             if (filesOf[partition].isInUse() && !closed) {
                 snapshot(partition);
-                watchSpace();
+                checkFreeSpace();
             }
         }
         for (SegmentLog.Segment segment : segments) {
@@ -304,14 +304,14 @@ final class Compactor {
     private void snapshot(int partition) throws IOException {
         DiskJournal.SnapshotRequest wanted = new DiskJournal.SnapshotRequest(partition);
         request = wanted;
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(SNAPSHOT_TIMEOUT_MILLIS);
         while (wanted.snapshot() == null && !closed) {
             long millis = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
             if (millis <= 0 && wanted.claim()) {
                 break;
             }
             pause(Math.max(1, Math.min(millis, PERIOD_MILLIS)));
-            watchSpace();
+            checkFreeSpace();
         }
         request = null;
         DiskJournal.Snapshot written = wanted.snapshot();
@@ -325,7 +325,7 @@ final class Compactor {
             // Without this check the reserve would shrink for a snapshot that does not fit anyway.
             throw new IOException("not enough disk space for a snapshot of " + bytes + " bytes");
         }
-        reserve.lendAll(bytes, () -> file.write(disk, written.version(), written.bytes()));
+        reserve.writeWithFullReserve(bytes, () -> file.write(disk, written.version(), written.bytes()));
         filesOf[partition].recordSnapshot(written.position(), bytes);
         writtenAtNanos[partition] = System.nanoTime();
         events.snapshotWritten(bytes, System.nanoTime() - before);
@@ -354,7 +354,7 @@ final class Compactor {
         }
     }
 
-    StorageStatistics figures() {
+    StorageStatistics statistics() {
         long oldest = Long.MAX_VALUE;
         for (int partition = 0; partition < filesOf.length; partition++) {
             if (filesOf[partition].isInUse()) {

@@ -20,7 +20,7 @@ interface Disk extends Closeable {
         void write(byte[] bytes, int offset, int length) throws IOException;
 
         /** Truncates the file to the given size. The next write continues from there. */
-        void cut(long size) throws IOException;
+        void truncate(long size) throws IOException;
 
         /** Blocks until everything written so far is synced to the device (fsync). */
         void force() throws IOException;
@@ -55,7 +55,7 @@ interface Disk extends Closeable {
      * Returns the machine's boot id, or an empty string if unknown. While the id is unchanged, the page cache still has
      * everything that was written.
      */
-    String boot();
+    String bootId();
 
     /** Returns how many bytes this process can still write. */
     long usableBytes() throws IOException;

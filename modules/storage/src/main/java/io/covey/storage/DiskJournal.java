@@ -27,7 +27,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
     private final DiskReserve reserve;
     private final LogSyncer synchronizer;
     private final Compactor compactor;
-    private final SyncFailureRecovery renewal;
+    private final SyncFailureRecovery syncRecovery;
     private final PartitionFiles[] filesOf;
     private final Runnable release;
     private final LogWrite flushLog;
@@ -80,8 +80,8 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
             filesOf[i] = new PartitionFiles();
         }
         this.compactor = new Compactor(disk, log, reserve, settings, events, filesOf);
-        this.renewal = new SyncFailureRecovery(disk, log, settings, events, filesOf);
-        this.synchronizer = new LogSyncer(log, disk, events, renewal, compactor::compactSoon);
+        this.syncRecovery = new SyncFailureRecovery(disk, log, settings, events, filesOf);
+        this.synchronizer = new LogSyncer(log, disk, events, syncRecovery, compactor::compactSoon);
     }
 
     void start() {
@@ -98,7 +98,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
      * appended to them. Call it before the first batch, or on the partition's thread.
      */
     public void adopt(int partition, Bucket recovered) {
-        if (!filesOf[partition].mustBeWrittenWhole()) {
+        if (!filesOf[partition].needsSnapshot()) {
             filesOf[partition].advanceTo(recovered.version(), recovered.owner());
         }
     }
@@ -110,9 +110,9 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
 
     @Override
     public boolean isWritable(int partition, Bucket bucket) {
-        if (renewal.isOn()) {
-            if (renewal.awaits(partition) && writeWhole(partition, bucket)) {
-                renewal.markWritten(partition);
+        if (syncRecovery.isActive()) {
+            if (syncRecovery.awaits(partition) && writeSnapshot(partition, bucket)) {
+                syncRecovery.markWritten(partition);
             }
             return false;
         }
@@ -131,7 +131,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
             if (continues(files, bucket, step)) {
                 log.append(LogFormat.BATCH, partition, head(partition, step), batch, length);
                 files.advanceTo(step.after(), step.owner());
-            } else if (!writeWhole(partition, bucket)) {
+            } else if (!writeSnapshot(partition, bucket)) {
                 return false;
             }
         }
@@ -149,7 +149,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
             files.advanceTo(step.after(), step.owner()); // the log keeps the record even if the write fails
             written = flush(() -> log.appendAndFlush(LogFormat.BATCH, partition, head(partition, step), batch));
         } else {
-            written = writeWhole(partition, bucket);
+            written = writeSnapshot(partition, bucket);
         }
         if (written) {
             compactor.offer(partition, bucket, this::snapshot);
@@ -170,13 +170,13 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
     }
 
     @Override
-    public boolean writeWhole(int partition, Bucket bucket) {
+    public boolean writeSnapshot(int partition, Bucket bucket) {
         PartitionFiles files = filesOf[partition];
         files.trust(); // clear the flag before writing, since another fsync may fail meanwhile
         Snapshot snapshot = snapshot(bucket);
         SnapshotFile file = new SnapshotFile(partition, snapshot.position(), false);
         try {
-            reserve.lend(snapshot.bytes().length(), () -> file.write(disk, snapshot.version(), snapshot.bytes()));
+            reserve.writeLog(snapshot.bytes().length(), () -> file.write(disk, snapshot.version(), snapshot.bytes()));
             long bytes = file.bytes(snapshot.bytes().length());
             files.advanceTo(bucket.version(), bucket.owner());
             synchronizer.addFile(file.name(), () -> compactor.snapshotSynced(file, bytes));
@@ -202,13 +202,13 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
         files.drop();
         files.recordSnapshot(log.end(), 0);
         compactor.forget(partition, log.end());
-        renewal.markWritten(partition);
+        syncRecovery.markWritten(partition);
         flush();
     }
 
     @Override
     public boolean ensureWritten(int partition, Bucket bucket) {
-        return filesOf[partition].endAt(bucket.version(), bucket.owner()) || writeWhole(partition, bucket);
+        return filesOf[partition].endAt(bucket.version(), bucket.owner()) || writeSnapshot(partition, bucket);
     }
 
     /** Returns whether files of this partition may exist. Thread-safe. */
@@ -237,7 +237,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
                     compactor.wake();
                 }
             }
-            return !renewal.isOn();
+            return !syncRecovery.isActive();
         } catch (IOException failure) {
             events.failed("write");
             compactor.writeFailed(failure);
@@ -246,11 +246,11 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
     }
 
     @Override
-    public void whenDurable(Consumer<Boolean> told) {
+    public void whenDurable(Consumer<Boolean> listener) {
         if (settings.durability() == Durability.FSYNC) {
-            synchronizer.whenSynced(told);
+            synchronizer.whenSynced(listener);
         } else {
-            told.accept(true); // safe: the caller acknowledges nothing after a failed flush
+            listener.accept(true); // safe: the caller acknowledges nothing after a failed flush
         }
     }
 
@@ -260,8 +260,8 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
     }
 
     /** Returns the directory's statistics for metrics. Thread-safe. */
-    public StorageStatistics figures() {
-        return compactor.figures();
+    public StorageStatistics statistics() {
+        return compactor.statistics();
     }
 
     /** Syncs all files and stops the background threads. No batch may be applied afterwards. */
@@ -270,14 +270,14 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
         compactor.close();
         synchronizer.close();
         try {
-            if (renewal.isOn()) {
+            if (syncRecovery.isActive()) {
                 log.abandon();
             } else {
                 log.close();
-                BootMark.write(disk); // replaces any marker found at startup
+                PageCacheState.write(disk); // replaces any marker found at startup
             }
         } catch (IOException failure) {
-            BootMark.distrust(disk);
+            PageCacheState.markSyncFailed(disk);
             LOG.warn("cannot close the log cleanly; cause={}", failure.toString());
         } finally {
             release.run();

@@ -32,7 +32,7 @@ final class DiskReserve {
     private volatile long held;
 
     /** Whether the file is below its target size because the device was full. */
-    private boolean lacking;
+    private boolean depleted;
 
     DiskReserve(Disk disk, long bytesMax) {
         this.disk = disk;
@@ -41,7 +41,7 @@ final class DiskReserve {
     }
 
     /** A write that can be retried after a failure. */
-    interface Write {
+    interface RetryableWrite {
         void run() throws IOException;
     }
 
@@ -49,24 +49,24 @@ final class DiskReserve {
      * Runs a log write. If the device is full, shrinks the reserve and retries, but leaves the half reserved for
      * compaction.
      */
-    void lend(long bytes, Write write) throws IOException {
-        lend(bytes, forCompaction(), write);
+    void writeLog(long bytes, RetryableWrite write) throws IOException {
+        writeLog(bytes, forCompaction(), write);
     }
 
     /**
      * Runs a write needed to start a compaction. If the device is full, it may use a quarter of the half reserved for
      * compaction.
      */
-    void lendToBegin(long bytes, Write write) throws IOException {
-        lend(bytes, forCompaction() - forCompaction() / 4, write);
+    void writeToStartCompaction(long bytes, RetryableWrite write) throws IOException {
+        writeLog(bytes, forCompaction() - forCompaction() / 4, write);
     }
 
     /** Runs a write that will free space, such as a snapshot. If the device is full, it may use the whole reserve. */
-    void lendAll(long bytes, Write write) throws IOException {
-        lend(bytes, 0, write);
+    void writeWithFullReserve(long bytes, RetryableWrite write) throws IOException {
+        writeLog(bytes, 0, write);
     }
 
-    private void lend(long bytes, long leave, Write write) throws IOException {
+    private void writeLog(long bytes, long leave, RetryableWrite write) throws IOException {
         // Keep the log from taking the space that the reserve has just released for a snapshot.
         if (held < leave && disk.usableBytes() - bytes < leave - held) {
             throw new IOException("disk full: the remaining reserve is needed for compaction");
@@ -76,7 +76,7 @@ final class DiskReserve {
                 write.run();
                 return;
             } catch (IOException failure) {
-                if (isForWantOfDescriptors(failure) || !release(bytes, leave)) {
+                if (isOutOfDescriptors(failure) || !release(bytes, leave)) {
                     throw failure;
                 }
             }
@@ -86,7 +86,7 @@ final class DiskReserve {
     /**
      * Returns whether a write failed because the process ran out of file descriptors, which freeing space cannot fix.
      */
-    private static boolean isForWantOfDescriptors(IOException failure) {
+    private static boolean isOutOfDescriptors(IOException failure) {
         return String.valueOf(failure.getMessage()).contains("Too many open files");
     }
 
@@ -100,15 +100,15 @@ final class DiskReserve {
             return false;
         }
         long left = Math.max(leave, held - Math.max(bytes, pieceBytes));
-        output.cut(left);
+        output.truncate(left);
         held = left;
-        lacking = true;
+        depleted = true;
         return true;
     }
 
     /** Returns whether the reserve is smaller than it should be. */
-    synchronized boolean isLacking() {
-        return lacking;
+    synchronized boolean isDepleted() {
+        return depleted;
     }
 
     /** Returns the size of the reserve in bytes. */
@@ -123,7 +123,7 @@ final class DiskReserve {
 
     /** Returns whether the log has used up half of its part of the reserve, so that compaction must free space. */
     synchronized boolean isTight(long usableBytes) {
-        return lacking && usableBytes < bytesMax - bytesMax / 4 - held;
+        return depleted && usableBytes < bytesMax - bytesMax / 4 - held;
     }
 
     /**
@@ -132,10 +132,10 @@ final class DiskReserve {
      */
     synchronized void refillForCompaction() {
         try {
-            while (lacking && held < forCompaction()) {
+            while (depleted && held < forCompaction()) {
                 fill();
             }
-        } catch (IOException noRoom) {
+        } catch (IOException diskFull) {
             LOG.debug("cannot refill the disk reserve for compaction; missingBytes={}", forCompaction() - held);
         }
     }
@@ -154,11 +154,11 @@ final class DiskReserve {
         try {
             output.write(piece, 0, piece.length);
             held += piece.length;
-            lacking = lacking && held < bytesMax;
-        } catch (IOException noRoom) {
-            lacking = true;
-            output.cut(held);
-            throw noRoom;
+            depleted = depleted && held < bytesMax;
+        } catch (IOException diskFull) {
+            depleted = true;
+            output.truncate(held);
+            throw diskFull;
         }
     }
 

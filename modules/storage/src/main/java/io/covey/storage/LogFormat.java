@@ -71,7 +71,7 @@ final class LogFormat {
     }
 
     /** Validates a segment's header, and returns a description of the problem, or null if it is valid. */
-    static @Nullable String headerFault(byte[] segment, long base) {
+    static @Nullable String validateHeader(byte[] segment, long base) {
         if (segment.length < HEADER_BYTES) {
             return "shorter than its header";
         }

@@ -37,7 +37,7 @@ final class LogReader {
 
     private final Disk disk;
     private final int partitions;
-    private final BootMark cache;
+    private final PageCacheState cache;
     private final ReadProgress progress;
     private final List<Long> bases = new ArrayList<>();
     private final List<Gap> gaps = new ArrayList<>();
@@ -46,7 +46,7 @@ final class LogReader {
     private final List<SegmentLog.Segment> segments = new ArrayList<>();
     private long synced;
     private long end;
-    private long cutAt = Long.MAX_VALUE;
+    private long truncateAt = Long.MAX_VALUE;
     private int records;
 
     /**
@@ -54,7 +54,7 @@ final class LogReader {
      *
      * @param cache whether the page cache has survived since the log was last written
      */
-    LogReader(Disk disk, int partitions, BootMark cache, ReadProgress progress) throws IOException {
+    LogReader(Disk disk, int partitions, PageCacheState cache, ReadProgress progress) throws IOException {
         this.disk = disk;
         this.partitions = partitions;
         this.cache = cache;
@@ -107,32 +107,32 @@ final class LogReader {
         }
         for (Gap gap : gaps) {
             boolean tail = gap.position >= synced
-                    && (cache != BootMark.SAME || gap.unfinished && gap.recordsBefore == records);
-            if (gap.position < cutAt) {
+                    && (cache != PageCacheState.SAME || gap.unfinished && gap.recordsBefore == records);
+            if (gap.position < truncateAt) {
                 faults.add(new StorageDamage(gap.file, tail ? tornTail(gap) : corruptMiddle(gap), tail));
             }
             if (tail) {
-                cutAt = Math.min(cutAt, gap.position);
+                truncateAt = Math.min(truncateAt, gap.position);
             } else {
                 corrupt.add(gap);
                 // Corruption stays in the file, so that the next startup reports it too.
                 end = Math.max(end, gap.resumedAt);
             }
         }
-        corrupt.removeIf(gap -> gap.position >= cutAt);
-        end = Math.min(end, cutAt);
+        corrupt.removeIf(gap -> gap.position >= truncateAt);
+        end = Math.min(end, truncateAt);
     }
 
     private String tornTail(Gap gap) {
         int behind = records - gap.recordsBefore;
-        String cut = "log truncated at position " + gap.position + "; the data after it was never synced";
-        if (cache == BootMark.DISTRUSTED) {
-            return cut + " because of a disk failure; " + behind + " valid records are discarded too; with"
+        String truncateTail = "log truncated at position " + gap.position + "; the data after it was never synced";
+        if (cache == PageCacheState.DISTRUSTED) {
+            return truncateTail + " because of a disk failure; " + behind + " valid records are discarded too; with"
                     + " storage.durability=os some of them may have been acknowledged";
         }
         return behind == 0
-                ? cut
-                : cut + "; " + behind + " valid records are discarded too, due to a power loss or corruption";
+                ? truncateTail
+                : truncateTail + "; " + behind + " valid records are discarded too, due to a power loss or corruption";
     }
 
     private static String corruptMiddle(Gap gap) {
@@ -140,7 +140,7 @@ final class LogReader {
     }
 
     private void check(String name, long base, byte[] segment) {
-        String fault = LogFormat.headerFault(segment, base);
+        String fault = LogFormat.validateHeader(segment, base);
         if (fault != null && base < end && segment.length <= LogFormat.HEADER_BYTES) {
             return; // a full disk prevented this segment's creation, and the previous one kept growing
         }
@@ -149,28 +149,28 @@ final class LogReader {
         }
         int at = LogFormat.HEADER_BYTES;
         // If the header is invalid, the gap starts at the end of the previous segment.
-        long soundEnd = fault == null ? base + at : Math.min(base, end);
+        long validEnd = fault == null ? base + at : Math.min(base, end);
         while (at < segment.length) {
             int length = LogFormat.bodyLength(segment, at, base);
             if (length < 0) {
                 at++;
                 continue;
             }
-            if (base + at != soundEnd) {
-                gaps.add(new Gap(soundEnd, base + at, name, false, records));
+            if (base + at != validEnd) {
+                gaps.add(new Gap(validEnd, base + at, name, false, records));
             }
             records++;
             if (segment[at + 1] == LogFormat.SYNCED) {
                 synced = Math.max(synced, new ByteReader(segment, at + LogFormat.RECORD_HEADER_BYTES, length).i64());
             }
             at += LogFormat.RECORD_HEADER_BYTES + length;
-            soundEnd = base + at;
+            validEnd = base + at;
         }
-        if (soundEnd < base + Math.max(segment.length, LogFormat.HEADER_BYTES)) {
-            boolean unfinished = LogFormat.isUnfinished(segment, (int) Math.max(0, soundEnd - base));
-            gaps.add(new Gap(soundEnd, base + segment.length, name, unfinished, records));
+        if (validEnd < base + Math.max(segment.length, LogFormat.HEADER_BYTES)) {
+            boolean unfinished = LogFormat.isUnfinished(segment, (int) Math.max(0, validEnd - base));
+            gaps.add(new Gap(validEnd, base + segment.length, name, unfinished, records));
         }
-        end = soundEnd;
+        end = validEnd;
     }
 
     /** Passes the valid records to the visitor. Call it after {@link #check}. */
@@ -221,7 +221,7 @@ final class LogReader {
      * Truncates a torn tail, and returns the position for new records, which is beyond any position that the log has
      * used.
      */
-    long cut() throws IOException {
+    long truncateTail() throws IOException {
         long next = end;
         for (long base : bases) {
             String name = LogFormat.name(base);

@@ -18,37 +18,37 @@ final class LogSyncer {
     private final SegmentLog log;
     private final Disk disk;
     private final StorageEvents events;
-    private final SyncFailureRecovery renewal;
-    private final Runnable renewed;
+    private final SyncFailureRecovery syncRecovery;
+    private final Runnable onRecovered;
     private final Thread thread = new Thread(this::run, "covey-sync");
     private final Object lock = new Object();
     private List<Consumer<Boolean>> waiting = new ArrayList<>();
-    private List<Unsynced> files = new ArrayList<>();
+    private List<UnsyncedFile> files = new ArrayList<>();
     private boolean closed;
 
     /**
      * Whether the sync thread is idle. It sets this flag and then reads the log position, while a writer advances the
      * position and then reads this flag, so no wake-up is lost.
      */
-    private volatile boolean resting;
+    private volatile boolean idle;
 
     /** The log position up to which no fsync is needed. Confined to the sync thread. */
     private long syncedPosition;
 
     /** A file written by another thread, with the callback to run once it is synced. */
-    private record Unsynced(String name, Runnable synced) {}
+    private record UnsyncedFile(String name, Runnable synced) {}
 
     /**
      * Creates the syncer without starting its thread.
      *
-     * @param renewed runs when a {@link SyncFailureRecovery} has finished
+     * @param onRecovered runs when a {@link SyncFailureRecovery} has finished
      */
-    LogSyncer(SegmentLog log, Disk disk, StorageEvents events, SyncFailureRecovery renewal, Runnable renewed) {
+    LogSyncer(SegmentLog log, Disk disk, StorageEvents events, SyncFailureRecovery syncRecovery, Runnable onRecovered) {
         this.log = log;
         this.disk = disk;
         this.events = events;
-        this.renewal = renewal;
-        this.renewed = renewed;
+        this.syncRecovery = syncRecovery;
+        this.onRecovered = onRecovered;
         thread.setDaemon(true);
     }
 
@@ -59,9 +59,9 @@ final class LogSyncer {
     /**
      * Calls the listener on the sync thread once everything written so far is synced, or with false if the fsync fails.
      */
-    void whenSynced(Consumer<Boolean> told) {
+    void whenSynced(Consumer<Boolean> listener) {
         synchronized (lock) {
-            waiting.add(told);
+            waiting.add(listener);
             lock.notifyAll();
         }
     }
@@ -69,16 +69,16 @@ final class LogSyncer {
     /** Adds a file to the next sync. Thread-safe. */
     void addFile(String name, Runnable synced) {
         synchronized (lock) {
-            files.add(new Unsynced(name, synced));
+            files.add(new UnsyncedFile(name, synced));
             lock.notifyAll();
         }
     }
 
     /** Signals that the log has grown. Thread-safe. */
     void written() {
-        if (resting) {
+        if (idle) {
             synchronized (lock) {
-                resting = false;
+                idle = false;
                 lock.notifyAll();
             }
         }
@@ -87,8 +87,8 @@ final class LogSyncer {
     private void run() {
         boolean last = false;
         while (!last) {
-            List<Consumer<Boolean>> told;
-            List<Unsynced> newFiles;
+            List<Consumer<Boolean>> listener;
+            List<UnsyncedFile> newFiles;
             long target;
             boolean allWritten;
             synchronized (lock) {
@@ -97,22 +97,22 @@ final class LogSyncer {
                 // Read these two values before taking the file list, so that the list has every file that they depend
                 // on: the last snapshot of a sync failure recovery, and the snapshots on which records before this
                 // position build.
-                allWritten = renewal.isWritten();
+                allWritten = syncRecovery.isWritten();
                 target = log.written();
-                told = waiting;
+                listener = waiting;
                 newFiles = files;
                 waiting = new ArrayList<>();
                 files = new ArrayList<>();
             }
-            boolean synced = sync(newFiles, !told.isEmpty(), target, allWritten);
-            told.forEach(each -> each.accept(synced));
+            boolean synced = sync(newFiles, !listener.isEmpty(), target, allWritten);
+            listener.forEach(each -> each.accept(synced));
         }
     }
 
     /** Waits until a replica requests a sync, or until one period after the log has grown. */
     private void awaitWork() {
         if (waiting.isEmpty()) {
-            rest();
+            awaitUnsyncedData();
         }
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PERIOD_MILLIS);
         try {
@@ -127,50 +127,50 @@ final class LogSyncer {
     }
 
     /** Waits until there is unsynced data. */
-    private void rest() {
-        resting = true;
+    private void awaitUnsyncedData() {
+        idle = true;
         try {
-            while (resting && isAllSynced()) {
+            while (idle && isAllSynced()) {
                 lock.wait();
             }
         } catch (InterruptedException ending) {
             closed = true;
         }
-        resting = false;
+        idle = false;
     }
 
     private boolean isAllSynced() {
-        return !closed && waiting.isEmpty() && files.isEmpty() && !renewal.isOn() && log.written() <= syncedPosition;
+        return !closed && waiting.isEmpty() && files.isEmpty() && !syncRecovery.isActive() && log.written() <= syncedPosition;
     }
 
     /** Syncs the log and these files. Returns whether replicas may acknowledge what was written. */
-    private boolean sync(List<Unsynced> newFiles, boolean wanted, long target, boolean allWritten) {
-        boolean renewing = renewal.isOn();
-        if (renewing && !renewal.tryBegin()) {
+    private boolean sync(List<UnsyncedFile> newFiles, boolean wanted, long target, boolean allWritten) {
+        boolean syncRecovering = syncRecovery.isActive();
+        if (syncRecovering && !syncRecovery.tryBegin()) {
             return false;
         }
         // Skip the fsync if nothing new reached the files: it would only add a marker to records that cannot be
         // written.
-        if (!wanted && !renewing && newFiles.isEmpty() && target <= syncedPosition) {
+        if (!wanted && !syncRecovering && newFiles.isEmpty() && target <= syncedPosition) {
             return true;
         }
         try {
             syncAll(newFiles, target);
             if (allWritten) {
                 log.markBegin();
-                renewal.end();
-                renewed.run();
+                syncRecovery.end();
+                onRecovered.run();
             }
-            return !renewing;
+            return !syncRecovering;
         } catch (IOException failure) {
-            renewal.begin(failure);
+            syncRecovery.begin(failure);
             return false;
         }
     }
 
-    private void syncAll(List<Unsynced> newFiles, long target) throws IOException {
+    private void syncAll(List<UnsyncedFile> newFiles, long target) throws IOException {
         long before = System.nanoTime();
-        for (Unsynced file : newFiles) {
+        for (UnsyncedFile file : newFiles) {
             disk.force(file.name());
         }
         if (!newFiles.isEmpty()) {
@@ -179,7 +179,7 @@ final class LogSyncer {
         log.sync();
         // Write no sync marker during a sync failure recovery: earlier records may be lost, and would then be reported
         // as corruption at startup.
-        if (target > syncedPosition && !renewal.isOn()) {
+        if (target > syncedPosition && !syncRecovery.isActive()) {
             syncedPosition = log.appendSynced(target);
         }
         events.synced(System.nanoTime() - before);

@@ -52,11 +52,11 @@ final class NioDisk implements Disk {
     static NioDisk open(Path directory) {
         FileChannel channel;
         try {
-            Files.createDirectories(directory, OwnerOnly.directory());
+            Files.createDirectories(directory, PrivateFiles.directory());
             channel = FileChannel.open(
                     directory.resolve(LOCK),
                     Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
-                    OwnerOnly.file());
+                    PrivateFiles.file());
         } catch (IOException failure) {
             throw new StorageException(
                     "storage.directory: cannot write to " + directory + ": " + reason(failure), failure);
@@ -96,7 +96,7 @@ final class NioDisk implements Disk {
 
     @Override
     public Output create(String name) throws IOException {
-        OwnerOnly.makeFile(directory.resolve(name));
+        PrivateFiles.makeFile(directory.resolve(name));
         // Not a FileChannel, since an interrupt of the writing thread would close that.
         RandomAccessFile file = new RandomAccessFile(directory.resolve(name).toFile(), "rw");
         file.setLength(0);
@@ -109,7 +109,7 @@ final class NioDisk implements Disk {
             }
 
             @Override
-            public void cut(long size) throws IOException {
+            public void truncate(long size) throws IOException {
                 file.setLength(size);
                 file.seek(size);
             }
@@ -217,7 +217,7 @@ final class NioDisk implements Disk {
     }
 
     @Override
-    public String boot() {
+    public String bootId() {
         try {
             return Files.readString(BOOT_ID).strip();
         } catch (IOException notLinux) {

@@ -38,8 +38,8 @@ record NodeIdentity(
         return new NodeIdentity(node, cluster, partitions, formation, size, left, clockAhead);
     }
 
-    NodeIdentity gone(boolean forGood) {
-        return new NodeIdentity(node, cluster, partitions, formation, agreed, forGood, clockAhead);
+    NodeIdentity withDrained(boolean drained) {
+        return new NodeIdentity(node, cluster, partitions, formation, agreed, drained, clockAhead);
     }
 
     NodeIdentity withClockAhead(long millis) {
@@ -78,7 +78,7 @@ record NodeIdentity(
             throw new StorageException(
                     "storage.directory: " + disk + "/" + FILE + " is corrupt; restore it from a backup");
         }
-        refuseNewer(disk, lines[0].substring(HEAD.length()).strip());
+        rejectNewerFormat(disk, lines[0].substring(HEAD.length()).strip());
         byte[] covered = text.substring(0, sumAt).getBytes(StandardCharsets.UTF_8);
         String sum = String.format("crc32c=%08x", LogFormat.crc(covered, 0, covered.length));
         if (!text.substring(sumAt).strip().equals(sum)) {
@@ -101,7 +101,7 @@ record NodeIdentity(
                 Long.parseLong(values.getOrDefault("clock-ahead", "0")));
     }
 
-    private static void refuseNewer(Disk disk, String version) {
+    private static void rejectNewerFormat(Disk disk, String version) {
         int number;
         try {
             number = Integer.parseInt(version);

@@ -23,7 +23,7 @@ final class PartitionFiles {
     /** Set after a failed fsync, which may have lost data, until a full snapshot is rewritten. */
     private volatile boolean distrusted;
 
-    private boolean wholeBucketRequired;
+    private boolean snapshotRequired;
 
     /** Whether startup found files of this partition that no bucket on this node has adopted yet. */
     private volatile boolean leftOver;
@@ -71,12 +71,12 @@ final class PartitionFiles {
      * Requires a full snapshot before the next append, because the existing files have records that do not follow from
      * the recovered bucket.
      */
-    void requireWholeBucket() {
-        wholeBucketRequired = true;
+    void requireSnapshot() {
+        snapshotRequired = true;
     }
 
-    boolean mustBeWrittenWhole() {
-        return wholeBucketRequired;
+    boolean needsSnapshot() {
+        return snapshotRequired;
     }
 
     /** Marks the files as unreliable after a failed fsync. */

@@ -30,7 +30,7 @@ final class PendingFile implements Closeable {
         if (!Files.isDirectory(directory)) {
             throw new IOException("the directory " + directory + " does not exist");
         }
-        temporary = Files.createTempFile(directory, target.getFileName() + ".", ".partial", OwnerOnly.file());
+        temporary = Files.createTempFile(directory, target.getFileName() + ".", ".partial", PrivateFiles.file());
         temporary.toFile().deleteOnExit(); // for SIGINT and SIGTERM
         file = new FileOutputStream(temporary.toFile());
         out = new DataOutputStream(new BufferedOutputStream(file));

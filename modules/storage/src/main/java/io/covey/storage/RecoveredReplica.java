@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record RecoveredReplica(int partition, @Nullable Bucket bucket, @Nullable String damage) {
     /** Returns whether the bucket exists and is undamaged. */
-    public boolean isSound() {
+    public boolean isIntact() {
         return bucket != null && damage == null;
     }
 }

@@ -35,7 +35,7 @@ final class Recovery implements LogReader.Visitor {
     private final Disk disk;
     private final BucketLimits limits;
     private final LogReader log;
-    private final Partition[] partitions;
+    private final PartitionState[] partitions;
 
     /** By partition: the position of a snapshot that is not loaded yet, else -1. Used by the reading thread only. */
     private final long[] loadedAt;
@@ -43,14 +43,14 @@ final class Recovery implements LogReader.Visitor {
     private final List<StorageDamage> faults = Collections.synchronizedList(new ArrayList<>());
     private final List<String> files;
     private final ReadProgress progress;
-    private final BootMark cache;
+    private final PageCacheState cache;
     private final Map<Integer, List<SnapshotFile>> snapshots = new HashMap<>();
 
     /** Null except during {@link #run}. */
     private @Nullable RecoveryThreads threads;
 
     /** The recovery state of one partition. */
-    private static final class Partition {
+    private static final class PartitionState {
         private @Nullable Bucket bucket;
         private @Nullable SnapshotFile snapshot;
         private long snapshotBytes;
@@ -63,20 +63,20 @@ final class Recovery implements LogReader.Visitor {
         private long lostAt = Long.MAX_VALUE;
 
         /** Why records may be missing. Reset to null if a later record proves that none are. */
-        private @Nullable String doubt;
+        private @Nullable String suspectedDamage;
     }
 
     Recovery(Disk disk, int partitionCount, BucketLimits limits, StorageEvents events) throws IOException {
         this.disk = disk;
         this.limits = limits;
-        this.partitions = new Partition[partitionCount];
+        this.partitions = new PartitionState[partitionCount];
         this.loadedAt = new long[partitionCount];
         this.progress = new ReadProgress(events, disk);
-        this.cache = BootMark.read(disk);
+        this.cache = PageCacheState.read(disk);
         this.log = new LogReader(disk, partitionCount, cache, progress);
         this.files = disk.list();
         for (int i = 0; i < partitionCount; i++) {
-            partitions[i] = new Partition();
+            partitions[i] = new PartitionState();
         }
     }
 
@@ -144,7 +144,7 @@ final class Recovery implements LogReader.Visitor {
     private void restore(List<SnapshotFile> ofPartition) throws IOException {
         ofPartition.sort(Comparator.comparingLong(SnapshotFile::position).reversed());
         for (SnapshotFile file : ofPartition) {
-            Partition partition = partitions[file.partition()];
+            PartitionState partition = partitions[file.partition()];
             try {
                 ByteReader bytes = file.read(disk);
                 partition.snapshot = file;
@@ -156,7 +156,7 @@ final class Recovery implements LogReader.Visitor {
             } catch (CorruptFileException corrupt) {
                 faults.add(new StorageDamage(file.name(), String.valueOf(corrupt.getMessage()), !file.synced()));
                 if (file.synced()) {
-                    partition.doubt = "its snapshot is corrupt";
+                    partition.suspectedDamage = "its snapshot is corrupt";
                 } else {
                     // The previous snapshot still exists. Messages are missing only if records after the damaged one
                     // were synced.
@@ -172,7 +172,7 @@ final class Recovery implements LogReader.Visitor {
             return;
         }
         loadedAt[number] = -1;
-        Partition partition = partitions[number];
+        PartitionState partition = partitions[number];
         SnapshotFile file = Objects.requireNonNull(partition.snapshot);
         running()
                 .submit(
@@ -184,9 +184,9 @@ final class Recovery implements LogReader.Visitor {
     @Override
     public void gap(long position) {
         running().awaitUnchecked();
-        for (Partition partition : partitions) {
+        for (PartitionState partition : partitions) {
             if (partition.snapshot != null && partition.snapshot.position() < position) {
-                partition.doubt = "its latest records may be in the corrupt part of the log";
+                partition.suspectedDamage = "its latest records may be in the corrupt part of the log";
             }
         }
     }
@@ -201,7 +201,7 @@ final class Recovery implements LogReader.Visitor {
             throw new StorageException("the log has records of partition " + number + ", but there are only "
                     + partitions.length + " partitions");
         }
-        segment.note(number, position);
+        segment.recordPosition(number, position);
         loadIfDue(number, position);
         running().submit(number, body.remaining(), () -> record(kind, position, number, body));
     }
@@ -216,12 +216,12 @@ final class Recovery implements LogReader.Visitor {
 
     /** Applies a record to its partition. Runs on the thread for that partition. */
     private void record(int kind, long position, int number, ByteReader body) {
-        Partition partition = partitions[number];
+        PartitionState partition = partitions[number];
         if (partition.snapshot != null && position < partition.snapshot.position()) {
             return;
         }
         if (kind == LogFormat.DROPPED) {
-            partitions[number] = new Partition();
+            partitions[number] = new PartitionState();
         } else if (position < partition.lostAt) {
             apply(partition, body);
         } else if (position < log.synced()) {
@@ -229,7 +229,7 @@ final class Recovery implements LogReader.Visitor {
         }
     }
 
-    private static void apply(Partition partition, ByteReader body) {
+    private static void apply(PartitionState partition, ByteReader body) {
         Bucket bucket = partition.bucket;
         ReplicationStep step = ReplicationStep.read(body);
         if (bucket == null) {
@@ -247,14 +247,14 @@ final class Recovery implements LogReader.Visitor {
             return;
         }
         if (partition.damage == null) {
-            partition.doubt = null;
+            partition.suspectedDamage = null;
         }
     }
 
     RecoveredReplica copy(int partition) {
-        Partition recovered = partitions[partition];
+        PartitionState recovered = partitions[partition];
         return new RecoveredReplica(
-                partition, recovered.bucket, recovered.damage == null ? recovered.doubt : recovered.damage);
+                partition, recovered.bucket, recovered.damage == null ? recovered.suspectedDamage : recovered.damage);
     }
 
     List<StorageDamage> faults() {
@@ -268,7 +268,7 @@ final class Recovery implements LogReader.Visitor {
     /** Returns the bytes of all snapshots in use. */
     long snapshotBytes() {
         long bytes = 0;
-        for (Partition partition : partitions) {
+        for (PartitionState partition : partitions) {
             bytes += partition.snapshotBytes;
         }
         return bytes;
@@ -289,18 +289,18 @@ final class Recovery implements LogReader.Visitor {
      * Returns whether the log has records of this partition that build on a lost snapshot. New records must not follow
      * them, so a full snapshot is required.
      */
-    boolean mustBeWrittenWhole(int partition) {
+    boolean needsSnapshot(int partition) {
         return partitions[partition].lostAt != Long.MAX_VALUE;
     }
 
     /** Returns whether an earlier fsync failed, in which case a successful fsync of the same files proves nothing. */
     boolean isDistrusted() {
-        return cache == BootMark.DISTRUSTED;
+        return cache == PageCacheState.DISTRUSTED;
     }
 
     /** Syncs the snapshots in use that were not synced yet. */
     void syncSnapshots() throws IOException {
-        for (Partition partition : partitions) {
+        for (PartitionState partition : partitions) {
             SnapshotFile snapshot = partition.snapshot;
             if (snapshot != null && !snapshot.synced()) {
                 disk.force(snapshot.name());

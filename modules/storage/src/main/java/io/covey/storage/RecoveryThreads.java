@@ -45,11 +45,11 @@ final class RecoveryThreads implements AutoCloseable {
                         thread.setDaemon(true);
                         return thread;
                     },
-                    RecoveryThreads::awaitRoom));
+                    RecoveryThreads::awaitCapacity));
         }
     }
 
-    private static void awaitRoom(Runnable task, ThreadPoolExecutor full) {
+    private static void awaitCapacity(Runnable task, ThreadPoolExecutor full) {
         try {
             full.getQueue().put(task);
         } catch (InterruptedException ending) {
@@ -95,8 +95,8 @@ final class RecoveryThreads implements AutoCloseable {
         if (thrown instanceof IOException io) {
             throw io;
         }
-        if (thrown instanceof RuntimeException defect) {
-            throw defect;
+        if (thrown instanceof RuntimeException unchecked) {
+            throw unchecked;
         }
         if (thrown instanceof Error fatal) {
             throw fatal;

@@ -25,7 +25,7 @@ final class SegmentLog {
     private static final int BUFFER_BYTES = 256 << 10;
 
     /** On a full disk, the log rolls early once the segment has reached 1/4 of its size. */
-    private static final int PART_FOR_ROOM = 4;
+    private static final int EARLY_ROLL_DIVISOR = 4;
 
     private static final byte[] NOTHING = {};
     private static final byte[] EMPTY_HEADER = new byte[LogFormat.RECORD_HEADER_BYTES];
@@ -46,7 +46,7 @@ final class SegmentLog {
         }
 
         /** Records the position of a partition's newest record. */
-        void note(int partition, long position) {
+        void recordPosition(int partition, long position) {
             lastOfPartition[partition] = position;
         }
 
@@ -171,21 +171,21 @@ final class SegmentLog {
         long position = newest().end();
         newest().end(position + LogFormat.RECORD_HEADER_BYTES + length);
         if (partition >= 0) {
-            newest().note(partition, position);
+            newest().recordPosition(partition, position);
         }
     }
 
     /** Writes the buffer and returns its number of bytes. The records then survive a crash of this process. */
     synchronized int flush() throws IOException {
-        return flush(reserve::lend);
+        return flush(reserve::writeLog);
     }
 
     /** A method of {@link DiskReserve} that runs a write, releasing reserved space if the device is full. */
-    private interface Lender {
-        void lend(long bytes, DiskReserve.Write write) throws IOException;
+    private interface ReserveWriter {
+        void lend(long bytes, DiskReserve.RetryableWrite write) throws IOException;
     }
 
-    private int flush(Lender lender) throws IOException {
+    private int flush(ReserveWriter lender) throws IOException {
         int bytes = buffer.length();
         if (bytes == 0) {
             return 0;
@@ -200,12 +200,12 @@ final class SegmentLog {
         return bytes;
     }
 
-    private void write(Lender lender) throws IOException {
+    private void write(ReserveWriter lender) throws IOException {
         long base = newest().base;
         try {
             lender.lend(buffer.length(), () -> {
                 if (broken) {
-                    output.cut(written - base);
+                    output.truncate(written - base);
                 }
                 broken = true;
                 buffer.writeTo(output::write);
@@ -223,21 +223,21 @@ final class SegmentLog {
      *
      * @throws IOException if that fails and there is no other closed segment
      */
-    synchronized void completeForRoom() throws IOException {
+    synchronized void rollEarly() throws IOException {
         boolean stuck = broken;
         try {
-            var unused = flush(reserve::lendToBegin);
-        } catch (IOException noRoom) {
+            var unused = flush(reserve::writeToStartCompaction);
+        } catch (IOException diskFull) {
             if (segments.size() == 1) {
-                throw noRoom;
+                throw diskFull;
             }
-            LOG.debug("cannot roll the active log segment, compacting only the older ones", noRoom);
+            LOG.debug("cannot roll the active log segment, compacting only the older ones", diskFull);
             return;
         }
         Segment newest = newest();
         long filled = written - newest.base - LogFormat.HEADER_BYTES;
-        if (filled > 0 && (stuck || filled >= segmentBytes / PART_FOR_ROOM)) {
-            roll(newest, reserve::lendToBegin);
+        if (filled > 0 && (stuck || filled >= segmentBytes / EARLY_ROLL_DIVISOR)) {
+            roll(newest, reserve::writeToStartCompaction);
         }
     }
 
@@ -264,14 +264,14 @@ final class SegmentLog {
     }
 
     /** Rolls to a new segment. If that fails, the active segment keeps growing. */
-    private void roll(Segment full, Lender lender) {
+    private void roll(Segment full, ReserveWriter lender) {
         Disk.Output complete = output;
         try {
             lender.lend(LogFormat.HEADER_BYTES, () -> output = begin(full.end(), full.end()));
             unsynced.add(complete);
             rolled = true;
-        } catch (IOException noRoom) {
-            LOG.debug("cannot create a new log segment, continuing with the current one", noRoom);
+        } catch (IOException diskFull) {
+            LOG.debug("cannot create a new log segment, continuing with the current one", diskFull);
         }
     }
 
@@ -285,10 +285,10 @@ final class SegmentLog {
             Segment last = newest();
             Disk.Output current = output;
             if (broken) {
-                current.cut(written - last.base);
+                current.truncate(written - last.base);
             }
             long end = written;
-            reserve.lendToBegin(LogFormat.HEADER_BYTES, () -> output = begin(last.end(), end));
+            reserve.writeToStartCompaction(LogFormat.HEADER_BYTES, () -> output = begin(last.end(), end));
             buffer.clear();
             broken = false;
             left = new ArrayList<>(unsynced);

@@ -70,7 +70,7 @@ public record StorageCheck(
         if (bucket == null) {
             return copy.partition() + "  -  -  -  -  -  -  " + state;
         }
-        BucketStatistics held = bucket.figures();
+        BucketStatistics held = bucket.statistics();
         return copy.partition() + "  " + bucket.version().generation() + "."
                 + bucket.version().number() + "  "
                 + held.sessions().all() + "  " + held.sessions().connected() + "  "
@@ -79,7 +79,7 @@ public record StorageCheck(
     }
 
     /** Returns whether a node can start from this directory without data loss. */
-    public boolean isSound() {
+    public boolean isIntact() {
         return copies.stream().allMatch(copy -> copy.damage() == null);
     }
 }

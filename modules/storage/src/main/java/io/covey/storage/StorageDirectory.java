@@ -175,14 +175,14 @@ public final class StorageDirectory {
         try {
             // Sync before truncating, which deletes files.
             boolean onDevice = !running.isDistrusted() && sync(running.log()::forceUnsynced);
-            long cut = running.log().cut();
+            long cut = running.log().truncateTail();
             onDevice = onDevice && sync(running::syncSnapshots);
             // Delete the old reserve to free space for the files created below.
             disk.delete(DiskReserve.FILE);
             DiskReserve space = new DiskReserve(disk, settings.reserveBytes() / 2);
             reserve = space;
             if (onDevice) {
-                BootMark.write(disk);
+                PageCacheState.write(disk);
             } else {
                 LOG.warn("storage: an earlier fsync failed, rewriting all buckets; directory={}", disk);
             }
@@ -209,7 +209,7 @@ public final class StorageDirectory {
         }
     }
 
-    private interface Sync {
+    private interface SyncAction {
         void run() throws IOException;
     }
 
@@ -217,13 +217,13 @@ public final class StorageDirectory {
      * Syncs files that the previous process may have left in the page cache. On failure, marks them as unreliable and
      * returns false.
      */
-    private boolean sync(Sync files) {
+    private boolean sync(SyncAction files) {
         try {
             files.run();
             return true;
         } catch (IOException failure) {
             LOG.error("storage: cannot fsync the recovered files; cause={}", failure.toString());
-            BootMark.distrust(disk);
+            PageCacheState.markSyncFailed(disk);
             return false;
         }
     }
@@ -254,8 +254,8 @@ public final class StorageDirectory {
         for (int partition = 0; partition < identity.partitions(); partition++) {
             PartitionFiles files = journal.files(partition);
             files.recordSnapshot(running.snapshotPosition(partition), running.snapshotBytes(partition));
-            if (allWhole || running.mustBeWrittenWhole(partition)) {
-                files.requireWholeBucket();
+            if (allWhole || running.needsSnapshot(partition)) {
+                files.requireSnapshot();
             }
             RecoveredReplica copy = running.copy(partition);
             if (copy.bucket() != null || copy.damage() != null) {
@@ -304,9 +304,9 @@ public final class StorageDirectory {
     }
 
     /** Persists whether the node was drained, and blocks until that is synced. */
-    public void recordLeft(boolean forGood) {
-        if (forGood != identity.left()) {
-            changeIdentity(before -> before.gone(forGood));
+    public void recordLeft(boolean drained) {
+        if (drained != identity.left()) {
+            changeIdentity(before -> before.withDrained(drained));
         }
     }
 
@@ -327,7 +327,7 @@ public final class StorageDirectory {
             if (space == null) {
                 next.write(disk);
             } else {
-                space.lendAll(IDENTITY_BYTES, () -> next.write(disk));
+                space.writeWithFullReserve(IDENTITY_BYTES, () -> next.write(disk));
             }
         } catch (IOException failure) {
             throw new StorageException(

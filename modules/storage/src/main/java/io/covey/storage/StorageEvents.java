@@ -24,7 +24,7 @@ public interface StorageEvents {
     default void failed(String what) {}
 
     /** Reports the start or end of a {@link SyncFailureRecovery}, during which the node acknowledges nothing. */
-    default void renewing(boolean now) {}
+    default void syncRecovering(boolean now) {}
 
     /** Reports a permanent disk failure. The listener must exit the process with the given message. */
     default void unusable(String why) {}

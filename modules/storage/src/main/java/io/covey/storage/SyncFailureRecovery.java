@@ -20,7 +20,7 @@ final class SyncFailureRecovery {
      * How long to wait for buckets that receive no batches. A bucket in use gets a batch every second, so the remaining
      * ones are unused replicas.
      */
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(SyncFailureRecovery.class);
 
@@ -32,10 +32,10 @@ final class SyncFailureRecovery {
     /** The partitions whose buckets have not been rewritten yet. */
     private final Set<Integer> unwritten = ConcurrentHashMap.newKeySet();
 
-    private volatile boolean on;
+    private volatile boolean active;
     private boolean begun;
     private long begunNanos;
-    private boolean givenUp;
+    private boolean unusable;
 
     SyncFailureRecovery(
             Disk disk, SegmentLog log, StorageSettings settings, StorageEvents events, PartitionFiles[] filesOf) {
@@ -47,8 +47,8 @@ final class SyncFailureRecovery {
     }
 
     /** Returns whether a recovery is in progress, during which the node must not acknowledge anything. */
-    boolean isOn() {
-        return on;
+    boolean isActive() {
+        return active;
     }
 
     /** Returns whether this partition's bucket must still be written. */
@@ -64,34 +64,34 @@ final class SyncFailureRecovery {
     /** Starts a recovery after a failed fsync, or declares the disk unusable if the fsync was part of a recovery. */
     void begin(IOException failure) {
         events.failed("sync");
-        if (on && !isForWantOfSpace(failure)) {
-            giveUp(failure);
+        if (active && !isDiskFull(failure)) {
+            declareUnusable(failure);
             return;
         }
-        if (!on) {
+        if (!active) {
             LOG.error(
                     "fsync failed, recent writes may be lost on disk; pausing acknowledgements until all buckets are"
                             + " rewritten from memory; directory={} cause={}",
                     disk,
                     NioDisk.reason(failure));
         }
-        on = true;
+        active = true;
         begun = false;
-        events.renewing(true);
-        BootMark.distrust(disk);
+        events.syncRecovering(true);
+        PageCacheState.markSyncFailed(disk);
     }
 
     /** Starts a new log segment unless that is already done. Returns whether the new files can be synced. */
     boolean tryBegin() {
-        if (givenUp) {
+        if (unusable) {
             return false;
         }
         if (!begun) {
             try {
                 log.startOver();
             } catch (IOException failure) {
-                if (!isForWantOfSpace(failure)) {
-                    giveUp(failure);
+                if (!isDiskFull(failure)) {
+                    declareUnusable(failure);
                 }
                 return false;
             }
@@ -109,21 +109,21 @@ final class SyncFailureRecovery {
 
     /** Returns whether all buckets have been rewritten, so that the next fsync completes the recovery. */
     boolean isWritten() {
-        return on && begun && (unwritten.isEmpty() || System.nanoTime() - begunNanos > PATIENCE_NANOS);
+        return active && begun && (unwritten.isEmpty() || System.nanoTime() - begunNanos > TIMEOUT_NANOS);
     }
 
     /** Completes the recovery once all new files are synced. */
     void end() throws IOException {
-        BootMark.write(disk);
+        PageCacheState.write(disk);
         unwritten.clear();
-        events.renewing(false);
-        on = false; // cleared last, so that writers resume only after the event is reported
+        events.syncRecovering(false);
+        active = false; // cleared last, so that writers resume only after the event is reported
         LOG.info("all buckets rewritten and synced, resuming acknowledgements; directory={}", disk);
     }
 
-    private void giveUp(IOException failure) {
-        if (!givenUp) {
-            givenUp = true;
+    private void declareUnusable(IOException failure) {
+        if (!unusable) {
+            unusable = true;
             events.unusable("storage.directory: " + disk + " has failed: " + NioDisk.reason(failure)
                     + "; rewriting the buckets from memory also failed. Check the device (dmesg), then restart the"
                     + " node: it recovers what is left on this disk or, on a new disk, from the other nodes'"
@@ -135,7 +135,7 @@ final class SyncFailureRecovery {
      * Returns whether the fsync failed only because the disk is full. Some file systems do not detect that until the
      * fsync.
      */
-    private boolean isForWantOfSpace(IOException failure) {
+    private boolean isDiskFull(IOException failure) {
         String reason = String.valueOf(failure.getMessage());
         if (reason.contains("No space left") || reason.contains("quota exceeded")) {
             return true;

@@ -62,7 +62,7 @@ class DamageTest {
 
         StorageDirectory directory = directory();
         for (RecoveredReplica copy : directory.recover(TestNode.LIMITS)) {
-            assertThat(copy.isSound()).isTrue();
+            assertThat(copy.isIntact()).isTrue();
             assertThat(copy.bucket().digest()).isEqualTo(node.buckets[copy.partition()].digest());
         }
         assertThat(directory.faults()).isEmpty();
@@ -83,7 +83,7 @@ class DamageTest {
         }
         next.abandon();
         StorageDirectory directory = directory();
-        assertThat(directory.recover(TestNode.LIMITS)).allMatch(RecoveredReplica::isSound);
+        assertThat(directory.recover(TestNode.LIMITS)).allMatch(RecoveredReplica::isIntact);
         assertThat(directory.faults()).isEmpty();
     }
 
@@ -98,7 +98,7 @@ class DamageTest {
             }
             killed.abandon();
             machine.syncFails(false);
-            BootMark.write(machine); // the process was killed before the first sync
+            PageCacheState.write(machine); // the process was killed before the first sync
 
             TestNode next = new TestNode(machine, PARTITIONS, SMALL, seed + 100);
             for (int i = 0; i < 20; i++) {
@@ -136,7 +136,7 @@ class DamageTest {
             assertThat(fault.harmless()).isFalse();
             assertThat(fault.toString()).startsWith(segment(1) + ": corrupt from position ");
         });
-        assertThat(copies).anyMatch(copy -> !copy.isSound());
+        assertThat(copies).anyMatch(copy -> !copy.isIntact());
         assertThat(copies).allMatch(copy -> copy.bucket() != null);
     }
 
@@ -145,10 +145,10 @@ class DamageTest {
         filled();
         String name = segment(1);
         disk.put(name, new byte[0]);
-        assertThat(recover()).anyMatch(copy -> !copy.isSound());
+        assertThat(recover()).anyMatch(copy -> !copy.isIntact());
 
         disk.delete(name);
-        assertThat(recover()).anyMatch(copy -> !copy.isSound());
+        assertThat(recover()).anyMatch(copy -> !copy.isIntact());
     }
 
     @Test
@@ -162,9 +162,9 @@ class DamageTest {
 
         List<RecoveredReplica> copies = recover();
 
-        assertThat(copies.get(0).isSound()).isTrue();
-        assertThat(copies.get(1).isSound()).isFalse();
-        assertThat(copies.get(2).isSound()).isTrue();
+        assertThat(copies.get(0).isIntact()).isTrue();
+        assertThat(copies.get(1).isIntact()).isFalse();
+        assertThat(copies.get(2).isIntact()).isTrue();
     }
 
     @Test
@@ -176,7 +176,7 @@ class DamageTest {
                 .orElseThrow();
         for (long size : new long[] {disk.size(snapshot) - 1, 20, 0}) {
             disk.truncate(snapshot, size);
-            assertThat(recover().get(2).isSound()).isFalse();
+            assertThat(recover().get(2).isIntact()).isFalse();
         }
     }
 
@@ -311,7 +311,7 @@ class DamageTest {
     @Test
     void aBucketInTheFormOfANewerReleaseIsRefusedInOneLine() throws Exception {
         TestNode node = filled();
-        byte[] bucket = node.buckets[1].written().toByteArray();
+        byte[] bucket = node.buckets[1].serialize().toByteArray();
         bucket[0] = 99;
         new SnapshotFile(1, Long.MAX_VALUE, true).write(disk, node.buckets[1].version(), bucket, bucket.length);
 

@@ -65,7 +65,7 @@ class DiskJournalTest {
     }
 
     private String state(TestNode node) {
-        return node.journal.figures() + " usable=" + disk.usableBytes() + " files=" + disk.sizes();
+        return node.journal.statistics() + " usable=" + disk.usableBytes() + " files=" + disk.sizes();
     }
 
     @Test
@@ -79,7 +79,7 @@ class DiskJournalTest {
                 // publishers.
                 await(() -> state(node), () -> {
                     node.repeatLast();
-                    StorageStatistics figures = node.journal.figures();
+                    StorageStatistics figures = node.journal.statistics();
                     long live = Math.max(OS.logBytesMin(), figures.snapshotBytes());
                     return figures.logBytes() < live + 2 * OS.segmentBytes()
                             && disk.totalBytes() - figures.reserveBytes() < 3 * live;
@@ -136,7 +136,7 @@ class DiskJournalTest {
     void whereOthersHaveFilledTheDiskTheNodeGoesOnWithWhatItHasReservedAndTakesItAgainLater() {
         TestNode node = new TestNode(disk, 3, OS, 5);
         fill(node);
-        await(() -> node.journal.figures().reserveBytes() == OS.reserveBytes() / 2);
+        await(() -> node.journal.statistics().reserveBytes() == OS.reserveBytes() / 2);
         disk.room(0);
 
         for (int steps = 0; steps < 6; steps++) {
@@ -147,13 +147,13 @@ class DiskJournalTest {
             // Uses up the log's part of the reserve.
         }
         assertThat(node.journal.isFull()).isTrue();
-        assertThat(node.journal.figures().reserveBytes())
+        assertThat(node.journal.statistics().reserveBytes())
                 .as("the rest is for compaction, which may just have taken back a piece too much")
                 .isLessThan(OS.reserveBytes() / 4 + RESERVE_PIECE_BYTES);
 
         disk.room(1 << 20);
         await(() -> !node.journal.isFull());
-        assertThat(node.journal.figures().reserveBytes()).isEqualTo(OS.reserveBytes() / 2);
+        assertThat(node.journal.statistics().reserveBytes()).isEqualTo(OS.reserveBytes() / 2);
         assertThat(node.step()).isTrue();
         node.abandon();
         assertSameAfterStart(node);
@@ -166,7 +166,7 @@ class DiskJournalTest {
         StorageSettings settings = new StorageSettings(durability, 40_000, 60_000, 8_192);
         TestNode node = new TestNode(disk, 3, settings, 5);
         fill(node);
-        await(() -> state(node), () -> node.journal.figures().reserveBytes() == settings.reserveBytes() / 2);
+        await(() -> state(node), () -> node.journal.statistics().reserveBytes() == settings.reserveBytes() / 2);
         disk.room(0);
 
         for (int batch = 0; batch < 3_000; batch++) { // several times as many as the disk has room for
@@ -190,7 +190,7 @@ class DiskJournalTest {
         StorageSettings settings = new StorageSettings(Durability.OS, 40_000, 60_000, 8_192);
         TestNode node = new TestNode(disk, 3, settings, 5);
         fill(node);
-        await(() -> state(node), () -> node.journal.figures().reserveBytes() == settings.reserveBytes() / 2);
+        await(() -> state(node), () -> node.journal.statistics().reserveBytes() == settings.reserveBytes() / 2);
         disk.room(0);
 
         for (int batch = 0; batch < 3_000; batch++) {
@@ -211,13 +211,13 @@ class DiskJournalTest {
         disk.room(0);
         await(() -> !node.step());
         node.awaitDurable(); // adds a mark, and perhaps another one by a sync that had begun before
-        long before = node.journal.figures().logBytes();
+        long before = node.journal.statistics().logBytes();
 
         for (int i = 0; i < 5; i++) {
             node.awaitDurable();
         }
 
-        assertThat(node.journal.figures().logBytes()).as("no mark more").isEqualTo(before);
+        assertThat(node.journal.statistics().logBytes()).as("no mark more").isEqualTo(before);
         disk.room(Long.MAX_VALUE);
         await(node::isWritable);
         assertTakesBatchesAndIsSameAfterStart(node);
@@ -358,7 +358,7 @@ class DiskJournalTest {
         List<Boolean> full = new CopyOnWriteArrayList<>();
         TestNode node = new TestNode(disk, 3, OS, 13, tellFull(full));
         fill(node);
-        await(() -> node.journal.figures().reserveBytes() == OS.reserveBytes() / 2);
+        await(() -> node.journal.statistics().reserveBytes() == OS.reserveBytes() / 2);
         disk.outOfDescriptors(true);
 
         for (int i = 0; i < 300; i++) {
@@ -366,7 +366,7 @@ class DiskJournalTest {
         }
 
         assertThat(full).doesNotContain(true);
-        assertThat(node.journal.figures().reserveBytes()).isEqualTo(OS.reserveBytes() / 2);
+        assertThat(node.journal.statistics().reserveBytes()).isEqualTo(OS.reserveBytes() / 2);
         disk.outOfDescriptors(false);
         assertTakesBatchesAndIsSameAfterStart(node);
     }
@@ -406,7 +406,7 @@ class DiskJournalTest {
         Bucket arrived = other.buckets[1];
         assertThat(arrived.version()).isLessThan(node.buckets[1].version());
 
-        assertThat(node.journal.writeWhole(1, arrived)).isTrue();
+        assertThat(node.journal.writeSnapshot(1, arrived)).isTrue();
         node.journal.forget(2);
         node.abandon();
         other.abandon();

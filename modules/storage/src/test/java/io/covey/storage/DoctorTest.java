@@ -34,7 +34,7 @@ class DoctorTest {
 
         StorageCheck doctor = StorageCheck.examine(data);
 
-        assertThat(doctor.isSound()).isTrue();
+        assertThat(doctor.isIntact()).isTrue();
         assertThat(doctor.faults()).isEmpty();
         assertThat(doctor.lines())
                 .contains("node        node-1", "no faults")
@@ -84,7 +84,7 @@ class DoctorTest {
 
         StorageCheck doctor = StorageCheck.examine(data);
 
-        assertThat(doctor.isSound()).isFalse();
+        assertThat(doctor.isIntact()).isFalse();
         assertThat(doctor.lines()).anyMatch(line -> line.startsWith("damage    " + snapshot.getFileName()));
         Path file = temporary.resolve("backup");
         assertThatThrownBy(() -> BackupFile.write(List.of(data), file)).hasMessageContaining("partition 2 is damaged");

@@ -25,7 +25,7 @@ class FailedSyncTest {
     private final List<String> told = new CopyOnWriteArrayList<>();
     private final StorageEvents events = new StorageEvents() {
         @Override
-        public void renewing(boolean now) {
+        public void syncRecovering(boolean now) {
             told.add("renewing " + now);
         }
 

@@ -38,9 +38,9 @@ class LargeRecordsTest {
     private boolean retain(TestNode node, int partition, String topic, byte[] payload) {
         Message message = new Message(topic, payload, QoS.AT_LEAST_ONCE, true, Properties.EMPTY, 0, Message.NEVER);
         Batch batch = new Batch(
-                new ShardAddress(1, 0), ++sequences[partition], 1_000, List.of(new Command.Retain(message, null)));
+                new ShardAddress(1, 0), ++sequences[partition], 1_000, List.of(new Command.StoreRetained(message, null)));
         Bucket bucket = node.buckets[partition];
-        ApplyContext standing = new ApplyContext(1, ApplyContext.ALONE, true, member -> true, 1_000);
+        ApplyContext standing = new ApplyContext(1, ApplyContext.STANDALONE_TERM, true, member -> true, 1_000);
         ReplicationStep step = ((BatchOutcome.Applied) bucket.apply(batch, standing)).step();
         SplicedBytes bytes = new SplicedBytes(64);
         BatchCodec.write(batch, bytes.writer());
@@ -80,7 +80,7 @@ class LargeRecordsTest {
         assertThat(retain(node, 0, "b", payload(2))).isTrue();
         assertThat(retain(node, 1, "b", payload(2))).isTrue();
         assertThat(retain(node, 1, "c", payload(1))).isTrue();
-        assertThat(node.journal.writeWhole(0, node.buckets[0])).isTrue();
+        assertThat(node.journal.writeSnapshot(0, node.buckets[0])).isTrue();
 
         assertThat(recovered(node)).hasSize(2);
         node.journal.close();

@@ -230,7 +230,7 @@ final class MemoryDisk implements Disk {
             }
 
             @Override
-            public void cut(long size) throws IOException {
+            public void truncate(long size) throws IOException {
                 synchronized (MemoryDisk.this) {
                     check();
                     givenBack(file.bytes.length - size);
@@ -320,7 +320,7 @@ final class MemoryDisk implements Disk {
     }
 
     @Override
-    public String boot() {
+    public String bootId() {
         return boot;
     }
 

@@ -71,7 +71,7 @@ final class TestNode {
             Bucket found = copies.get(i).bucket();
             buckets[i] = found == null ? new Bucket(LIMITS) : found;
             confirmed[i] = buckets[i].version();
-            if (found != null && copies.get(i).isSound()) {
+            if (found != null && copies.get(i).isIntact()) {
                 journal.adopt(i, found);
             }
         }
@@ -92,12 +92,12 @@ final class TestNode {
         millis += random.nextInt(50);
         Batch batch = new Batch(new ShardAddress(incarnation, 0), ++sequences[partition], millis, commands);
         ApplyContext standing =
-                new ApplyContext(incarnation, ApplyContext.ALONE, true, node -> node == incarnation, millis);
+                new ApplyContext(incarnation, ApplyContext.STANDALONE_TERM, true, node -> node == incarnation, millis);
         Bucket bucket = buckets[partition];
         BatchOutcome.Applied applied = (BatchOutcome.Applied) bucket.apply(batch, standing);
         List<Result> results = applied.result().results();
         for (int i = 0; i < results.size(); i++) {
-            if (results.get(i) instanceof Result.Opened opened && commands.get(i) instanceof Command.OpenSession open) {
+            if (results.get(i) instanceof Result.SessionOpened opened && commands.get(i) instanceof Command.OpenSession open) {
                 epochs[partition][open.clientId().charAt(1) - '0'] = opened.epoch();
             }
         }
@@ -153,15 +153,15 @@ final class TestNode {
         return switch (random.nextInt(8)) {
             case 0 ->
                 new Command.OpenSession(
-                        id, new ShardAddress(incarnation, 0), false, 1_000, 10, null, Command.OpenSession.AT_ONCE);
+                        id, new ShardAddress(incarnation, 0), false, 1_000, 10, null, Command.OpenSession.IMMEDIATE);
             case 1 ->
                 new Command.Subscribe(
                         id,
                         epoch,
                         List.of(new Subscription("t/" + random.nextInt(3), QoS.EXACTLY_ONCE, false, false, 0, 0)));
             case 2 -> new Command.Acknowledge(id, epoch, new long[] {1 + random.nextInt(100)}, new long[0]);
-            case 3 -> new Command.Retain(message(random.nextInt(3) == 0 ? 0 : 20, true), null);
-            case 4 -> new Command.Receive(id, epoch, 1 + random.nextInt(20));
+            case 3 -> new Command.StoreRetained(message(random.nextInt(3) == 0 ? 0 : 20, true), null);
+            case 4 -> new Command.ReceiveQos2(id, epoch, 1 + random.nextInt(20));
             case 5 -> new Command.Tick();
             default -> new Command.Append(message(random.nextInt(200), false), "publisher", null);
         };

@@ -37,9 +37,9 @@ public final class ClusterSimulation {
     private final EventQueue events;
     private final Scenario scenario;
     private final SimulatedHosts hosts;
-    private final Faults disturbances;
+    private final FaultInjector disturbances;
     private final History history;
-    private final Population population;
+    private final ClientPopulation population;
     private final List<String> faults = new ArrayList<>();
     private Consumer<String> trace = line -> {};
 
@@ -52,9 +52,9 @@ public final class ClusterSimulation {
         SimulatedNetwork network = new SimulatedNetwork(events, scenario.hosts(), 0.02, 0.02);
         history = new History(events, scenario);
         hosts = new SimulatedHosts(events, network, scenario, tampering, history, this::note);
-        disturbances = new Faults(events, network, hosts, scenario, this::note);
+        disturbances = new FaultInjector(events, network, hosts, scenario, this::note);
         hosts.whenOwnerChanges(disturbances::ownerChanges);
-        population = new Population(events, scenario, new SimulatedClient.World(events, history, hosts));
+        population = new ClientPopulation(events, scenario, new SimulatedClient.Environment(events, history, hosts));
     }
 
     /** Sends a trace of all packets and host events to this consumer. */
@@ -74,7 +74,7 @@ public final class ClusterSimulation {
             population.start();
             disturbances.start();
             runUntil(ACTIVE_MICROS);
-            population.calmDown();
+            population.stopActivity();
             disturbances.end();
             settle();
             history.verify(hosts.grid()::mayHaveDropped);
@@ -107,11 +107,11 @@ public final class ClusterSimulation {
 
     /** Waits until all acknowledged messages have arrived, except those that a full queue has dropped. */
     private void settle() {
-        if (Settling.await(events, this::isSettled)) {
+        if (QuiescenceWait.await(events, this::isSettled)) {
             return;
         }
         List<Missing> missing = history.missing();
-        throw new History.InvariantViolated("not settled after " + Settling.TIMEOUT_MICROS / 1_000_000 + " s: missing "
+        throw new History.InvariantViolated("not settled after " + QuiescenceWait.TIMEOUT_MICROS / 1_000_000 + " s: missing "
                 + missing.size() + " " + missing.subList(0, Math.min(5, missing.size())) + "; clients "
                 + population.unsettled() + "; in sync and serving: " + hosts.allServe());
     }

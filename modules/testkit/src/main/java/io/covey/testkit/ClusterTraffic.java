@@ -57,7 +57,7 @@ final class ClusterTraffic {
      * @param subscription per subscription to a new filter
      * @param publish per QoS 1 message to one device, including both acknowledgements
      */
-    record Figures(double idle, double subscription, double publish) {}
+    record MessageCounts(double idle, double subscription, double publish) {}
 
     ClusterTraffic(int nodes, int partitions) {
         this.nodes = nodes;
@@ -68,11 +68,11 @@ final class ClusterTraffic {
     }
 
     /** Prints a table for 3, 10 and 30 nodes. */
-    static void tell(int partitions, PrintStream out) {
+    static void printTable(int partitions, PrintStream out) {
         out.printf("messages between nodes, %d partitions%n", partitions);
         out.printf("%8s %22s %22s %22s%n", "nodes", "idle, per node and s", "per subscription", "per publish");
         for (int nodes : new int[] {3, 10, 30}) {
-            Figures figures = new ClusterTraffic(nodes, partitions).run();
+            MessageCounts figures = new ClusterTraffic(nodes, partitions).run();
             out.printf(
                     Locale.ROOT,
                     "%8d %22.1f %22.1f %22.1f%n",
@@ -95,7 +95,7 @@ final class ClusterTraffic {
         throw new IllegalStateException(nodes + " nodes are not ready after " + FORMING_SECONDS_MAX + " s");
     }
 
-    Figures run() {
+    MessageCounts run() {
         form();
         idle = messagesOf(SPREAD_SECONDS) / SPREAD_SECONDS;
         double alone = idle / nodes;
@@ -104,7 +104,7 @@ final class ClusterTraffic {
         }
         each(1, Device::connect);
         idle = messagesOf(SPREAD_SECONDS) / SPREAD_SECONDS; // now including the devices
-        return new Figures(alone, each(FILTERS_EACH, Device::subscribe), each(MESSAGES_EACH, Device::publish));
+        return new MessageCounts(alone, each(FILTERS_EACH, Device::subscribe), each(MESSAGES_EACH, Device::publish));
     }
 
     /** Runs an action the given number of times on each device. Returns the inter-node messages per action. */

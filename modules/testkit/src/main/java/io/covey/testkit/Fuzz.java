@@ -27,10 +27,10 @@ public final class Fuzz {
     private static final int PIECE_BYTES_MAX = 40;
 
     /** One input in this many is random bytes, and one in this many repeats a piece of the sample many times. */
-    private static final int SELDOM = 50;
+    private static final int RARE_ONE_IN = 50;
 
     /** The minimum number of inputs for which the acceptance rate is meaningful. */
-    private static final int TELLING_MUTANTS = 1_000;
+    private static final int SIGNIFICANT_MUTANTS = 1_000;
 
     /** The parser under test. */
     public interface Parser {
@@ -39,20 +39,20 @@ public final class Fuzz {
     }
 
     private final List<byte[]> samples;
-    private final List<byte[]> telling;
+    private final List<byte[]> dictionary;
     private final int bytesMax;
     private final long allocatedMax;
     private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
     /**
      * @param samples valid inputs
-     * @param telling a dictionary of tokens that are meaningful to the parser
+     * @param dictionary a dictionary of tokens that are meaningful to the parser
      * @param bytesMax the maximum input length
      * @param allocatedMax the maximum bytes that the parser may allocate per input
      */
-    public Fuzz(List<byte[]> samples, List<String> telling, int bytesMax, long allocatedMax) {
+    public Fuzz(List<byte[]> samples, List<String> dictionary, int bytesMax, long allocatedMax) {
         this.samples = List.copyOf(samples);
-        this.telling = telling.stream()
+        this.dictionary = dictionary.stream()
                 .map(text -> text.getBytes(StandardCharsets.UTF_8))
                 .toList();
         this.bytesMax = bytesMax;
@@ -76,7 +76,7 @@ public final class Fuzz {
                         "covey.fuzz.seed=" + (SEED + i) + ", " + input.length + " bytes: " + shown(input), defect);
             }
         }
-        if (MUTANTS >= TELLING_MUTANTS && (taken < MUTANTS / SELDOM || taken > MUTANTS - MUTANTS / SELDOM)) {
+        if (MUTANTS >= SIGNIFICANT_MUTANTS && (taken < MUTANTS / RARE_ONE_IN || taken > MUTANTS - MUTANTS / RARE_ONE_IN)) {
             throw new AssertionError("the parser accepted " + taken + " of " + MUTANTS
                     + " inputs; expected a mix of accepted and rejected");
         }
@@ -102,7 +102,7 @@ public final class Fuzz {
     }
 
     private byte[] input(Random random) {
-        if (random.nextInt(SELDOM) == 0) {
+        if (random.nextInt(RARE_ONE_IN) == 0) {
             byte[] noise = new byte[random.nextInt(NOISE_BYTES_MAX)];
             random.nextBytes(noise);
             return noise;
@@ -111,7 +111,7 @@ public final class Fuzz {
         for (int i = random.nextInt(4); i >= 0; i--) {
             bytes = mutate(bytes, random);
         }
-        if (random.nextInt(SELDOM) == 0) {
+        if (random.nextInt(RARE_ONE_IN) == 0) {
             byte[] piece = piece(bytes, random);
             int times = piece.length == 0 ? 0 : random.nextInt(bytesMax / piece.length);
             byte[] many = new byte[times * piece.length];
@@ -143,7 +143,7 @@ public final class Fuzz {
             }
             case 3 -> inserted(bytes, at, piece(bytes, random));
             case 4 -> inserted(bytes, at, piece(samples.get(random.nextInt(samples.size())), random));
-            default -> inserted(bytes, at, telling.get(random.nextInt(telling.size())));
+            default -> inserted(bytes, at, dictionary.get(random.nextInt(dictionary.size())));
         };
     }
 

@@ -340,7 +340,7 @@ final class GridBuckets {
     boolean mayHaveDropped(List<Missing> missing) {
         long[] dropped = new long[grid.partitions()];
         for (int p = 0; p < dropped.length; p++) {
-            dropped[p] = owned(p).figures().losses().byQueueLimit();
+            dropped[p] = owned(p).statistics().losses().byQueueLimit();
         }
         for (Missing one : missing) {
             if (one.partition() == Missing.NOT_QUEUED) {
@@ -353,7 +353,7 @@ final class GridBuckets {
 
     boolean areQueuesEmpty() {
         for (int p = 0; p < grid.partitions(); p++) {
-            BucketStatistics figures = owned(p).figures();
+            BucketStatistics figures = owned(p).statistics();
             if (figures.queues().messages() > 0 || figures.outbox() > 0) {
                 return false;
             }

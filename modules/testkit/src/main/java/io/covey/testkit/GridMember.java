@@ -53,8 +53,8 @@ final class GridMember {
     /** The lease expiry of each incarnation that left without notice. */
     private final Map<Long, Long> servingUntilMillis = new HashMap<>();
 
-    private List<Long> told = List.of();
-    private long toldNumber;
+    private List<Long> reportedNodes = List.of();
+    private long reportedViewNumber;
     private long departureView;
     private @Nullable SimulatedProcess incarnation;
     private @Nullable Node node;
@@ -84,7 +84,7 @@ final class GridMember {
     boolean offerSeen(int partition) {
         boolean last = unseenOffers.remove(partition) && unseenOffers.isEmpty();
         if (last) {
-            tellNode();
+            notifyNode();
         }
         return last;
     }
@@ -109,7 +109,7 @@ final class GridMember {
 
     /** Returns the incarnations that this member's node considers members. */
     List<Long> seen() {
-        return told;
+        return reportedNodes;
     }
 
     boolean isJoined() {
@@ -131,7 +131,7 @@ final class GridMember {
         started = false;
         incarnations.put(id(), part.id());
         if (isJoined()) {
-            tellNode();
+            notifyNode();
         }
     }
 
@@ -139,13 +139,13 @@ final class GridMember {
     void learn(long member, long number) {
         Long before = incarnations.put(member, number);
         if (isJoined() && view.contains(member) && !Objects.equals(before, number)) {
-            tellNode();
+            notifyNode();
         }
     }
 
     /** Returns whether this member considers the incarnation a current member. */
     boolean isCurrent(long number) {
-        return told.contains(number);
+        return reportedNodes.contains(number);
     }
 
     /** Returns whether, in this member's view, it is a backup of the partition and the given member is the owner. */
@@ -175,7 +175,7 @@ final class GridMember {
         view = members;
         table = newest;
         migrating.clear();
-        tellNode();
+        notifyNode();
     }
 
     private void left(long member, long nowMillis) {
@@ -187,34 +187,34 @@ final class GridMember {
     }
 
     /** Notifies the node of departed members whose leases have expired. */
-    void look(long nowMillis) {
+    void expireLeases(long nowMillis) {
         if (servingUntilMillis.values().removeIf(until -> until <= nowMillis) && isJoined()) {
-            tellNode();
+            notifyNode();
         }
     }
 
-    private void tellNode() {
+    private void notifyNode() {
         if (!hasMerged()) {
             return;
         }
         List<Long> nodes =
                 view.stream().map(incarnations::get).filter(Objects::nonNull).toList();
         List<Long> gone = new ArrayList<>(departed);
-        for (long old : told) {
+        for (long old : reportedNodes) {
             if (!nodes.contains(old)) {
                 gone.add(old);
             }
         }
-        toldNumber++;
-        if (!nodes.containsAll(told)) {
-            departureView = toldNumber;
+        reportedViewNumber++;
+        if (!nodes.containsAll(reportedNodes)) {
+            departureView = reportedViewNumber;
         }
         departed = List.copyOf(gone);
-        told = nodes;
+        reportedNodes = nodes;
         List<Long> ended = departed.stream()
                 .filter(old -> !servingUntilMillis.containsKey(old))
                 .toList();
-        MembershipView newest = new MembershipView(toldNumber, nodes, ended);
+        MembershipView newest = new MembershipView(reportedViewNumber, nodes, ended);
         if (started) {
             node().members(newest);
         } else {

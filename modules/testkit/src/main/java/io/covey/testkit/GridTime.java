@@ -28,7 +28,7 @@ final class GridTime {
     }
 
     /** Synchronizes with the oldest member's time. */
-    void told(long millis) {
+    void synchronize(long millis) {
         apartMillis = millis - own.millis();
     }
 
@@ -38,7 +38,7 @@ final class GridTime {
      */
     void heartbeat(long sentMillis, long timeoutMillis) {
         if (millis() - sentMillis <= timeoutMillis / 2) {
-            told(sentMillis);
+            synchronize(sentMillis);
         }
     }
 

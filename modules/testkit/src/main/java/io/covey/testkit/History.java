@@ -14,8 +14,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records what clients sent and received. {@link Listening} checks subscriptions, {@link Testaments} wills,
- * {@link RetainedHistory} retained messages and {@link Ownership} connections.
+ * Records what clients sent and received. {@link SubscriptionChecker} checks subscriptions, {@link WillChecker} wills,
+ * {@link RetainedHistory} retained messages and {@link SingleOwnerChecker} connections.
  */
 final class History {
     /** The timestamp of an event that has not happened. */
@@ -45,7 +45,7 @@ final class History {
         }
 
         /** Returns the ordering key. Publishes with equal ordering keys must be delivered in order. */
-        String line() {
+        String orderingKey() {
             return publisher + " " + topic;
         }
 
@@ -65,24 +65,24 @@ final class History {
         final QoS qos;
         final boolean expires;
         /** Whether the publisher's protocol version lets the broker report a rejection. */
-        final boolean tellsRefusals;
+        final boolean reportsRejections;
 
         final long firstSentMicros;
         long lastSentMicros;
         int transmissions;
         /** Whether a node may process this publish after those of the client's next connection. */
-        boolean strays;
+        boolean unordered;
 
         long acknowledgedMicros = NEVER;
 
         @Nullable
         SimulatedProcess acknowledgedBy;
 
-        private Published(PublishKey key, QoS qos, boolean expires, boolean tellsRefusals, long nowMicros) {
+        private Published(PublishKey key, QoS qos, boolean expires, boolean reportsRejections, long nowMicros) {
             this.key = key;
             this.qos = qos;
             this.expires = expires;
-            this.tellsRefusals = tellsRefusals;
+            this.reportsRejections = reportsRejections;
             this.firstSentMicros = nowMicros;
         }
 
@@ -94,12 +94,12 @@ final class History {
     private final EventQueue events;
     private final Map<PublishKey, Published> published = new LinkedHashMap<>();
     private final List<Published> acknowledged = new ArrayList<>();
-    private final List<Listening> listenings = new ArrayList<>();
+    private final List<SubscriptionChecker> subscriptions = new ArrayList<>();
     private final Map<SimulatedProcess, Long> endedMicros = new LinkedHashMap<>();
     private final List<Long> endsMicros = new ArrayList<>();
-    private final Map<String, Sharing> sharings = new LinkedHashMap<>();
-    private final Map<String, Sharing> sharingByClient = new HashMap<>();
-    private final Testaments testaments;
+    private final Map<String, SharedGroupChecker> groupCheckers = new LinkedHashMap<>();
+    private final Map<String, SharedGroupChecker> groupCheckerByClient = new HashMap<>();
+    private final WillChecker wills;
     private final RetainedHistory retained;
     private final boolean overflows;
     private final boolean refuses;
@@ -109,7 +109,7 @@ final class History {
         this.events = events;
         this.refuses = scenario.overflow() == QueueOverflow.REFUSE;
         this.overflows = scenario.has(Scenario.Feature.SMALL_QUEUES);
-        this.testaments = new Testaments(events, this);
+        this.wills = new WillChecker(events, this);
         this.retained = new RetainedHistory(events);
     }
 
@@ -126,12 +126,12 @@ final class History {
      * broker rejected the publish and released its Packet Identifier but the client missed the rejection.
      */
     boolean mayBePublishedTwice(Published message) {
-        boolean mayHaveBeenRefused = refuses && message.tellsRefusals;
+        boolean mayHaveBeenRefused = refuses && message.reportsRejections;
         return message.transmissions > 1 && (message.qos == QoS.AT_LEAST_ONCE || mayHaveBeenRefused);
     }
 
-    Testaments testaments() {
-        return testaments;
+    WillChecker wills() {
+        return wills;
     }
 
     RetainedHistory retained() {
@@ -139,9 +139,9 @@ final class History {
     }
 
     /** Records that a client sent or resent a PUBLISH. */
-    void sent(PublishKey key, QoS qos, boolean expires, boolean tellsRefusals) {
+    void sent(PublishKey key, QoS qos, boolean expires, boolean reportsRejections) {
         Published message =
-                published.computeIfAbsent(key, k -> new Published(k, qos, expires, tellsRefusals, events.nowMicros()));
+                published.computeIfAbsent(key, k -> new Published(k, qos, expires, reportsRejections, events.nowMicros()));
         message.lastSentMicros = events.nowMicros();
         message.transmissions++;
     }
@@ -150,8 +150,8 @@ final class History {
      * Marks a publish as unordered, because it was pipelined behind a CONNECT that the client abandoned without a
      * response.
      */
-    void straying(PublishKey key) {
-        find(key).strays = true;
+    void markUnordered(PublishKey key) {
+        find(key).unordered = true;
     }
 
     /** Records a PUBACK or the first PUBREC from the given node incarnation. */
@@ -196,29 +196,29 @@ final class History {
      * @param isOver whether a node may consider a connection closed, or other nodes may consider its node dead
      */
     void share(String client, String filter, boolean keepsItsSession, Predicate<SimulatedSocket> isOver) {
-        Sharing sharing = sharings.computeIfAbsent(filter, f -> new Sharing(this, f, isOver));
-        sharing.admit(client, keepsItsSession);
-        sharingByClient.put(client, sharing);
+        SharedGroupChecker groupChecker = groupCheckers.computeIfAbsent(filter, f -> new SharedGroupChecker(this, f, isOver));
+        groupChecker.admit(client, keepsItsSession);
+        groupCheckerByClient.put(client, groupChecker);
     }
 
     /** Starts checking a new session in which the client will subscribe to this filter. */
-    Listening listen(String client, String filter, QoS qos, boolean persistent) {
-        Sharing sharing = sharingByClient.get(client);
-        Listening listening = new Listening(events, this, client, filter, qos, persistent, sharing);
-        listenings.add(listening);
-        if (sharing != null) {
-            sharing.add(listening);
+    SubscriptionChecker listen(String client, String filter, QoS qos, boolean persistent) {
+        SharedGroupChecker groupChecker = groupCheckerByClient.get(client);
+        SubscriptionChecker subscription = new SubscriptionChecker(events, this, client, filter, qos, persistent, groupChecker);
+        subscriptions.add(subscription);
+        if (groupChecker != null) {
+            groupChecker.add(subscription);
         }
-        return listening;
+        return subscription;
     }
 
     /** Checks a PUBLISH that a node sends to a client. */
     void sentToClient(SimulatedSocket socket, Publish publish) {
         checkExpiry(publish);
-        Sharing sharing = sharingByClient.get(socket.clientId());
-        if (sharing != null) {
+        SharedGroupChecker groupChecker = groupCheckerByClient.get(socket.clientId());
+        if (groupChecker != null) {
             PublishKey key = PublishKey.parse(new String(publish.payload(), StandardCharsets.UTF_8));
-            sharing.sent(socket, key, publish.qos());
+            groupChecker.sent(socket, key, publish.qos());
         }
     }
 
@@ -249,8 +249,8 @@ final class History {
         return message;
     }
 
-    List<Listening> listenings() {
-        return listenings;
+    List<SubscriptionChecker> subscriptions() {
+        return subscriptions;
     }
 
     /** Looks up a publish that a client has received, and fails if it was never sent. */
@@ -266,13 +266,13 @@ final class History {
     /** Returns the acknowledged messages that a client or group should have received by now but has not. */
     List<Missing> missing() {
         List<Missing> missing = new ArrayList<>();
-        for (Listening listening : listenings) {
-            if (!listening.isEnded()) {
-                listening.missing(acknowledged, missing);
+        for (SubscriptionChecker subscription : subscriptions) {
+            if (!subscription.isEnded()) {
+                subscription.missing(acknowledged, missing);
             }
         }
-        sharings.values().forEach(sharing -> sharing.missing(acknowledged, missing));
-        testaments.missing(missing);
+        groupCheckers.values().forEach(groupChecker -> groupChecker.missing(acknowledged, missing));
+        wills.missing(missing);
         return missing;
     }
 
@@ -283,13 +283,13 @@ final class History {
      */
     void verify(Predicate<List<Missing>> dropped) {
         List<Missing> missing = new ArrayList<>();
-        listenings.forEach(listening -> listening.missing(acknowledged, missing));
-        sharings.values().forEach(sharing -> sharing.missing(acknowledged, missing));
+        subscriptions.forEach(subscription -> subscription.missing(acknowledged, missing));
+        groupCheckers.values().forEach(groupChecker -> groupChecker.missing(acknowledged, missing));
         if (!missing.isEmpty() && !dropped.test(missing)) {
             throw new InvariantViolated("[durable before ack, routes active before SUBACK] " + missing.size()
                     + " lost, such as " + missing.subList(0, Math.min(3, missing.size())));
         }
-        testaments.verify();
+        wills.verify();
     }
 
     int acknowledgedCount() {

@@ -91,7 +91,7 @@ record Scenario(int hosts, int backups, int queueMessagesMax, QueueOverflow over
     BucketLimits limits() {
         BucketLimits limits = BucketLimits.DEFAULT;
         return new BucketLimits(
-                        queueMessagesMax, limits.queueBytesMax(), limits.bucketBytesMax(), limits.handedAheadMin())
+                        queueMessagesMax, limits.queueBytesMax(), limits.bucketBytesMax(), limits.prefetchMin())
                 .withQueueOverflow(overflow);
     }
 

@@ -41,19 +41,19 @@ abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
     }
 
     /** The environment that all clients share. */
-    record World(EventQueue events, History history, Nodes nodes) {}
+    record Environment(EventQueue events, History history, Nodes nodes) {}
 
     /**
      * The session options of a CONNECT. Before MQTT 5.0 there is no expiry: a clean session ends with the connection,
      * and any other never expires.
      */
-    record Wish(boolean cleanStart, long expirySeconds, Connect.@Nullable Will will) {
-        static final Wish PERSISTENT = new Wish(false, NEVER_EXPIRES, null);
-        static final Wish TRANSIENT = new Wish(true, 0, null);
+    record SessionOptions(boolean cleanStart, long expirySeconds, Connect.@Nullable Will will) {
+        static final SessionOptions PERSISTENT = new SessionOptions(false, NEVER_EXPIRES, null);
+        static final SessionOptions TRANSIENT = new SessionOptions(true, 0, null);
     }
 
     /** A half-open connection: abandoned by the client, but possibly still open for its node. */
-    private static final class Ghost implements SimulatedSocket.ClientEnd {
+    private static final class HalfOpenConnection implements SimulatedSocket.ClientEnd {
         @Override
         public void arrived(SimulatedSocket socket, ControlPacket packet) {}
 
@@ -72,7 +72,7 @@ abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
     private final List<SimulatedSocket> forgotten = new ArrayList<>();
     private boolean connected;
     private boolean stopped;
-    private boolean away;
+    private boolean offline;
     private boolean gone;
     /** When the client sent the last packet to which the node responded. */
     private long knownAliveMicros;
@@ -81,7 +81,7 @@ abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
     /** When the client sent the outstanding PINGREQ. */
     private long pingSentMicros = History.NEVER;
 
-    SimulatedClient(World world, String id, boolean needsV5) {
+    SimulatedClient(Environment world, String id, boolean needsV5) {
         this.events = world.events();
         this.history = world.history();
         this.nodes = world.nodes();
@@ -96,8 +96,8 @@ abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
     }
 
     /** Returns the session options for the next CONNECT. */
-    protected Wish wish() {
-        return Wish.PERSISTENT;
+    protected SessionOptions sessionOptions() {
+        return SessionOptions.PERSISTENT;
     }
 
     boolean isConnected() {
@@ -127,7 +127,7 @@ abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
     }
 
     void connect() {
-        if (away || socket != null) {
+        if (offline || socket != null) {
             return;
         }
         SimulatedSocket opened = nodes.connect(id, this);
@@ -138,7 +138,7 @@ abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
         socket = opened;
         peer = opened.process();
         connectSentMicros = events.nowMicros();
-        opened.transmit(connectPacket(wish()));
+        opened.transmit(connectPacket(sessionOptions()));
         connecting();
         events.after(CONNACK_LIMIT_MICROS, () -> {
             if (socket == opened && !connected) {
@@ -147,14 +147,14 @@ abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
         });
     }
 
-    private Connect connectPacket(Wish wish) {
+    private Connect connectPacket(SessionOptions sessionOptions) {
         Properties properties = version.isV5()
                 ? Properties.builder()
-                        .add(Property.SESSION_EXPIRY_INTERVAL, wish.expirySeconds())
+                        .add(Property.SESSION_EXPIRY_INTERVAL, sessionOptions.expirySeconds())
                         .add(Property.RECEIVE_MAXIMUM, receiveMaximum())
                         .build()
                 : Properties.EMPTY;
-        return new Connect(version, false, wish.cleanStart(), 0, properties, id, wish.will(), null, null);
+        return new Connect(version, false, sessionOptions.cleanStart(), 0, properties, id, sessionOptions.will(), null, null);
     }
 
     /** Aborts the connection and reconnects after a random delay. */
@@ -167,7 +167,7 @@ abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
     }
 
     /** Reconnects without closing the old connection, which stays open for its node. */
-    void roam() {
+    void reconnectWithoutClosing() {
         SimulatedSocket current = socket;
         if (current != null && connected) {
             forgotten.add(current);
@@ -176,27 +176,27 @@ abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
     }
 
     /** Opens a second connection with this client id and ignores it. */
-    void haunt() {
-        SimulatedSocket ghost = nodes.connect(id, new Ghost());
+    void openDuplicateConnection() {
+        SimulatedSocket ghost = nodes.connect(id, new HalfOpenConnection());
         if (ghost != null) {
-            ghost.transmit(connectPacket(wish()));
+            ghost.transmit(connectPacket(sessionOptions()));
         }
     }
 
     /** Aborts the connection and reconnects after the given time. */
-    void leaveFor(long micros) {
-        away = true;
+    void disconnectFor(long micros) {
+        offline = true;
         drop();
         events.after(micros, () -> {
-            away = gone;
+            offline = gone;
             connect();
         });
     }
 
     /** Aborts the connection and never reconnects. */
-    void leaveForGood() {
+    void disconnectPermanently() {
         gone = true;
-        away = true;
+        offline = true;
         drop();
         forgotten.forEach(SimulatedSocket::abort); // the nodes now detect the half-open connections
     }
@@ -215,7 +215,7 @@ abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
         socket = null;
         connected = false;
         ended(was);
-        if (!away) {
+        if (!offline) {
             events.after(events.between(1000, RETRY_MICROS), this::connect);
         }
     }

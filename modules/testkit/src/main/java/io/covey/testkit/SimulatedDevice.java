@@ -38,7 +38,7 @@ final class SimulatedDevice extends SimulatedReceiver {
     private boolean stateAcknowledged;
     private int pubAcks;
 
-    SimulatedDevice(World world, String id) {
+    SimulatedDevice(Environment world, String id) {
         super(world, id, false);
         this.stateTopic = "s/" + id;
         this.ownTopic = "e/" + id;
@@ -63,14 +63,14 @@ final class SimulatedDevice extends SimulatedReceiver {
     }
 
     @Override
-    protected Wish wish() {
+    protected SessionOptions sessionOptions() {
         attempt++;
         echoed = false;
         stateAcknowledged = false;
         pubAcks = 0;
         history.sent(will(), QoS.AT_LEAST_ONCE, false, false);
         Connect.Will will = new Connect.Will(stateTopic, payload(will()), QoS.AT_LEAST_ONCE, retains, Properties.EMPTY);
-        return new Wish(!keepsItsSession, keepsItsSession ? NEVER_EXPIRES : 0, will);
+        return new SessionOptions(!keepsItsSession, keepsItsSession ? NEVER_EXPIRES : 0, will);
     }
 
     @Override
@@ -94,7 +94,7 @@ final class SimulatedDevice extends SimulatedReceiver {
         events.after(events.between(50_000, 6_000_000), () -> {
             if (isConnected() && current == attempt && !isStopped()) {
                 if (events.chance(0.7)) {
-                    roam();
+                    reconnectWithoutClosing();
                 } else {
                     drop();
                 }
@@ -105,11 +105,11 @@ final class SimulatedDevice extends SimulatedReceiver {
     @Override
     protected void ended(boolean wasConnected) {
         if (!wasConnected) { // a node may still process this CONNECT after the next one
-            history.straying(echo());
-            history.straying(will());
+            history.markUnordered(echo());
+            history.markUnordered(will());
         }
         if (!stateAcknowledged) { // a slow bucket may delay the state until another node has published the will
-            history.straying(state());
+            history.markUnordered(state());
         }
     }
 

@@ -35,8 +35,8 @@ final class SimulatedGateway implements BucketGateway {
     private final GridMember self;
     private final SimulatedProcess process;
     private final ToLongFunction<GridMember> clusterMillis;
-    private final Tamperer tamperer;
-    private final Calls calls;
+    private final BugInjector bugInjector;
+    private final InFlightBatches calls;
 
     /** The sequence number and attempt count of the newest batch for each partition. */
     private final long[] sequences;
@@ -54,15 +54,15 @@ final class SimulatedGateway implements BucketGateway {
             GridMember self,
             SimulatedProcess process,
             ToLongFunction<GridMember> clusterMillis,
-            Tamperer tamperer,
-            Calls calls) {
+            BugInjector bugInjector,
+            InFlightBatches calls) {
         this.events = events;
         this.network = network;
         this.grid = grid;
         this.self = self;
         this.process = process;
         this.clusterMillis = clusterMillis;
-        this.tamperer = tamperer;
+        this.bugInjector = bugInjector;
         this.calls = calls;
         this.sequences = new long[grid.partitions()];
         this.attempts = new int[grid.partitions()];
@@ -73,7 +73,7 @@ final class SimulatedGateway implements BucketGateway {
      * timeout.
      */
     private final class Call {
-        private final Answer answer;
+        private final BatchCallback answer;
         private final int partition;
         private final Set<Long> confirmed = new HashSet<>();
         private boolean ended;
@@ -81,7 +81,7 @@ final class SimulatedGateway implements BucketGateway {
         private @Nullable BucketVersion version;
         private List<Long> expected = List.of();
 
-        Call(int partition, Answer answer) {
+        Call(int partition, BatchCallback answer) {
             this.partition = partition;
             this.answer = answer;
             calls.begin(this, process);
@@ -101,7 +101,7 @@ final class SimulatedGateway implements BucketGateway {
         }
 
         private void backupSilent() {
-            if (tamperer.silenceConfirms()) {
+            if (bugInjector.silenceConfirms()) {
                 expected = List.of();
                 completeIfConfirmed();
             }
@@ -149,7 +149,7 @@ final class SimulatedGateway implements BucketGateway {
     }
 
     @Override
-    public void submit(int partition, Batch batch, Answer answer) {
+    public void submit(int partition, Batch batch, BatchCallback answer) {
         attempts[partition] = sequences[partition] == batch.sequence() ? attempts[partition] + 1 : 1;
         sequences[partition] = batch.sequence();
         boolean compares = attempts[partition] >= COMPARED_FROM_ATTEMPT;
@@ -185,11 +185,11 @@ final class SimulatedGateway implements BucketGateway {
             reply(owner, () -> call.fail("not the owner, or migrating"));
             return;
         }
-        Batch batch = tamperer.batch(BatchCodec.readBatch(new ByteReader(bytes)));
+        Batch batch = bugInjector.batch(BatchCodec.readBatch(new ByteReader(bytes)));
         BucketVersion before = bucket.version();
-        BatchOutcome outcome = bucket.apply(batch, standing(owner, partition, bucket));
-        if (outcome instanceof BatchOutcome.Refused refused) {
-            reply(owner, () -> call.refuse(refused.refusal()));
+        BatchOutcome outcome = bucket.apply(batch, applyContext(owner, partition, bucket));
+        if (outcome instanceof BatchOutcome.Rejected refused) {
+            reply(owner, () -> call.refuse(refused.rejection()));
         } else if (outcome instanceof BatchOutcome.Applied applied) {
             ReplicationStep step = applied.step();
             if (!bucket.version().equals(before)) {
@@ -199,13 +199,13 @@ final class SimulatedGateway implements BucketGateway {
                 }
             }
             List<Long> holders = owner.table().of(partition);
-            List<Long> backups = tamperer.awaited(holders.subList(1, holders.size()));
+            List<Long> backups = bugInjector.awaited(holders.subList(1, holders.size()));
             byte @Nullable [] snapshot = compares ? grid.snapshot(bucket) : null;
             for (long backup : holders.subList(1, holders.size())) {
-                back(owner, backup, partition, batch, step, snapshot, call);
+                sendToBackup(owner, backup, partition, batch, step, snapshot, call);
             }
-            BatchResult result = copy(tamperer.result(applied.result()));
-            tamperer.applied(batch, result);
+            BatchResult result = copy(bugInjector.result(applied.result()));
+            bugInjector.applied(batch, result);
             reply(owner, () -> call.applied(result, step.after(), backups));
         }
     }
@@ -216,16 +216,16 @@ final class SimulatedGateway implements BucketGateway {
         return BatchCodec.readResult(new ByteReader(out.toByteArray()));
     }
 
-    private ApplyContext standing(GridMember owner, int partition, Bucket bucket) {
+    private ApplyContext applyContext(GridMember owner, int partition, Bucket bucket) {
         List<Long> holders = owner.table().of(partition);
         boolean present = holders.size() > grid.backups() && owner.view.containsAll(holders);
         long now = events.nowMillis();
         NodeState state = owner.node().state();
-        long term = tamperer.bucketTerm(state, tamperer.monotonicMillis(owner.process, now), owner.departureView());
+        long term = bugInjector.bucketTerm(state, bugInjector.monotonicMillis(owner.process, now), owner.departureView());
         return new ApplyContext(
-                tamperer.owner(owner.incarnation().id(), bucket.owner()),
+                bugInjector.owner(owner.incarnation().id(), bucket.owner()),
                 term,
-                tamperer.replicasPresent(present),
+                bugInjector.replicasPresent(present),
                 owner::isCurrent,
                 clusterMillis.applyAsLong(owner));
     }
@@ -234,7 +234,7 @@ final class SimulatedGateway implements BucketGateway {
         network.stream(from.process.host(), process.host(), process, action);
     }
 
-    private void back(
+    private void sendToBackup(
             GridMember owner,
             long backup,
             int partition,

@@ -33,7 +33,7 @@ final class SimulatedGrid {
 
     private static final long CHECK_MILLIS = 200;
     private static final long STABLE_MILLIS = 1500;
-    private static final long LEAVE_LOOK_MICROS = 100_000;
+    private static final long LEAVE_POLL_MICROS = 100_000;
 
     /** Receives member events from the grid. */
     interface Host {
@@ -54,7 +54,7 @@ final class SimulatedGrid {
     private final BucketLimits limits;
     private final Host host;
     private final GridBuckets buckets;
-    private final Lineage lineage;
+    private final VersionHistory lineage;
     private final Map<Long, GridMember> members = new LinkedHashMap<>();
 
     SimulatedGrid(
@@ -64,7 +64,7 @@ final class SimulatedGrid {
             int backups,
             BucketLimits limits,
             Host host,
-            Lineage lineage) {
+            VersionHistory lineage) {
         this.events = events;
         this.network = network;
         this.partitions = partitions;
@@ -87,7 +87,7 @@ final class SimulatedGrid {
         return limits;
     }
 
-    Lineage lineage() {
+    VersionHistory lineage() {
         return lineage;
     }
 
@@ -165,7 +165,7 @@ final class SimulatedGrid {
                     other -> founder.learn(other.id(), other.incarnation().id()));
             members.put(founder.id(), founder);
             events.after(events.between(0, 5000), founder.process, () -> {
-                founder.time.told(founders.get(0).time.millis());
+                founder.time.synchronize(founders.get(0).time.millis());
                 founder.adopt(1, view, table, events.nowMillis());
             });
             startDetection(founder);
@@ -274,14 +274,14 @@ final class SimulatedGrid {
         long number = master.viewNumber + 1;
         master.adopt(number, view, table, events.nowMillis());
         buckets.applyTable(master);
-        tell(master);
+        broadcastView(master);
     }
 
     /**
      * Sends the master's member list and partition table to all members. Every heartbeat resends them, because a
      * network partition may have dropped them.
      */
-    private void tell(GridMember master) {
+    private void broadcastView(GridMember master) {
         long number = master.viewNumber;
         List<Long> view = master.view;
         PartitionTable table = master.table();
@@ -293,7 +293,7 @@ final class SimulatedGrid {
                     // A member obeys only the member that it considers the master. A joining member obeys any.
                     boolean accepted = !member.isJoined() || isLedBy(member, master);
                     if (!member.isJoined()) {
-                        member.time.told(millis);
+                        member.time.synchronize(millis);
                     } else if (accepted) {
                         member.time.heartbeat(millis, HEARTBEAT_LIMIT_MILLIS);
                     }
@@ -318,7 +318,7 @@ final class SimulatedGrid {
 
     private void heartbeat(GridMember member) {
         if (isMaster(member)) {
-            tell(member);
+            broadcastView(member);
         }
         announce(member);
         for (GridMember other : alive()) {
@@ -384,7 +384,7 @@ final class SimulatedGrid {
         // heartbeats.
         boolean slept = events.nowMillis() - member.checkedAtMillis > HEARTBEAT_LIMIT_MILLIS;
         member.checkedAtMillis = events.nowMillis();
-        member.look(events.nowMillis());
+        member.expireLeases(events.nowMillis());
         if (member.isJoined() && !member.merging && (slept || actingMaster(member) == member.id())) {
             List<Long> remaining = member.view.stream()
                     .filter(n -> n == member.id() || !slept && !isLost(member, n))
@@ -405,7 +405,7 @@ final class SimulatedGrid {
     /** Migrates a member's buckets to the others, removes the member, and then runs {@code left}. */
     void leave(GridMember member, Runnable left) {
         member.leaving = true;
-        events.after(LEAVE_LOOK_MICROS, member.process, () -> leaveWhenHandedOver(member, left));
+        events.after(LEAVE_POLL_MICROS, member.process, () -> leaveWhenHandedOver(member, left));
     }
 
     private void leaveWhenHandedOver(GridMember member, Runnable left) {
@@ -414,7 +414,7 @@ final class SimulatedGrid {
                 .findFirst()
                 .orElse(null);
         if (master == null) {
-            events.after(LEAVE_LOOK_MICROS, member.process, () -> leaveWhenHandedOver(member, left));
+            events.after(LEAVE_POLL_MICROS, member.process, () -> leaveWhenHandedOver(member, left));
         } else if (member.view.size() == 1 || buckets.isWithout(master, member)) {
             List<Long> remaining =
                     master.view.stream().filter(n -> n != member.id()).toList();
@@ -425,7 +425,7 @@ final class SimulatedGrid {
             left.run();
         } else {
             buckets.rebalanceLater(master);
-            events.after(LEAVE_LOOK_MICROS, member.process, () -> leaveWhenHandedOver(member, left));
+            events.after(LEAVE_POLL_MICROS, member.process, () -> leaveWhenHandedOver(member, left));
         }
     }
 
@@ -472,7 +472,7 @@ final class SimulatedGrid {
     }
 
     byte[] snapshot(Bucket bucket) {
-        return bucket.written().toByteArray();
+        return bucket.serialize().toByteArray();
     }
 
     Bucket restore(byte[] snapshot) {

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * The machines of the cluster. Each runs one process at a time, with a grid member and a node incarnation. Clients
  * connect through this class, which checks all their packets.
  */
-final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes, SimulatedSocket.Watch {
+final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes, SimulatedSocket.PacketObserver {
     static final int PARTITIONS = 5;
     private static final int SHARDS = 2;
     static final long LEASE_MILLIS = 5_000;
@@ -37,13 +37,13 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
     private final EventQueue events;
     private final SimulatedNetwork network;
     private final SimulatedGrid grid;
-    private final Tamperer tamperer;
+    private final BugInjector bugInjector;
     private final History history;
     private final Consumer<String> note;
     private @Nullable Consumer<String> trace;
     private IntConsumer ownerChanges = host -> {};
-    private final Calls calls;
-    private final Ownership ownership = new Ownership(this::mayNotKnow);
+    private final InFlightBatches calls;
+    private final SingleOwnerChecker ownership = new SingleOwnerChecker(this::mayNotKnow);
     private final @Nullable SimulatedProcess[] processes;
     private final SimulatedWallClocks wallClocks;
     private final List<SimulatedSocket> sockets = new ArrayList<>();
@@ -72,11 +72,11 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
         this.network = network;
         this.history = history;
         this.note = note;
-        Lineage lineage = new Lineage(partitions, !tampering.isForClientsToSee());
+        VersionHistory lineage = new VersionHistory(partitions, !tampering.isForClientsToSee());
         this.grid =
                 new SimulatedGrid(events, network, partitions, scenario.backups(), scenario.limits(), this, lineage);
-        this.calls = new Calls(events);
-        this.tamperer = new Tamperer(tampering, this::deliver);
+        this.calls = new InFlightBatches(events);
+        this.bugInjector = new BugInjector(tampering, this::deliver);
         this.processes = new SimulatedProcess[scenario.hosts()];
         this.wallClocks = new SimulatedWallClocks(events, scenario, note);
         if (tampering == Tampering.BACKUP_SKIPPED) {
@@ -139,7 +139,7 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
 
     /** Returns the cluster time at a node. */
     long clusterMillis(GridMember member) {
-        return tamperer.clusterMillis(member.time.clock(), wallClocks.millis(member.process.host()));
+        return bugInjector.clusterMillis(member.time.clock(), wallClocks.millis(member.process.host()));
     }
 
     /** Starts a node incarnation in a process. */
@@ -148,14 +148,14 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
         SimulatedProcess process = member.process.part(events.random().nextLong() >>> 1);
         List<EventLoop> loops = new ArrayList<>();
         for (int i = 0; i < SHARDS; i++) {
-            loops.add(new SimulatedLoop(events, process, tamperer, () -> clusterMillis(member)));
+            loops.add(new SimulatedLoop(events, process, bugInjector, () -> clusterMillis(member)));
         }
         Node node = new Node(
                 NodeSettings.clustered(processes.length, processes.length / 2 + 1),
                 process.id(),
                 loops,
                 shard -> new SimulatedGateway(
-                        events, network, grid, member, process, this::clusterMillis, tamperer, calls),
+                        events, network, grid, member, process, this::clusterMillis, bugInjector, calls),
                 link(process),
                 (connect, address, answer) -> answer.accept(AuthenticationStep.of(ReasonCode.SUCCESS)),
                 new TracedEvents(what -> trace(process.host(), what)),
@@ -166,7 +166,7 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
     private NodeLink link(SimulatedProcess process) {
         return (target, message) -> {
             GridMember receiver = grid.memberOf(target.node());
-            NodeMessage sent = receiver == null ? null : tamperer.message(target, message, receiver.seen());
+            NodeMessage sent = receiver == null ? null : bugInjector.message(target, message, receiver.seen());
             if (receiver != null && sent != null) {
                 Node node = receiver.node();
                 network.datagram(
@@ -318,7 +318,7 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
             started += process == null ? 0 : 1;
         }
         return grid.isInSync(started)
-                && calls.areAnsweredAtOnce()
+                && calls.areResponsive()
                 && grid.alive().stream()
                         .allMatch(m ->
                                 m.incarnation().isAlive() && m.node().state().serving());

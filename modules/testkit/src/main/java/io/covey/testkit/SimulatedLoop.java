@@ -10,15 +10,15 @@ final class SimulatedLoop implements EventLoop {
 
     private final EventQueue events;
     private final SimulatedProcess process;
-    private final Tamperer tamperer;
+    private final BugInjector bugInjector;
     private final LongSupplier clusterMillis;
     private long busyUntilMicros;
 
-    SimulatedLoop(EventQueue events, SimulatedProcess process, Tamperer tamperer, LongSupplier clusterMillis) {
+    SimulatedLoop(EventQueue events, SimulatedProcess process, BugInjector bugInjector, LongSupplier clusterMillis) {
         this.clusterMillis = clusterMillis;
         this.events = events;
         this.process = process;
-        this.tamperer = tamperer;
+        this.bugInjector = bugInjector;
     }
 
     @Override
@@ -46,11 +46,11 @@ final class SimulatedLoop implements EventLoop {
 
     @Override
     public long monotonicMillis() {
-        return tamperer.monotonicMillis(process, events.nowMillis());
+        return bugInjector.monotonicMillis(process, events.nowMillis());
     }
 
     @Override
-    public boolean isCrowded() {
+    public boolean isBusy() {
         return true;
     }
 

@@ -30,7 +30,7 @@ final class SimulatedPublisher extends SimulatedClient {
      * @param expiring the fraction of messages that expire soon
      * @param pauseMicrosMax the maximum pause between publishes
      */
-    record Style(QoS qos, String[] topics, int window, boolean retains, double expiring, long pauseMicrosMax) {}
+    record PublishPattern(QoS qos, String[] topics, int window, boolean retains, double expiring, long pauseMicrosMax) {}
 
     private static final class Pending {
         final History.PublishKey key;
@@ -49,13 +49,13 @@ final class SimulatedPublisher extends SimulatedClient {
         }
     }
 
-    private final Style style;
+    private final PublishPattern style;
     private final Map<Integer, Pending> pending = new LinkedHashMap<>();
     private final Map<String, Long> numbers = new HashMap<>();
     private boolean hadSession;
     private int lastPacketId;
 
-    SimulatedPublisher(World world, String id, Style style) {
+    SimulatedPublisher(Environment world, String id, PublishPattern style) {
         super(world, id, style.expiring() > 0);
         this.style = style;
     }

@@ -27,7 +27,7 @@ abstract class SimulatedReceiver extends SimulatedClient {
 
     private long answerAtMicros;
 
-    SimulatedReceiver(World world, String id, boolean needsV5) {
+    SimulatedReceiver(Environment world, String id, boolean needsV5) {
         super(world, id, needsV5);
     }
 
@@ -63,14 +63,14 @@ abstract class SimulatedReceiver extends SimulatedClient {
                     payload.length == 0 ? null : PublishKey.parse(new String(payload, StandardCharsets.UTF_8)));
         }
         if (publish.qos() == QoS.AT_LEAST_ONCE) {
-            answerLater(new PubAck(packetId, ReasonCode.SUCCESS, Properties.EMPTY));
+            respondLater(new PubAck(packetId, ReasonCode.SUCCESS, Properties.EMPTY));
         } else if (publish.qos() == QoS.EXACTLY_ONCE) {
-            answerLater(new PubRec(packetId, ReasonCode.SUCCESS, Properties.EMPTY));
+            respondLater(new PubRec(packetId, ReasonCode.SUCCESS, Properties.EMPTY));
         }
     }
 
     /** Sends a response after a random delay. Responses stay in order and are never sent on a later connection. */
-    private void answerLater(ControlPacket answer) {
+    private void respondLater(ControlPacket answer) {
         answerAtMicros = Math.max(answerAtMicros, events.nowMicros() + events.between(0, ANSWER_MICROS_MAX));
         sendAfter(answerAtMicros - events.nowMicros(), answer);
     }

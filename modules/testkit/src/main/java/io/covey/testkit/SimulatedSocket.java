@@ -27,7 +27,7 @@ final class SimulatedSocket implements ClientConnection {
     }
 
     /** Observes each packet as it is sent. */
-    interface Watch {
+    interface PacketObserver {
         void fromServer(SimulatedSocket socket, ControlPacket packet);
 
         void fromClient(SimulatedSocket socket, ControlPacket packet);
@@ -37,7 +37,7 @@ final class SimulatedSocket implements ClientConnection {
     private final SimulatedProcess process;
     private final ClientEnd client;
     private final String clientId;
-    private final Watch watch;
+    private final PacketObserver watch;
     private final LongSupplier clusterMillis;
     private final Deque<ControlPacket> unread = new ArrayDeque<>();
     private @Nullable ClientInput input;
@@ -54,7 +54,7 @@ final class SimulatedSocket implements ClientConnection {
             SimulatedProcess process,
             String clientId,
             ClientEnd client,
-            Watch watch,
+            PacketObserver watch,
             LongSupplier clusterMillis) {
         this.clusterMillis = clusterMillis;
         this.events = events;

@@ -34,27 +34,27 @@ final class SimulatedSubscriber extends SimulatedReceiver {
 
     private final String filter;
     private final QoS qos;
-    private final Wish wish;
-    private @Nullable Listening listening;
+    private final SessionOptions sessionOptions;
+    private @Nullable SubscriptionChecker subscription;
     private State state = State.SUBSCRIBING;
     private int packetId;
     private long lastAliveMicros;
     private long lostMicros = History.NEVER;
 
-    SimulatedSubscriber(World world, String id, String filter, QoS qos, Wish wish) {
-        super(world, id, wish.expirySeconds() != NEVER_EXPIRES);
+    SimulatedSubscriber(Environment world, String id, String filter, QoS qos, SessionOptions sessionOptions) {
+        super(world, id, sessionOptions.expirySeconds() != NEVER_EXPIRES);
         this.filter = filter;
         this.qos = qos;
-        this.wish = wish;
+        this.sessionOptions = sessionOptions;
     }
 
     @Override
-    protected Wish wish() {
-        return wish;
+    protected SessionOptions sessionOptions() {
+        return sessionOptions;
     }
 
     private boolean persistent() {
-        return wish.expirySeconds() > 0;
+        return sessionOptions.expirySeconds() > 0;
     }
 
     boolean isSubscribed() {
@@ -88,15 +88,15 @@ final class SimulatedSubscriber extends SimulatedReceiver {
         if (sessionPresent) {
             checkNotExpired();
         }
-        Listening before = listening;
-        boolean goesOn = before != null && sessionPresent && !mayHaveExpired();
-        if (!goesOn) {
+        SubscriptionChecker before = subscription;
+        boolean resumed = before != null && sessionPresent && !mayHaveExpired();
+        if (!resumed) {
             if (before != null) {
                 sessionGone(before);
             }
             forgetReceived();
             state = State.SUBSCRIBING;
-            listening = history.listen(id, filter, qos, persistent());
+            subscription = history.listen(id, filter, qos, persistent());
         }
         lostMicros = History.NEVER;
         if (state == State.SUBSCRIBING) {
@@ -104,13 +104,13 @@ final class SimulatedSubscriber extends SimulatedReceiver {
         } else if (state == State.UNSUBSCRIBING) {
             unsubscribe();
         }
-        if (wish.expirySeconds() > 0 && wish.expirySeconds() < NEVER_EXPIRES) {
+        if (sessionOptions.expirySeconds() > 0 && sessionOptions.expirySeconds() < NEVER_EXPIRES) {
             keepAlive();
         }
     }
 
     /** Checks that a lost session lasted for its Session Expiry Interval [MQTT-3.1.2-23]. */
-    private void sessionGone(Listening before) {
+    private void sessionGone(SubscriptionChecker before) {
         before.end();
         if (!mayHaveExpired()) {
             throw new History.InvariantViolated("[durable before ack] the session of " + id + " is gone");
@@ -122,14 +122,14 @@ final class SimulatedSubscriber extends SimulatedReceiver {
      * CONNECT.
      */
     private boolean mayHaveExpired() {
-        return wish.expirySeconds() < NEVER_EXPIRES
-                && events.nowMicros() >= lastAliveMicros + wish.expirySeconds() * 1_000_000;
+        return sessionOptions.expirySeconds() < NEVER_EXPIRES
+                && events.nowMicros() >= lastAliveMicros + sessionOptions.expirySeconds() * 1_000_000;
     }
 
     private void checkNotExpired() {
-        boolean overdue = wish.expirySeconds() < NEVER_EXPIRES
+        boolean overdue = sessionOptions.expirySeconds() < NEVER_EXPIRES
                 && lostMicros != History.NEVER
-                && connectSentMicros() > lostMicros + wish.expirySeconds() * 1_000_000 + EXPIRY_SLACK_MICROS;
+                && connectSentMicros() > lostMicros + sessionOptions.expirySeconds() * 1_000_000 + EXPIRY_SLACK_MICROS;
         if (overdue) {
             throw new History.InvariantViolated("the session of " + id + " still exists long after its expiry");
         }
@@ -143,10 +143,10 @@ final class SimulatedSubscriber extends SimulatedReceiver {
         } else {
             lostMicros = History.NEVER; // the attempt may have resumed the session
         }
-        Listening current = listening;
+        SubscriptionChecker current = subscription;
         if (!persistent() && current != null) {
             current.end();
-            listening = null;
+            subscription = null;
         }
     }
 
@@ -167,11 +167,11 @@ final class SimulatedSubscriber extends SimulatedReceiver {
         send(new Unsubscribe(packetId, Properties.EMPTY, List.of(filter)));
     }
 
-    private Listening current() {
-        if (listening == null) {
+    private SubscriptionChecker current() {
+        if (subscription == null) {
             throw new IllegalStateException("not connected");
         }
-        return listening;
+        return subscription;
     }
 
     @Override

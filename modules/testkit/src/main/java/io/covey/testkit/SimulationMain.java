@@ -7,7 +7,7 @@ import java.util.Set;
 /** Replays seeds from the command line: {@code scripts/sim SEED [COUNT] [TAMPERING]}; {@code scripts/sim traffic [PARTITIONS]} counts messages between nodes. */
 public final class SimulationMain {
     /** Up to this many seeds, every run is reported; beyond it, every hundredth. */
-    private static final int TOLD_SEEDS_MAX = 100;
+    private static final int REPORTED_SEEDS_MAX = 100;
 
     /** The default partition count of a cluster. */
     private static final int PARTITIONS = 31;
@@ -20,7 +20,7 @@ public final class SimulationMain {
      */
     public static void main(String[] args) {
         if (args[0].equals("traffic")) {
-            ClusterTraffic.tell(args.length > 1 ? Integer.parseInt(args[1]) : PARTITIONS, System.out);
+            ClusterTraffic.printTable(args.length > 1 ? Integer.parseInt(args[1]) : PARTITIONS, System.out);
             return;
         }
         long first = Long.parseLong(args[0]);
@@ -36,7 +36,7 @@ public final class SimulationMain {
         ClusterSimulation simulation = new ClusterSimulation(seed, tampering);
         simulation.trace(out::println);
         try {
-            tell(simulation.run(), out);
+            print(simulation.run(), out);
             return Set.of();
         } catch (AssertionError violated) {
             violated.printStackTrace(out);
@@ -46,19 +46,19 @@ public final class SimulationMain {
 
     private static Set<Long> runAll(long first, long count, Tampering tampering, PrintStream out) {
         long[] done = new long[1];
-        return new Seeds(first, count, tampering)
+        return new SeedRunner(first, count, tampering)
                 .run(
                         tampering == Tampering.NONE ? Long.MAX_VALUE : 1,
                         report -> {
-                            if (count <= TOLD_SEEDS_MAX || ++done[0] % TOLD_SEEDS_MAX == 0) {
-                                tell(report, out);
+                            if (count <= REPORTED_SEEDS_MAX || ++done[0] % REPORTED_SEEDS_MAX == 0) {
+                                print(report, out);
                             }
                         },
                         violation -> out.println(violation.getMessage()))
                 .keySet();
     }
 
-    private static void tell(ClusterSimulation.Report report, PrintStream out) {
+    private static void print(ClusterSimulation.Report report, PrintStream out) {
         out.println("seed " + report.seed() + ": " + report.scenario() + ", " + report.acknowledged()
                 + " acknowledged, " + report.deliveries() + " delivered, " + report.events() + " events, digest "
                 + Long.toHexString(report.digest()) + ", faults " + report.faults());

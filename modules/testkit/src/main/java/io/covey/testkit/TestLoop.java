@@ -55,7 +55,7 @@ public final class TestLoop implements EventLoop, AutoCloseable {
     }
 
     @Override
-    public boolean isCrowded() {
+    public boolean isBusy() {
         return false;
     }
 

@@ -32,7 +32,7 @@ final class TracedEvents extends NoOpEvents {
     }
 
     @Override
-    public void batchRepeated(String cause) {
+    public void batchRetried(String cause) {
         trace.accept("retries a batch: " + cause);
     }
 

@@ -24,7 +24,7 @@ class ClusterSimulationTest {
         List<ClusterSimulation.Report> reports = new ArrayList<>();
 
         SortedMap<Long, AssertionError> violations =
-                new Seeds(FIRST, SEEDS, Tampering.NONE).run(Long.MAX_VALUE, reports::add, violation -> {});
+                new SeedRunner(FIRST, SEEDS, Tampering.NONE).run(Long.MAX_VALUE, reports::add, violation -> {});
 
         assertThat(violations.values()).isEmpty();
         assertThat(reports).hasSize(SEEDS);
@@ -57,7 +57,7 @@ class ClusterSimulationTest {
     @EnumSource(value = Tampering.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
     void everyDeliberateFaultIsCaught(Tampering tampering) {
         SortedMap<Long, AssertionError> caught =
-                new Seeds(1, TAMPERED_SEEDS_MAX, tampering).run(1, report -> {}, violation -> {});
+                new SeedRunner(1, TAMPERED_SEEDS_MAX, tampering).run(1, report -> {}, violation -> {});
 
         assertThat(caught)
                 .as("%s in seeds 1 to %d", tampering, TAMPERED_SEEDS_MAX)

@@ -13,7 +13,7 @@ class ClusterTrafficTest {
 
     @Test
     void aMessageStaysAmongFewNodes() {
-        ClusterTraffic.Figures figures = new ClusterTraffic(6, 31).run();
+        ClusterTraffic.MessageCounts figures = new ClusterTraffic(6, 31).run();
 
         assertThat(figures.publish()).isBetween(1.0, 10.0);
         assertThat(figures.subscription()).as("each node confirms it").isBetween(6.0, 30.0);

@@ -20,7 +20,7 @@ class SettlingTest {
 
     private final EventQueue events = new EventQueue(new SplittableRandom(1));
     private final History history = new History(events, Scenario.of(1));
-    private final Listening subscriber = history.listen("subscriber", "state", QoS.EXACTLY_ONCE, true);
+    private final SubscriptionChecker subscriber = history.listen("subscriber", "state", QoS.EXACTLY_ONCE, true);
 
     @BeforeEach
     void publish() {
@@ -53,7 +53,7 @@ class SettlingTest {
     void catchesADuplicateAfterTheLateDelivery() {
         acknowledgeAfter(LATE_ACK_MICROS);
         events.after(3_000_000, () -> subscriber.received(KEY));
-        events.after(3_000_000 + Settling.QUIET_MICROS - 1, () -> subscriber.received(KEY));
+        events.after(3_000_000 + QuiescenceWait.QUIET_MICROS - 1, () -> subscriber.received(KEY));
 
         assertThatThrownBy(this::settle).isInstanceOf(InvariantViolated.class).hasMessageContaining("[exactly once]");
     }
@@ -63,6 +63,6 @@ class SettlingTest {
     }
 
     private boolean settle() {
-        return Settling.await(events, () -> history.missing().isEmpty());
+        return QuiescenceWait.await(events, () -> history.missing().isEmpty());
     }
 }

@@ -94,7 +94,7 @@ final class CertificateReader {
                 readPem(String.join("\n", lines.stream().map(String::strip).toList()));
             }
         } catch (IOException | GeneralSecurityException | OperatorCreationException unreadable) {
-            throw mistake("it cannot be parsed: " + reason(unreadable));
+            throw error("it cannot be parsed: " + reason(unreadable));
         }
     }
 
@@ -104,7 +104,7 @@ final class CertificateReader {
             store.load(new ByteArrayInputStream(bytes), password.toCharArray());
         } catch (IOException noStore) {
             if (type.equals("JKS") || noStore.getCause() instanceof java.security.UnrecoverableKeyException) {
-                throw mistake(password.isEmpty() ? "a password is required" : "the password is wrong");
+                throw error(password.isEmpty() ? "a password is required" : "the password is wrong");
             }
             certificates.add((X509Certificate)
                     CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(bytes)));
@@ -150,7 +150,7 @@ final class CertificateReader {
             return null;
         }
         if (password.isEmpty()) {
-            throw mistake("the private key is encrypted, so a password is required");
+            throw error("the private key is encrypted, so a password is required");
         }
         // Created only for encrypted keys, because it takes half a second. The JDK's providers handle everything else.
         BouncyCastleProvider provider = new BouncyCastleProvider();
@@ -165,11 +165,11 @@ final class CertificateReader {
                                     .setProvider(provider)
                                     .build(password.toCharArray()));
         } catch (PKCSException | PEMException wrong) {
-            throw mistake("the password of the private key is wrong");
+            throw error("the password of the private key is wrong");
         }
     }
 
-    private CertificateException mistake(String message) {
+    private CertificateException error(String message) {
         return new CertificateException(isKeyFile, message);
     }
 

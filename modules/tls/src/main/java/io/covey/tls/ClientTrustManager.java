@@ -43,7 +43,7 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
     private int expiredAnchors;
 
     /** The last error logged for each file, so that it is not repeated on every refresh. */
-    private final Map<Path, String> told = new HashMap<>();
+    private final Map<Path, String> loggedErrors = new HashMap<>();
 
     private ClientTrustManager(Path file, @Nullable Path listsFile, Clock clock) throws CertificateException {
         this.file = file;
@@ -172,17 +172,17 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
     }
 
     /** Applies the content of a reloaded file. */
-    private interface Use {
+    private interface Reloader {
         void of(byte[] bytes) throws CertificateException;
     }
 
-    private void refresh(Path from, String otherwise, Use use) {
+    private void refresh(Path from, String otherwise, Reloader use) {
         try {
             use.of(CertificateReader.bytes(from, false));
-            told.remove(from);
-        } catch (CertificateException mistake) {
-            String message = String.valueOf(mistake.getMessage());
-            if (!message.equals(told.put(from, message))) {
+            loggedErrors.remove(from);
+        } catch (CertificateException error) {
+            String message = String.valueOf(error.getMessage());
+            if (!message.equals(loggedErrors.put(from, message))) {
                 LOG.warn("reload failed, {}; file={} reason={}", otherwise, from, message);
             }
         }

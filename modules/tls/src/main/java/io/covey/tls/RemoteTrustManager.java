@@ -42,11 +42,11 @@ public final class RemoteTrustManager extends X509ExtendedTrustManager {
                 trusted = TrustAnchors.read(file, bytes, Clock.systemUTC());
                 LOG.info("reloaded the server CA certificates; file={}", file);
             }
-        } catch (CertificateException mistake) {
+        } catch (CertificateException error) {
             LOG.warn(
                     "reload failed, keeping the previous CA certificates; file={} reason={}",
                     file,
-                    mistake.getMessage());
+                    error.getMessage());
         }
         read = bytes; // also for an invalid file, so that the error is logged only once
     }

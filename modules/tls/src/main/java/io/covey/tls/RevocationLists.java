@@ -32,16 +32,16 @@ final class RevocationLists {
     private static final byte SEQUENCE = 0x30;
 
     /** The lists, newest first. */
-    private final List<Signed> lists;
+    private final List<VerifiedCrl> lists;
 
     private final Clock clock;
 
     /** A revocation list, and the cached key that verified its signature. */
-    private static final class Signed {
+    private static final class VerifiedCrl {
         private final X509CRL list;
         private volatile @Nullable PublicKey by;
 
-        Signed(X509CRL list) {
+        VerifiedCrl(X509CRL list) {
             this.list = list;
         }
 
@@ -62,7 +62,7 @@ final class RevocationLists {
     private RevocationLists(List<X509CRL> lists, Clock clock) {
         this.lists = lists.stream()
                 .sorted(Comparator.comparing(X509CRL::getThisUpdate).reversed())
-                .map(Signed::new)
+                .map(VerifiedCrl::new)
                 .toList();
         this.clock = clock;
     }
@@ -119,7 +119,7 @@ final class RevocationLists {
             throws java.security.cert.CertificateException {
         for (int i = 0; i < chain.length; i++) {
             X500Principal issuer = chain[i].getIssuerX500Principal();
-            Signed list = listOf(issuer, i + 1 < chain.length ? chain[i + 1] : null, authorities);
+            VerifiedCrl list = listOf(issuer, i + 1 < chain.length ? chain[i + 1] : null, authorities);
             if (list == null && i == 0) {
                 throw new java.security.cert.CertificateException("no revocation list found for " + issuer);
             } else if (list != null) {
@@ -138,7 +138,7 @@ final class RevocationLists {
     /** Returns whether a list, expired or not, names a certificate of the chain. */
     boolean revokes(X509Certificate[] chain, Collection<X509Certificate> authorities) {
         for (int i = 0; i < chain.length; i++) {
-            Signed list =
+            VerifiedCrl list =
                     listOf(chain[i].getIssuerX500Principal(), i + 1 < chain.length ? chain[i + 1] : null, authorities);
             if (list != null && list.list.isRevoked(chain[i])) {
                 return true;
@@ -147,9 +147,9 @@ final class RevocationLists {
         return false;
     }
 
-    private @Nullable Signed listOf(
+    private @Nullable VerifiedCrl listOf(
             X500Principal issuer, @Nullable X509Certificate next, Collection<X509Certificate> authorities) {
-        for (Signed each : lists) {
+        for (VerifiedCrl each : lists) {
             if (each.list.getIssuerX500Principal().equals(issuer)
                     && (isBy(each, issuer, next)
                             || authorities.stream().anyMatch(authority -> isBy(each, issuer, authority)))) {
@@ -159,7 +159,7 @@ final class RevocationLists {
         return null;
     }
 
-    private static boolean isBy(Signed list, X500Principal issuer, @Nullable X509Certificate authority) {
+    private static boolean isBy(VerifiedCrl list, X500Principal issuer, @Nullable X509Certificate authority) {
         return authority != null
                 && authority.getSubjectX500Principal().equals(issuer)
                 && list.isBy(authority.getPublicKey());

@@ -21,10 +21,10 @@ public final class ServerCertificate extends X509ExtendedKeyManager {
     private static final Logger LOG = LoggerFactory.getLogger(ServerCertificate.class);
 
     private final CertificateFiles files;
-    private volatile Loaded loaded;
+    private volatile LoadedVersion loaded;
 
     /** The content of the last invalid version of the files, so that its error is logged only once. */
-    private byte @Nullable [] refused;
+    private byte @Nullable [] invalidBytes;
 
     /**
      * One loaded version of the certificate.
@@ -32,13 +32,13 @@ public final class ServerCertificate extends X509ExtendedKeyManager {
      * @param alias identifies this version; a handshake uses it to look up the key and the chain
      * @param before the previous version, kept for handshakes that are still in progress
      */
-    private record Loaded(String alias, KeyWithChain identity, HostNames names, byte[] bytes, @Nullable Loaded before) {
-        Loaded(String alias, KeyWithChain identity, byte[] bytes, @Nullable Loaded before) {
+    private record LoadedVersion(String alias, KeyWithChain identity, HostNames names, byte[] bytes, @Nullable LoadedVersion before) {
+        LoadedVersion(String alias, KeyWithChain identity, byte[] bytes, @Nullable LoadedVersion before) {
             this(alias, identity, HostNames.of(identity.chain().get(0)), bytes, before);
         }
     }
 
-    private ServerCertificate(CertificateFiles files, Loaded loaded) {
+    private ServerCertificate(CertificateFiles files, LoadedVersion loaded) {
         this.files = files;
         this.loaded = loaded;
     }
@@ -48,7 +48,7 @@ public final class ServerCertificate extends X509ExtendedKeyManager {
         byte[] certificate = CertificateReader.bytes(files.certificate(), false);
         byte[] key = keyBytes(files);
         return new ServerCertificate(
-                files, new Loaded("1", identity(files, certificate, key), joined(certificate, key), null));
+                files, new LoadedVersion("1", identity(files, certificate, key), joined(certificate, key), null));
     }
 
     private static byte[] keyBytes(CertificateFiles files) throws CertificateException {
@@ -98,23 +98,23 @@ public final class ServerCertificate extends X509ExtendedKeyManager {
             byte[] certificate = CertificateReader.bytes(files.certificate(), false);
             byte[] key = keyBytes(files);
             bytes = joined(certificate, key);
-            Loaded present = loaded;
+            LoadedVersion present = loaded;
             if (Arrays.equals(bytes, present.bytes)) {
                 return false;
             }
             KeyWithChain identity = identity(files, certificate, key);
-            Loaded last = new Loaded(present.alias, present.identity, present.bytes, null);
-            loaded = new Loaded(String.valueOf(Long.parseLong(present.alias) + 1), identity, bytes, last);
+            LoadedVersion last = new LoadedVersion(present.alias, present.identity, present.bytes, null);
+            loaded = new LoadedVersion(String.valueOf(Long.parseLong(present.alias) + 1), identity, bytes, last);
             LOG.info("reloaded the certificate; files={} expires={}", files, expires());
             return true;
-        } catch (CertificateException mistake) {
+        } catch (CertificateException error) {
             byte[] seen = bytes == null ? new byte[0] : bytes;
-            if (!Arrays.equals(seen, refused)) {
-                refused = seen;
+            if (!Arrays.equals(seen, invalidBytes)) {
+                invalidBytes = seen;
                 LOG.warn(
                         "reload failed, keeping the previous certificate; files={} reason={}",
                         files,
-                        mistake.getMessage());
+                        error.getMessage());
             }
             return false;
         }
@@ -126,7 +126,7 @@ public final class ServerCertificate extends X509ExtendedKeyManager {
     }
 
     private @Nullable KeyWithChain identity(String alias) {
-        for (Loaded each = loaded; each != null; each = each.before) {
+        for (LoadedVersion each = loaded; each != null; each = each.before) {
             if (each.alias.equals(alias)) {
                 return each.identity;
             }
@@ -152,7 +152,7 @@ public final class ServerCertificate extends X509ExtendedKeyManager {
     /** Returns the alias of the current version, or null if its key has a different type. */
     @Nullable
     String alias(String keyType) {
-        Loaded present = loaded;
+        LoadedVersion present = loaded;
         String algorithm = present.identity.key().getAlgorithm();
         return keyType.equals(algorithm) || keyType.startsWith(algorithm + "_") ? present.alias : null;
     }

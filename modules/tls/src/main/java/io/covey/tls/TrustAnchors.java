@@ -26,16 +26,16 @@ final class TrustAnchors {
     private final List<X509Certificate> certificates;
     private final X509ExtendedTrustManager includingExpired;
     private final Clock clock;
-    private volatile Unexpired unexpired;
+    private volatile ValidAnchors unexpired;
 
     /**
      * @param manager null if all anchors have expired
      * @param until when the next one expires
      */
-    private record Unexpired(@Nullable X509ExtendedTrustManager manager, int count, Instant since, Instant until) {}
+    private record ValidAnchors(@Nullable X509ExtendedTrustManager manager, int count, Instant since, Instant until) {}
 
     /** One of the checks of a trust manager. */
-    interface Check {
+    interface TrustCheck {
         void run(X509ExtendedTrustManager manager) throws java.security.cert.CertificateException;
     }
 
@@ -70,8 +70,8 @@ final class TrustAnchors {
     }
 
     /** Runs the check against the anchors that have not expired. */
-    void check(Check check) throws java.security.cert.CertificateException {
-        Unexpired current = unexpired();
+    void check(TrustCheck check) throws java.security.cert.CertificateException {
+        ValidAnchors current = unexpired();
         if (current.manager != null) {
             try {
                 check.run(current.manager);
@@ -116,9 +116,9 @@ final class TrustAnchors {
                                 && ec.getParams().getCurve().getField().getFieldSize() > P_384_BITS));
     }
 
-    private Unexpired unexpired() {
+    private ValidAnchors unexpired() {
         Instant now = clock.instant();
-        Unexpired current = unexpired;
+        ValidAnchors current = unexpired;
         boolean clockSetBack = now.isBefore(current.since) && current.count < certificates.size();
         if (now.isAfter(current.until) || clockSetBack) {
             current = unexpiredAt(now);
@@ -127,7 +127,7 @@ final class TrustAnchors {
         return current;
     }
 
-    private Unexpired unexpiredAt(Instant now) {
+    private ValidAnchors unexpiredAt(Instant now) {
         List<X509Certificate> valid = certificates.stream()
                 .filter(each -> !now.isAfter(each.getNotAfter().toInstant()))
                 .toList();
@@ -136,9 +136,9 @@ final class TrustAnchors {
                 .min(Instant::compareTo)
                 .orElse(Instant.MAX);
         if (valid.size() == certificates.size()) {
-            return new Unexpired(includingExpired, valid.size(), now, until);
+            return new ValidAnchors(includingExpired, valid.size(), now, until);
         }
-        return new Unexpired(valid.isEmpty() ? null : manager(valid), valid.size(), now, until);
+        return new ValidAnchors(valid.isEmpty() ? null : manager(valid), valid.size(), now, until);
     }
 
     private static X509ExtendedTrustManager manager(List<X509Certificate> anchors) {

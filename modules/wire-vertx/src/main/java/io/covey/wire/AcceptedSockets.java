@@ -42,7 +42,7 @@ final class AcceptedSockets extends ChannelInboundHandlerAdapter {
     private final Set<Channel> listening = ConcurrentHashMap.newKeySet();
 
     /** Whether accepted sockets inherit the {@link TcpKeepAlive} options. All server sockets use the same transport. */
-    private volatile boolean handsOn;
+    private volatile boolean keepAliveInherited;
 
     /** @param loops the number of event loops that serve connections */
     AcceptedSockets(ListenerSettings settings, ConnectionGate gate, int loops) {
@@ -57,7 +57,7 @@ final class AcceptedSockets extends ChannelInboundHandlerAdapter {
     public void handlerAdded(ChannelHandlerContext context) {
         Channel socket = context.channel();
         listening.add(socket);
-        handsOn = TcpKeepAlive.handOn(socket);
+        keepAliveInherited = TcpKeepAlive.enableOnListener(socket);
         MaxMessagesRecvByteBufAllocator turns = socket.config().getRecvByteBufAllocator();
         turns.maxMessagesPerRead(PER_TURN);
     }
@@ -85,8 +85,8 @@ final class AcceptedSockets extends ChannelInboundHandlerAdapter {
     }
 
     /** Returns whether a connection timed out waiting for a half-open slot. */
-    boolean isLate(Channel connection) {
-        return acceptThrottle.isLate(connection);
+    boolean hasTimedOut(Channel connection) {
+        return acceptThrottle.hasTimedOut(connection);
     }
 
     /** Records that an event loop sets up the connection in its current iteration. */
@@ -104,7 +104,7 @@ final class AcceptedSockets extends ChannelInboundHandlerAdapter {
             refuse(connection);
         } else {
             connection.closeFuture().addListener(onClose);
-            if (!handsOn) {
+            if (!keepAliveInherited) {
                 TcpKeepAlive.begin(connection);
             }
             acceptThrottle.arrived(context, connection);

@@ -18,18 +18,18 @@ import org.jspecify.annotations.Nullable;
  * @param field the display name of the certificate field that holds the identity
  * @param name extracts that field; returns null if the certificate lacks it
  */
-public record CertificateIdentity(boolean isUserName, boolean isClientId, boolean isRequired, String field, Name name) {
+public record CertificateIdentity(boolean isUserName, boolean isClientId, boolean isRequired, String field, FieldReader name) {
 
     /** Extracts a field from a certificate. */
     @FunctionalInterface
-    public interface Name {
+    public interface FieldReader {
         @Nullable
         String of(X509Certificate certificate);
     }
 
     /** Returns the CONNECT with the identity from the certificate. The certificate also replaces the password. */
     Connect named(Connect connect, String found) {
-        Connect user = isUserName ? connect.ofUser(found) : connect;
+        Connect user = isUserName ? connect.withUser(found) : connect;
         return isClientId ? user.withClientId(found) : user;
     }
 
@@ -40,7 +40,7 @@ public record CertificateIdentity(boolean isUserName, boolean isClientId, boolea
     }
 
     /** Adds the Assigned Client Identifier to the CONNACK for an MQTT 5.0 client that sent an empty client id. */
-    static ConnAck tellingId(ConnAck answer, String clientId) { // [MQTT-3.2.2-16]
+    static ConnAck withAssignedId(ConnAck answer, String clientId) { // [MQTT-3.2.2-16]
         List<Properties.Entry> properties = new ArrayList<>(answer.properties().entries());
         properties.add(new Properties.Entry(Property.ASSIGNED_CLIENT_IDENTIFIER, clientId));
         return new ConnAck(answer.sessionPresent(), answer.reason(), Properties.of(properties));

@@ -22,17 +22,17 @@ public record ClientLimits(
         int addressWaitSecondsMax,
         int messagesPerSecond,
         int bytesPerSecond,
-        TooFast tooFast) {
+        RateLimitAction tooFast) {
     public static final int NO_LIMIT = Integer.MAX_VALUE;
 
     /**
-     * With {@link TooFast#REFUSE}, the transport reads up to this multiple of the rate limit, and the broker rejects
+     * With {@link RateLimitAction#REFUSE}, the transport reads up to this multiple of the rate limit, and the broker rejects
      * the excess.
      */
     private static final int REFUSED_FACTOR = 10;
 
     /** The action for a client that exceeds its publish rate limit. */
-    public enum TooFast {
+    public enum RateLimitAction {
         /** The node pauses reading from the client (back-pressure). */
         PAUSE,
         /** The client is disconnected. */
@@ -45,7 +45,7 @@ public record ClientLimits(
     }
 
     public static final ClientLimits NONE =
-            new ClientLimits(NO_LIMIT, NO_LIMIT, NO_LIMIT, 300, NO_LIMIT, NO_LIMIT, TooFast.PAUSE);
+            new ClientLimits(NO_LIMIT, NO_LIMIT, NO_LIMIT, 300, NO_LIMIT, NO_LIMIT, RateLimitAction.PAUSE);
 
     /** Returns whether any per-address limit is set. */
     boolean countAddresses() {
@@ -58,7 +58,7 @@ public record ClientLimits(
      * flood of rejected publishes would starve other clients.
      */
     ClientLimits onWire(ProtocolVersion version) {
-        return tooFast == TooFast.REFUSE && version.isV5()
+        return tooFast == RateLimitAction.REFUSE && version.isV5()
                 ? new ClientLimits(
                         addressConnectionsMax,
                         addressPerSecondMax,

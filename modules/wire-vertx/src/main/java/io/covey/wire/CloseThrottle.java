@@ -13,7 +13,7 @@ final class CloseThrottle {
 
     private final VertxEventLoop loop;
     private final ArrayDeque<Channel> waiting = new ArrayDeque<>(0);
-    private boolean goesOn;
+    private boolean resumeScheduled;
 
     CloseThrottle(VertxEventLoop loop) {
         this.loop = loop;
@@ -22,8 +22,8 @@ final class CloseThrottle {
     /** Queues the channel to be closed in this or a later iteration. */
     void leave(Channel channel) {
         waiting.add(channel);
-        if (!goesOn) {
-            goesOn = true;
+        if (!resumeScheduled) {
+            resumeScheduled = true;
             loop.atEndOfTurn(this::closeSome);
         }
     }
@@ -32,8 +32,8 @@ final class CloseThrottle {
         for (int i = 0; i < PER_TURN && !waiting.isEmpty(); i++) {
             MqttChannel.closeNow(waiting.remove());
         }
-        goesOn = !waiting.isEmpty();
-        if (goesOn) {
+        resumeScheduled = !waiting.isEmpty();
+        if (resumeScheduled) {
             loop.submit(() -> loop.atEndOfTurn(this::closeSome)); // lets the loop poll its sockets first
         }
     }

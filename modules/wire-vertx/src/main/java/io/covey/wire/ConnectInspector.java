@@ -55,7 +55,7 @@ final class ConnectInspector {
 
     private void refuse(CertificateIdentity identity, boolean byProxy) {
         String key = "listeners." + settings.name();
-        gate.notReached(
+        gate.refusedBeforeMqtt(
                 settings.name(),
                 mqtt.remoteAddress(),
                 "certificate_identity",
@@ -75,9 +75,9 @@ final class ConnectInspector {
      */
     ConnAck answered(ConnAck answer) {
         if (answer.reason() == ReasonCode.BAD_USER_NAME_OR_PASSWORD) {
-            gate.logInFailed(mqtt.remote());
+            gate.authenticationFailed(mqtt.remote());
         }
-        boolean tells = !assignedId.isEmpty() && answer.reason() == ReasonCode.SUCCESS;
-        return tells ? CertificateIdentity.tellingId(answer, assignedId) : answer;
+        boolean assignsId = !assignedId.isEmpty() && answer.reason() == ReasonCode.SUCCESS;
+        return assignsId ? CertificateIdentity.withAssignedId(answer, assignedId) : answer;
     }
 }

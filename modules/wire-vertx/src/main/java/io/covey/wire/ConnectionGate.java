@@ -23,7 +23,7 @@ public final class ConnectionGate {
 
     private volatile Limits limits;
     private volatile ClientLimits clientLimits;
-    private final @Nullable ClientAddresses addresses;
+    private final @Nullable AddressLimiter addresses;
     private final Observer observer;
     private final LongSupplier nanos;
     private final AtomicInteger connections = new AtomicInteger();
@@ -129,7 +129,7 @@ public final class ConnectionGate {
     }
 
     /** The reason why a slow consumer was disconnected. Used as a metric label. */
-    public enum Slowness {
+    public enum SlowConsumerReason {
         /** The client read nothing for too long. */
         TIMEOUT,
         /** The node's limit on buffered output was exceeded, and this client had been slow the longest. */
@@ -150,7 +150,7 @@ public final class ConnectionGate {
         void tooFast(String listener);
 
         /** Reports a slow consumer that was disconnected. */
-        void closed(String listener, Slowness reason);
+        void closed(String listener, SlowConsumerReason reason);
 
         /**
          * Reports a connection that was refused before MQTT started, for example because of its PROXY protocol header,
@@ -160,7 +160,7 @@ public final class ConnectionGate {
          * @param why the human-readable cause
          * @param remedy how the client or the operator can fix it
          */
-        void notReached(String listener, String remoteAddress, String reason, String why, String remedy);
+        void refusedBeforeMqtt(String listener, String remoteAddress, String reason, String why, String remedy);
     }
 
     public ConnectionGate(Limits limits, ClientLimits clientLimits, Observer observer) {
@@ -170,7 +170,7 @@ public final class ConnectionGate {
     ConnectionGate(Limits limits, ClientLimits clientLimits, Observer observer, LongSupplier nanos) {
         this.limits = limits;
         this.clientLimits = clientLimits;
-        this.addresses = clientLimits.countAddresses() ? new ClientAddresses(clientLimits) : null;
+        this.addresses = clientLimits.countAddresses() ? new AddressLimiter(clientLimits) : null;
         this.observer = observer;
         this.nanos = nanos;
         this.paidUntilNanos = new AtomicLong(nanos.getAsLong());
@@ -194,10 +194,10 @@ public final class ConnectionGate {
             public void refused(String listener, Refusal reason) {}
 
             @Override
-            public void closed(String listener, Slowness reason) {}
+            public void closed(String listener, SlowConsumerReason reason) {}
 
             @Override
-            public void notReached(String listener, String remoteAddress, String reason, String why, String remedy) {}
+            public void refusedBeforeMqtt(String listener, String remoteAddress, String reason, String why, String remedy) {}
         });
     }
 
@@ -233,10 +233,10 @@ public final class ConnectionGate {
     /**
      * Returns whether the node has capacity for another half-open connection.
      *
-     * @param underWay the number of accepted connections that have not reached {@link #enter(String)} yet
+     * @param pending the number of accepted connections that have not reached {@link #enter(String)} yet
      */
-    boolean takesSilent(int underWay) {
-        return halfOpen.get() + underWay < limits.halfOpenMax;
+    boolean admitsHalfOpen(int pending) {
+        return halfOpen.get() + pending < limits.halfOpenMax;
     }
 
     private boolean isWithinRate() {
@@ -269,17 +269,17 @@ public final class ConnectionGate {
      * @param connection the channel, whose peer may be a proxy
      */
     boolean enter(String listener, InetSocketAddress client, Channel connection) {
-        ClientAddresses counted = addresses;
+        AddressLimiter counted = addresses;
         if (counted == null) {
             return true;
         }
-        long key = ClientAddresses.key(client.getAddress());
+        long key = AddressLimiter.key(client.getAddress());
         Refusal refusal = counted.enter(key, nanos.getAsLong());
         if (refusal == null) {
             connection.closeFuture().addListener(closed -> counted.left(key));
             return true;
         }
-        observer.notReached(
+        observer.refusedBeforeMqtt(
                 listener,
                 MqttChannel.text(client),
                 refusal.name().toLowerCase(Locale.ROOT),
@@ -297,10 +297,10 @@ public final class ConnectionGate {
     }
 
     /** Records an authentication failure for the client's address. */
-    void logInFailed(@Nullable SocketAddress client) {
-        ClientAddresses counted = addresses;
+    void authenticationFailed(@Nullable SocketAddress client) {
+        AddressLimiter counted = addresses;
         if (counted != null && client instanceof InetSocketAddress address) {
-            counted.failed(ClientAddresses.key(address.getAddress()), nanos.getAsLong());
+            counted.failed(AddressLimiter.key(address.getAddress()), nanos.getAsLong());
         }
     }
 
@@ -316,11 +316,11 @@ public final class ConnectionGate {
     /** Reports a client that exceeded its publish rate limit, and returns whether to disconnect it. */
     boolean tooFast(String listener) {
         observer.tooFast(listener);
-        return clientLimits.tooFast() == ClientLimits.TooFast.DISCONNECT;
+        return clientLimits.tooFast() == ClientLimits.RateLimitAction.DISCONNECT;
     }
 
     /** Records that a connection has sent CONNECT and is no longer half-open. */
-    void connectCame() {
+    void connectReceived() {
         halfOpen.decrementAndGet();
     }
 
@@ -415,19 +415,19 @@ public final class ConnectionGate {
     }
 
     /** Notifies the observer that a slow consumer was disconnected. */
-    void closed(String listener, Slowness reason) {
+    void closed(String listener, SlowConsumerReason reason) {
         observer.closed(listener, reason);
     }
 
-    /** Notifies the observer of a connection that was refused before MQTT started; see {@link Observer#notReached}. */
-    void notReached(String listener, String remoteAddress, String reason, String why, String remedy) {
-        observer.notReached(listener, remoteAddress, reason, why, remedy);
+    /** Notifies the observer of a connection that was refused before MQTT started; see {@link Observer#refusedBeforeMqtt}. */
+    void refusedBeforeMqtt(String listener, String remoteAddress, String reason, String why, String remedy) {
+        observer.refusedBeforeMqtt(listener, remoteAddress, reason, why, remedy);
     }
 
     /** Notifies the observer of a rejected WebSocket upgrade. */
     void notUpgraded(String listener, String remoteAddress, UpgradeRefusal refusal) {
         String remedy = refusal.remedy() + (refusal.key().isEmpty() ? "" : " (" + refusal.key() + ")");
-        observer.notReached(listener, remoteAddress, refusal.reason(), refusal.why(), remedy);
+        observer.refusedBeforeMqtt(listener, remoteAddress, refusal.reason(), refusal.why(), remedy);
     }
 
     /** Returns the number of bytes buffered for slow consumers. */

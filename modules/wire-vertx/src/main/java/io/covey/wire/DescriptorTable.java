@@ -31,7 +31,7 @@ final class DescriptorTable<V> extends AbstractMap<Integer, V> implements IntObj
     /**
      * Replaces Netty's map in the given event loop. Does nothing for the NIO transport. Call this on the loop's thread.
      */
-    static void giveTo(SingleThreadEventLoop loop) {
+    static void install(SingleThreadEventLoop loop) {
         try {
             Object handler = handlerOf(loop);
             if (handler instanceof EpollIoHandler) {
@@ -136,14 +136,14 @@ final class DescriptorTable<V> extends AbstractMap<Integer, V> implements IntObj
     @Override
     public Iterable<PrimitiveEntry<V>> entries() {
         List<PrimitiveEntry<V>> entries = new ArrayList<>(size);
-        entrySet().forEach(entry -> entries.add(new Present(entry.getKey())));
+        entrySet().forEach(entry -> entries.add(new TableEntry(entry.getKey())));
         return entries;
     }
 
-    private final class Present implements PrimitiveEntry<V> {
+    private final class TableEntry implements PrimitiveEntry<V> {
         private final int descriptor;
 
-        Present(int descriptor) {
+        TableEntry(int descriptor) {
             this.descriptor = descriptor;
         }
 

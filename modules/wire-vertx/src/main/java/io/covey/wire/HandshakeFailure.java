@@ -29,65 +29,65 @@ record HandshakeFailure(String why, String remedy) {
                     "the client sent plaintext to a TLS listener",
                     "Enable TLS in the client, or connect to a listener of type tcp or websocket");
         }
-        String told = messages(cause).toLowerCase(Locale.ROOT);
+        String messageText = messages(cause).toLowerCase(Locale.ROOT);
         // A TLS 1.3 client may send its alert unencrypted. Java and BoringSSL then report the two bytes as an encrypted
         // record that is too short.
-        boolean isPlainAlert = told.contains("aead cipher fragment (2)") || told.contains("bad_packet_length");
+        boolean isPlainAlert = messageText.contains("aead cipher fragment (2)") || messageText.contains("bad_packet_length");
         if (isPlainAlert
-                || told.contains("unknown_ca")
-                || told.contains("certificate_unknown")
-                || told.contains("bad_certificate")) {
+                || messageText.contains("unknown_ca")
+                || messageText.contains("certificate_unknown")
+                || messageText.contains("bad_certificate")) {
             return new HandshakeFailure(
                     "the client does not trust the listener's certificate",
                     "Give the client the CA certificate, connect with a host name in the certificate, and"
                             + " check its expiry date");
         }
-        if (told.contains("certificate revoked")) {
+        if (messageText.contains("certificate revoked")) {
             return new HandshakeFailure(
                     "the client certificate has been revoked",
                     "Issue a new certificate, or check the CRLs in listeners.*.crl-file");
         }
-        if (told.contains("pinned certificate has expired")) {
+        if (messageText.contains("pinned certificate has expired")) {
             return new HandshakeFailure(
                     "the client's CA or pinned certificate has expired",
                     "Renew that certificate in listeners.*.client-ca-file");
         }
-        if (told.contains("revocation list of")) {
+        if (messageText.contains("revocation list of")) {
             return new HandshakeFailure(
                     "the client certificate cannot be verified because " + messageWith("revocation list of", cause),
                     "Put the CA's latest CRL into listeners.*.crl-file");
         }
-        if (told.contains("handshake timed out")) {
+        if (messageText.contains("handshake timed out")) {
             return new HandshakeFailure(
                     "the TLS handshake timed out", "Check the client's network and the load on both sides");
         }
-        if (told.contains("peer_did_not_return_a_certificate")
-                || told.contains("empty client certificate")
-                || told.contains("null cert chain")) {
+        if (messageText.contains("peer_did_not_return_a_certificate")
+                || messageText.contains("empty client certificate")
+                || messageText.contains("null cert chain")) {
             return new HandshakeFailure(
                     "the client sent no certificate, but the listener requires one",
                     "Give the client a certificate signed by a CA in listeners.*.client-ca-file; if its key is Ed25519 or P-521, set listeners.*.tls-library to java");
         }
-        if (told.contains("is not a ca certificate")) {
+        if (messageText.contains("is not a ca certificate")) {
             return new HandshakeFailure(
                     "the client certificate's issuer in listeners.*.client-ca-file is not a CA certificate",
                     "Reissue that certificate with the extension basicConstraints CA:TRUE");
         }
-        if (told.contains("pkix path") || told.contains("certification path")) {
+        if (messageText.contains("pkix path") || messageText.contains("certification path")) {
             return new HandshakeFailure(
-                    told.contains("validity check")
+                    messageText.contains("validity check")
                             ? "the client certificate is outside its validity period"
                             : "the client certificate is not signed by a trusted CA",
                     "Use a valid certificate from a CA in listeners.*.client-ca-file");
         }
-        if (told.contains("certificate_expired")) {
+        if (messageText.contains("certificate_expired")) {
             return new HandshakeFailure(
                     "the client reports that the listener's certificate has expired",
                     "Renew the certificate, or correct the client's clock");
         }
-        if (told.contains("protocol")
-                || told.contains("cipher suites in common")
-                || told.contains("no_shared_cipher")) {
+        if (messageText.contains("protocol")
+                || messageText.contains("cipher suites in common")
+                || messageText.contains("no_shared_cipher")) {
             return new HandshakeFailure(
                     "the client offers no supported TLS version and cipher suite", "Use TLS 1.2 or 1.3");
         }

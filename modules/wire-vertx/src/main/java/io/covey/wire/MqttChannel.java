@@ -48,17 +48,17 @@ import org.slf4j.LoggerFactory;
  * any       -- channel inactive --> LOST
  * </pre>
  */
-final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientConnection, TurnEnd {
+final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientConnection, DeferredFlush {
     private static final Logger LOG = LoggerFactory.getLogger(MqttChannel.class);
 
     /** The time allowed after close() for the final flush and for the client to close its side. */
-    static final long CLOSE_PATIENCE_MILLIS = 2_000;
+    static final long CLOSE_TIMEOUT_MILLIS = 2_000;
 
     /**
      * Reading pauses while the write buffer exceeds this multiple of the high-water mark. Only responses to the
      * client's own packets can fill it that far.
      */
-    private static final int CHOKED_MARKS = 4;
+    private static final int BACK_PRESSURE_FACTOR = 4;
 
     /** How often a large packet checks whether there is memory for it. */
     private static final long THROTTLE_POLL_MILLIS = 10;
@@ -101,11 +101,11 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
      * Whether the client has sent DISCONNECT as its last bytes. Always false for WebSocket, where a close frame
      * follows.
      */
-    private boolean departed;
+    private boolean disconnectReceived;
 
     private boolean decoding;
     private boolean readingWanted = true;
-    private boolean choked;
+    private boolean backPressured;
     private boolean answered;
     private boolean heldUntilAnswered;
     private boolean tooFast;
@@ -115,7 +115,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
 
     private boolean throttled;
     private @Nullable PublishRateLimiter publishRate;
-    private boolean toldWritable = true;
+    private boolean reportedWritable = true;
     private boolean turnEndAwaited;
     private int countedIn;
 
@@ -158,9 +158,9 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
         }
         try {
             input = acceptor.connect(loop.shard(), this);
-        } catch (RuntimeException | Error defect) {
+        } catch (RuntimeException | Error internalError) {
             closeNow(channel);
-            throw defect;
+            throw internalError;
         }
     }
 
@@ -186,7 +186,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
     private void holdUntilAnswered() {
         if (!answered && receiveBuffer.heldBytes() >= settings.limits().connectBytesMax()) {
             heldUntilAnswered = true;
-            readOrNot();
+            updateAutoRead();
         }
     }
 
@@ -195,15 +195,15 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
         connectInspector = null;
         if (heldUntilAnswered) {
             heldUntilAnswered = false;
-            readOrNot();
+            updateAutoRead();
         }
     }
 
     private void decodeRest() {
         try {
             decode();
-        } catch (RuntimeException | AssertionError defect) {
-            failed(defect);
+        } catch (RuntimeException | AssertionError internalError) {
+            failed(internalError);
         }
     }
 
@@ -217,7 +217,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
                     break;
                 }
                 loop.traffic().packetReceived();
-                departed = packet.type() == PacketType.DISCONNECT && settings.type() == ListenerSettings.Type.TCP;
+                disconnectReceived = packet.type() == PacketType.DISCONNECT && settings.type() == ListenerSettings.Type.TCP;
                 ControlPacket named = halfOpen ? first(packet) : packet;
                 if (named != null) {
                     client.packet(named);
@@ -234,7 +234,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
         if (phase != Phase.OPEN) {
             receiveBuffer.release();
         } else if (!mayRead()) {
-            receiveBuffer.settle();
+            receiveBuffer.compact();
         }
         countUnfinished();
     }
@@ -251,7 +251,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
             return true;
         }
         throttled = true;
-        readOrNot();
+        updateAutoRead();
         var unused = loop.eventLoop().schedule(this::retryThrottled, THROTTLE_POLL_MILLIS, TimeUnit.MILLISECONDS);
         return false;
     }
@@ -259,7 +259,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
     private void retryThrottled() {
         throttled = false;
         decodeRest();
-        readOrNot();
+        updateAutoRead();
     }
 
     private LargePacketThrottle throttle() {
@@ -318,8 +318,8 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
 
     private @Nullable ControlPacket first(ControlPacket packet) {
         halfOpen = false;
-        gate.connectCame();
-        TcpKeepAlive.leaveToClient(channel, packet);
+        gate.connectReceived();
+        TcpKeepAlive.disableForLongKeepAlive(channel, packet);
         publishRate = packet instanceof Connect connect ? gate.publishRate(connect) : null;
         return connectInspector == null ? packet : connectInspector.first(packet);
     }
@@ -343,29 +343,29 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
             client.violated(PublishRateLimiter.exceeded(), decoder.version());
         } else if (!tooFast) {
             tooFast = true;
-            readOrNot();
-            var unused = loop.eventLoop().schedule(this::goOn, pauseNanos, TimeUnit.NANOSECONDS);
+            updateAutoRead();
+            var unused = loop.eventLoop().schedule(this::resume, pauseNanos, TimeUnit.NANOSECONDS);
         }
     }
 
-    private void goOn() {
+    private void resume() {
         tooFast = false;
-        readOrNot();
+        updateAutoRead();
     }
 
     private boolean mayRead() {
-        return phase == Phase.OPEN && readingWanted && !choked && !heldUntilAnswered && !tooFast && !throttled;
+        return phase == Phase.OPEN && readingWanted && !backPressured && !heldUntilAnswered && !tooFast && !throttled;
     }
 
     @Override
     public void reading(boolean on) {
         if (readingWanted != on) {
             readingWanted = on;
-            readOrNot();
+            updateAutoRead();
         }
     }
 
-    private void readOrNot() {
+    private void updateAutoRead() {
         // Once the channel is no longer open, it keeps reading and discards the bytes, to detect when the client
         // closes.
         boolean on = phase != Phase.OPEN || mayRead();
@@ -411,9 +411,9 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
     private void sent() {
         if (sendBuffer.isFull()) {
             sendBuffer.flush();
-            checkChoked();
-            if (toldWritable && !channel.isWritable()) {
-                tellWritable(false); // report this immediately, since the broker may send much more in this iteration
+            updateBackPressure();
+            if (reportedWritable && !channel.isWritable()) {
+                reportWritable(false); // report this immediately, since the broker may send much more in this iteration
             }
         } else {
             awaitTurnEnd();
@@ -435,28 +435,28 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
         sendBuffer.flush();
         if (!waits && pendingBytes() > 0) {
             waits = true;
-            slowConsumerMonitor.list(this);
+            slowConsumerMonitor.watch(this);
         }
-        checkChoked();
-        if (toldWritable != channel.isWritable()) {
-            tellWritable(!toldWritable);
+        updateBackPressure();
+        if (reportedWritable != channel.isWritable()) {
+            reportWritable(!reportedWritable);
         }
     }
 
-    private void tellWritable(boolean writable) {
+    private void reportWritable(boolean writable) {
         ClientInput client = input;
         if (client != null && maySend()) {
-            toldWritable = writable;
+            reportedWritable = writable;
             client.writable(writable);
         }
     }
 
-    private void checkChoked() {
+    private void updateBackPressure() {
         boolean now = channel.bytesBeforeWritable()
-                > (long) CHOKED_MARKS * settings.limits().writeHighBytes();
-        if (now && !choked || choked && channel.isWritable()) {
-            choked = now;
-            readOrNot();
+                > (long) BACK_PRESSURE_FACTOR * settings.limits().writeHighBytes();
+        if (now && !backPressured || backPressured && channel.isWritable()) {
+            backPressured = now;
+            updateAutoRead();
         }
     }
 
@@ -470,7 +470,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
 
     @Override
     public boolean isWritable() {
-        return toldWritable;
+        return reportedWritable;
     }
 
     @Override
@@ -495,7 +495,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
             receiveBuffer.release();
         }
         countUnfinished();
-        readOrNot();
+        updateAutoRead();
         sendBuffer.write();
         Object last =
                 switch (settings.type()) {
@@ -505,7 +505,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
         channel.writeAndFlush(last).addListener(flushed -> endOutput());
         if (channel.isOpen()) {
             closeTimeout =
-                    loop.eventLoop().schedule(() -> closeNow(channel), CLOSE_PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+                    loop.eventLoop().schedule(() -> closeNow(channel), CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -515,7 +515,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
      * client's own DISCONNECT there is no unread input, so the channel is closed fully.
      */
     private void endOutput() {
-        if (!departed
+        if (!disconnectReceived
                 && channel instanceof DuplexChannel duplex
                 && channel.pipeline().get(SslHandler.class) == null) {
             duplex.shutdownOutput().addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
@@ -527,7 +527,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
     private void leave() {
         if (!leaving) {
             leaving = true;
-            loop.exit().leave(channel);
+            loop.closeThrottle().leave(channel);
         }
     }
 
@@ -624,7 +624,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
     }
 
     /** Records that {@link SlowConsumerMonitor} has stopped watching this connection. */
-    void waitsNoMore() {
+    void unwatched() {
         waits = false;
     }
 
@@ -661,7 +661,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
     }
 
     /** Applies the client address and certificate name from a PROXY protocol header. */
-    void cameFrom(ProxyHeader.Origin origin) {
+    void applyProxyHeader(ProxyProtocolDecoder.Origin origin) {
         if (origin.address() != null) {
             remote = origin.address();
         }

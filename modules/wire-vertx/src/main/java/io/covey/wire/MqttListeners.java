@@ -38,7 +38,7 @@ public final class MqttListeners {
         this.listeners = Map.copyOf(listeners);
     }
 
-    private record Listener(ChannelTakeover takeover, int port, List<NetServerInternal> servers) {}
+    private record Listener(PipelineInitializer takeover, int port, List<NetServerInternal> servers) {}
 
     /**
      * Opens the listeners in order. If one cannot bind, the others are closed and the future fails with a
@@ -48,8 +48,8 @@ public final class MqttListeners {
     public static Future<MqttListeners> open(
             VertxEventLoops loops, List<ListenerSettings> settings, ConnectionAcceptor acceptor, ConnectionGate gate) {
         gate.resetPublishBytes();
-        List<ChannelTakeover> takeovers = settings.stream()
-                .map(each -> new ChannelTakeover(each, acceptor, gate, loops.eventLoops()))
+        List<PipelineInitializer> takeovers = settings.stream()
+                .map(each -> new PipelineInitializer(each, acceptor, gate, loops.eventLoops()))
                 .toList();
         Promise<MqttListeners> done = Promise.promise();
         openNext(loops, takeovers.iterator(), new LinkedHashMap<>(), done);
@@ -64,14 +64,14 @@ public final class MqttListeners {
 
     private static void openNext(
             VertxEventLoops loops,
-            Iterator<ChannelTakeover> takeovers,
+            Iterator<PipelineInitializer> takeovers,
             Map<String, Listener> open,
             Promise<MqttListeners> done) {
         if (!takeovers.hasNext()) {
             done.complete(new MqttListeners(open));
             return;
         }
-        ChannelTakeover takeover = takeovers.next();
+        PipelineInitializer takeover = takeovers.next();
         String name = takeover.settings().name();
         open(loops, takeover, ANY_PORT_TRIES)
                 .onComplete(
@@ -90,7 +90,7 @@ public final class MqttListeners {
         new MqttListeners(open).close(Duration.ZERO).onComplete(closed -> done.fail(failure));
     }
 
-    private static Future<Listener> open(VertxEventLoops loops, ChannelTakeover takeover, int tries) {
+    private static Future<Listener> open(VertxEventLoops loops, PipelineInitializer takeover, int tries) {
         ListenerSettings settings = takeover.settings();
         List<NetServerInternal> open = new ArrayList<>();
         Future<Void> all = Future.succeededFuture();
@@ -108,7 +108,7 @@ public final class MqttListeners {
 
     /** Binds one address on all event loops and adds the servers to {@code open}. */
     private static Future<Void> listen(
-            VertxEventLoops loops, ChannelTakeover takeover, String host, List<NetServerInternal> open) {
+            VertxEventLoops loops, PipelineInitializer takeover, String host, List<NetServerInternal> open) {
         ListenerSettings settings = takeover.settings();
         int anyPort = open.isEmpty() ? ANY_PORT.decrementAndGet() : open.get(0).actualPort();
         int port = settings.port() == 0 ? anyPort : settings.port();
@@ -125,13 +125,13 @@ public final class MqttListeners {
     }
 
     private static Future<NetServerInternal> listen(
-            VertxEventLoops loops, VertxEventLoop loop, ChannelTakeover takeover, String host, int port) {
+            VertxEventLoops loops, VertxEventLoop loop, PipelineInitializer takeover, String host, int port) {
         VertxInternal vertx = (VertxInternal) loops.vertx();
         // A single event loop also accepts connections, which saves a cross-thread wake-up per connection.
         EventLoopGroup accepting = loops.eventLoops().size() == 1 ? loop.eventLoop() : vertx.acceptorEventLoopGroup();
         Promise<NetServerInternal> done = Promise.promise();
         loop.context().runOnContext(ignored -> {
-            CorrectedVertx corrected = new CorrectedVertx(vertx, accepting, takeover);
+            InterceptingVertx corrected = new InterceptingVertx(vertx, accepting, takeover);
             MqttServer.create(corrected, options(takeover.settings()))
                     .endpointHandler(endpoint -> {
                         throw new IllegalStateException("vertx-mqtt saw a packet");
@@ -181,15 +181,15 @@ public final class MqttListeners {
     /**
      * Stops accepting immediately, and waits for all connections to close. Idempotent.
      *
-     * @param patience the timeout after which the remaining connections are closed
+     * @param timeout the timeout after which the remaining connections are closed
      */
-    public Future<Void> close(Duration patience) {
+    public Future<Void> close(Duration timeout) {
         List<Future<Void>> closed = new ArrayList<>();
         for (Listener listener : listeners.values()) {
-            Future<Void> acceptThrottle = listener.takeover().closeEntrance();
-            closed.add(acceptThrottle.transform(done -> listener.takeover().closeConnections(patience)));
+            Future<Void> acceptThrottle = listener.takeover().stopAccepting();
+            closed.add(acceptThrottle.transform(done -> listener.takeover().closeConnections(timeout)));
             for (NetServerInternal server : listener.servers()) {
-                closed.add(acceptThrottle.transform(done -> server.shutdown(patience)));
+                closed.add(acceptThrottle.transform(done -> server.shutdown(timeout)));
             }
         }
         return Future.join(closed).mapEmpty();

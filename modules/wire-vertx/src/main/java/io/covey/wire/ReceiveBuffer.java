@@ -197,7 +197,7 @@ final class ReceiveBuffer {
      * Moves the undecoded bytes to a smaller buffer if they fill less than a quarter of the current one. Call this when
      * decoding pauses.
      */
-    void settle() {
+    void compact() {
         ByteBuf bytes = arrived;
         ByteBuffer undecoded = view;
         if (bytes != null && undecoded != null && undecoded.remaining() < bytes.capacity() / 4) {

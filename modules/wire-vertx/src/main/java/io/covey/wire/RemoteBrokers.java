@@ -39,7 +39,7 @@ public final class RemoteBrokers {
             client.connect(options(address))
                     .onComplete(socket -> take(socket, client, loop, version, packetBytesMax, input), failure -> {
                         var unused = client.close();
-                        input.lost(RemoteFailure.words(failure));
+                        input.lost(RemoteFailure.describe(failure));
                     });
         });
     }
@@ -55,7 +55,7 @@ public final class RemoteBrokers {
         assert channel.eventLoop() == loop.eventLoop() : "the connection is on another loop than its client";
         channel.pipeline().remove("handler");
         RemoteChannel remote = new RemoteChannel(channel, loop, version, packetBytesMax, input);
-        channel.pipeline().addLast(ChannelTakeover.MQTT, remote);
+        channel.pipeline().addLast(PipelineInitializer.MQTT, remote);
         channel.closeFuture().addListener(closed -> {
             var unused = client.close();
         });

@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A connection to a remote broker: decodes its bytes to packets, and encodes packets for it. The last handler of the connection's pipeline; runs on one loop. */
-final class RemoteChannel extends ChannelInboundHandlerAdapter implements RemoteOutput, TurnEnd {
+final class RemoteChannel extends ChannelInboundHandlerAdapter implements RemoteOutput, DeferredFlush {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteChannel.class);
 
     /** The water marks are higher than a client's, since one bridge connection carries the messages of many clients. */
@@ -37,7 +37,7 @@ final class RemoteChannel extends ChannelInboundHandlerAdapter implements Remote
     private boolean reads = true;
     private boolean decoding;
     private boolean closed;
-    private boolean toldWritable = true;
+    private boolean reportedWritable = true;
     private boolean turnEndAwaited;
     private int countedIn;
     private @Nullable String why;
@@ -85,7 +85,7 @@ final class RemoteChannel extends ChannelInboundHandlerAdapter implements Remote
         if (closed) {
             receiveBuffer.release();
         } else if (!reads) {
-            receiveBuffer.settle();
+            receiveBuffer.compact();
         }
     }
 
@@ -124,7 +124,7 @@ final class RemoteChannel extends ChannelInboundHandlerAdapter implements Remote
     private void sent() {
         if (sendBuffer.isFull()) {
             sendBuffer.flush();
-            tellWritable();
+            reportWritable();
         }
         awaitTurnEnd();
     }
@@ -142,14 +142,14 @@ final class RemoteChannel extends ChannelInboundHandlerAdapter implements Remote
         countedIn = loop.count(countedIn);
         if (!closed) {
             sendBuffer.flush();
-            tellWritable();
+            reportWritable();
         }
     }
 
-    private void tellWritable() {
-        if (toldWritable != channel.isWritable()) {
-            toldWritable = !toldWritable;
-            input.writable(toldWritable);
+    private void reportWritable() {
+        if (reportedWritable != channel.isWritable()) {
+            reportedWritable = !reportedWritable;
+            input.writable(reportedWritable);
         }
     }
 
@@ -163,7 +163,7 @@ final class RemoteChannel extends ChannelInboundHandlerAdapter implements Remote
 
     @Override
     public boolean isWritable() {
-        return toldWritable;
+        return reportedWritable;
     }
 
     @Override

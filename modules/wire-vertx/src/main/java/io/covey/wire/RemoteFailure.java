@@ -12,7 +12,7 @@ import javax.net.ssl.SSLException;
 final class RemoteFailure {
     private RemoteFailure() {}
 
-    static String words(Throwable failure) {
+    static String describe(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof UnknownHostException) {
                 return "cannot resolve the host name: " + cause.getMessage();
@@ -51,18 +51,18 @@ final class RemoteFailure {
             all.append('\n').append(cause.getMessage());
             last = cause;
         }
-        String told = all.toString().toLowerCase(Locale.ROOT);
-        if (told.contains("no subject alternative") || told.contains("no name matching") || told.contains("hostname")) {
+        String messageText = all.toString().toLowerCase(Locale.ROOT);
+        if (messageText.contains("no subject alternative") || messageText.contains("no name matching") || messageText.contains("hostname")) {
             return "the remote certificate does not match the host name: " + last.getMessage();
-        } else if (told.contains("pinned certificate has expired")) {
+        } else if (messageText.contains("pinned certificate has expired")) {
             return "the CA or pinned certificate in the bridge's ca-file has expired";
-        } else if (told.contains("validity check")) {
+        } else if (messageText.contains("validity check")) {
             return "the remote certificate is outside its validity period: " + last.getMessage();
-        } else if (told.contains("pkix path") || told.contains("certification path") || told.contains("trust anchor")) {
+        } else if (messageText.contains("pkix path") || messageText.contains("certification path") || messageText.contains("trust anchor")) {
             return "the remote certificate is not signed by a trusted CA";
-        } else if (told.contains("certificate_required")) {
+        } else if (messageText.contains("certificate_required")) {
             return "the remote broker requires a client certificate, but none is configured";
-        } else if (told.contains("bad_certificate") || told.contains("unknown_ca")) {
+        } else if (messageText.contains("bad_certificate") || messageText.contains("unknown_ca")) {
             return "the remote broker did not accept client certificate authentication: " + last.getMessage();
         }
         return last.getMessage() == null

@@ -47,7 +47,7 @@ final class SendBuffer {
     void add(ControlPacket packet, ProtocolVersion version) {
         ByteWriter encoded = loop.scratch();
         PacketEncoder.encode(packet, version, encoded);
-        room(encoded.size()).writeBytes(encoded.array(), 0, encoded.size());
+        buffer(encoded.size()).writeBytes(encoded.array(), 0, encoded.size());
         added(encoded.size());
     }
 
@@ -59,7 +59,7 @@ final class SendBuffer {
         byte[] payload = message.payload();
         boolean copied = payload.length <= COPIED_PAYLOAD_BYTES_MAX;
         byte[] bytes = head.bytes();
-        ByteBuf out = room(bytes.length + (copied ? payload.length : 0));
+        ByteBuf out = buffer(bytes.length + (copied ? payload.length : 0));
         int start = out.writerIndex();
         out.writeBytes(bytes);
         out.setByte(start, bytes[0] | (dup ? 8 : 0) | qos.value() << 1 | (delivery.retain() ? 1 : 0));
@@ -118,7 +118,7 @@ final class SendBuffer {
         return left <= 0 ? 0 : (int) ((left + MILLIS_PER_SECOND - 1) / MILLIS_PER_SECOND);
     }
 
-    private ByteBuf room(int bytes) {
+    private ByteBuf buffer(int bytes) {
         ByteBuf buffer = open;
         if (buffer == null) {
             // Size the buffer like the previous one, which is the best estimate.

@@ -16,11 +16,11 @@ final class SlowConsumerMonitor {
 
     private final VertxEventLoop loop;
     private final ConnectionGate gate;
-    private List<Reader> waiting = new ArrayList<>();
+    private List<WatchedConnection> waiting = new ArrayList<>();
     private boolean sweeping;
 
     /** The state of a watched connection at the last check. */
-    private static final class Reader {
+    private static final class WatchedConnection {
         private final MqttChannel channel;
         /** The time at which the client last made progress. */
         private long sinceNanos;
@@ -36,12 +36,12 @@ final class SlowConsumerMonitor {
 
         private long streamed;
 
-        private Reader(MqttChannel channel) {
+        private WatchedConnection(MqttChannel channel) {
             this.channel = channel;
         }
 
         /** Checks the client's progress and updates the gate's count of buffered bytes. */
-        private void look(ConnectionGate gate, long nowNanos) {
+        private void check(ConnectionGate gate, long nowNanos) {
             PayloadStream stream = channel.payloadStream();
             if (stream != null && stream.progress() != streamed) {
                 streamed = stream.progress();
@@ -77,9 +77,9 @@ final class SlowConsumerMonitor {
     }
 
     /** Starts watching a connection. */
-    void list(MqttChannel channel) {
-        Reader reader = new Reader(channel);
-        reader.look(gate, gate.nanos());
+    void watch(MqttChannel channel) {
+        WatchedConnection reader = new WatchedConnection(channel);
+        reader.check(gate, gate.nanos());
         waiting.add(reader);
         if (!sweeping) {
             sweeping = true;
@@ -93,14 +93,14 @@ final class SlowConsumerMonitor {
 
     private void sweep() {
         long now = gate.nanos();
-        List<Reader> swept = waiting;
-        List<Reader> left = new ArrayList<>(swept.size());
+        List<WatchedConnection> swept = waiting;
+        List<WatchedConnection> left = new ArrayList<>(swept.size());
         waiting = left;
-        for (Reader reader : swept) {
-            reader.look(gate, now);
+        for (WatchedConnection reader : swept) {
+            reader.check(gate, now);
             if (reader.pendingBytes == 0) {
                 reader.hold(gate, null);
-                reader.channel.waitsNoMore();
+                reader.channel.unwatched();
             } else {
                 left.add(reader);
             }
@@ -113,23 +113,23 @@ final class SlowConsumerMonitor {
     }
 
     private void close(long now) {
-        List<Reader> looked = waiting; // in the order in which they became slow
+        List<WatchedConnection> looked = waiting; // in the order in which they became slow
         waiting = new ArrayList<>(looked.size());
-        for (Reader reader : looked) {
+        for (WatchedConnection reader : looked) {
             if (now - reader.sinceNanos >= gate.sendTimeoutNanos()) {
-                close(reader, ConnectionGate.Slowness.TIMEOUT);
+                close(reader, ConnectionGate.SlowConsumerReason.TIMEOUT);
             } else if (gate.isOutputAboveMax()) {
-                close(reader, ConnectionGate.Slowness.MEMORY);
+                close(reader, ConnectionGate.SlowConsumerReason.MEMORY);
             } else {
                 waiting.add(reader);
             }
         }
     }
 
-    private void close(Reader reader, ConnectionGate.Slowness reason) {
+    private void close(WatchedConnection reader, ConnectionGate.SlowConsumerReason reason) {
         gate.addOutput(-reader.pendingBytes);
         reader.hold(gate, null);
-        reader.channel.waitsNoMore();
+        reader.channel.unwatched();
         gate.closed(reader.channel.listener(), reason);
         MqttChannel.closeNow(reader.channel.channel());
     }

@@ -52,7 +52,7 @@ final class TcpKeepAlive {
      *
      * @return false if the transport requires setting the options on each connection
      */
-    static boolean handOn(Channel listening) {
+    static boolean enableOnListener(Channel listening) {
         if (!(listening instanceof EpollServerSocketChannel)) {
             return false;
         }
@@ -67,7 +67,7 @@ final class TcpKeepAlive {
      * Disables TCP keepalive for a client with a long MQTT Keep Alive. Such a device may switch off its radio between
      * packets and miss the probes.
      */
-    static void leaveToClient(Channel channel, ControlPacket first) {
+    static void disableForLongKeepAlive(Channel channel, ControlPacket first) {
         if (first instanceof Connect connect && connect.keepAliveSeconds() * 3L / 2 > END_SECONDS) {
             channel.config().setOption(ChannelOption.SO_KEEPALIVE, false);
         }

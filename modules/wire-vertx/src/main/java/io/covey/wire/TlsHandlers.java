@@ -55,12 +55,12 @@ final class TlsHandlers {
 
     private final TlsSettings settings;
     private final ListenerSettings.Type type;
-    private volatile Current current;
+    private volatile ActiveContext current;
 
     /**
      * The active TLS context. It caches sessions, which clients can resume without presenting their certificate again.
      */
-    private record Current(SslContext context, SslProvider provider, int revision, long sinceNanos) {}
+    private record ActiveContext(SslContext context, SslProvider provider, int revision, long sinceNanos) {}
 
     TlsHandlers(TlsSettings settings, ListenerSettings listener) {
         this.settings = settings;
@@ -81,13 +81,13 @@ final class TlsHandlers {
                 : SslProvider.JDK;
     }
 
-    private Current begin() {
+    private ActiveContext begin() {
         int revision = settings.revision().getAsInt();
         SslProvider provider = provider();
         SslContextBuilder builder = (provider == SslProvider.JDK
                         ? SslContextBuilder.forServer(settings.certificate())
                         : SslContextBuilder.forServer(
-                                new OpenSslCachingX509KeyManagerFactory(new Keys(settings.certificate()))))
+                                new OpenSslCachingX509KeyManagerFactory(new KeyManagerAdapter(settings.certificate()))))
                 .sslProvider(provider)
                 .protocols("TLSv1.3", "TLSv1.2")
                 .applicationProtocolConfig(applicationProtocols());
@@ -108,7 +108,7 @@ final class TlsHandlers {
                         random(OpenSslSessionTicketKey.HMAC_KEY_SIZE),
                         random(OpenSslSessionTicketKey.AES_KEY_SIZE)));
             }
-            return new Current(context, provider, revision, System.nanoTime());
+            return new ActiveContext(context, provider, revision, System.nanoTime());
         } catch (SSLException noTls) {
             throw new IllegalStateException("cannot create a TLS 1.2 and 1.3 context", noTls);
         }
@@ -135,7 +135,7 @@ final class TlsHandlers {
     }
 
     SslHandler next(Channel channel) {
-        Current present = current;
+        ActiveContext present = current;
         if (present.revision != settings.revision().getAsInt()
                 || System.nanoTime() - present.sinceNanos > CONTEXT_NANOS_MAX) {
             present = begin();
@@ -167,10 +167,10 @@ final class TlsHandlers {
     }
 
     /** Adapts the listener's key manager for Netty, which loads each key once and caches it for BoringSSL. */
-    private static final class Keys extends SimpleKeyManagerFactory {
+    private static final class KeyManagerAdapter extends SimpleKeyManagerFactory {
         private final X509KeyManager manager;
 
-        Keys(X509KeyManager manager) {
+        KeyManagerAdapter(X509KeyManager manager) {
             this.manager = manager;
         }
 

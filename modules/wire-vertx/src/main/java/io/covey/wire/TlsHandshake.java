@@ -29,13 +29,13 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
         if (!(event instanceof SslHandshakeCompletionEvent handshake)) {
             context.fireUserEventTriggered(event);
         } else if (handshake.isSuccess()) {
-            acknowledgeAtOnce(context.channel());
+            sendQuickAck(context.channel());
             next.run();
             context.pipeline().remove(this);
         } else {
             HandshakeFailure known = HandshakeFailure.of(handshake.cause());
             if (known != null) {
-                gate.notReached(settings.name(), mqtt.remoteAddress(), "tls", known.why(), known.remedy());
+                gate.refusedBeforeMqtt(settings.name(), mqtt.remoteAddress(), "tls", known.why(), known.remedy());
             }
             MqttChannel.closeNow(context.channel());
         }
@@ -46,7 +46,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
      * server has nothing to send at this point, and many devices hold their CONNECT until that ACK arrives (Nagle's
      * algorithm).
      */
-    private static void acknowledgeAtOnce(Channel channel) {
+    private static void sendQuickAck(Channel channel) {
         if (channel instanceof EpollSocketChannel) {
             channel.config().setOption(EpollChannelOption.TCP_QUICKACK, true);
         }

@@ -44,8 +44,8 @@ final class VertxEventLoop implements EventLoop {
     private final LongSupplier clusterMillis;
 
     private final LoopTraffic traffic = new LoopTraffic();
-    private final CloseThrottle exit = new CloseThrottle(this);
-    private final TurnPacing pacing;
+    private final CloseThrottle closeThrottle = new CloseThrottle(this);
+    private final LoopPacer pacing;
     private final Runnable turnEnd = this::endTurn;
     private boolean turnEndAwaited;
 
@@ -61,8 +61,8 @@ final class VertxEventLoop implements EventLoop {
 
     private ArrayList<Runnable> ending = new ArrayList<>();
     private ArrayList<Runnable> endingSpare = new ArrayList<>();
-    private ArrayList<TurnEnd> unflushed = new ArrayList<>();
-    private ArrayList<TurnEnd> unflushedSpare = new ArrayList<>();
+    private ArrayList<DeferredFlush> unflushed = new ArrayList<>();
+    private ArrayList<DeferredFlush> unflushedSpare = new ArrayList<>();
 
     private ByteWriter scratch = new ByteWriter(SCRATCH_BYTES);
     private byte @Nullable [] sharedPayload;
@@ -71,7 +71,7 @@ final class VertxEventLoop implements EventLoop {
     VertxEventLoop(int shard, Context context, int turnIntervalMicros, LongSupplier clusterMillis) {
         this.shard = shard;
         this.clusterMillis = clusterMillis;
-        pacing = new TurnPacing(turnIntervalMicros * NANOS_PER_MICRO, System.nanoTime());
+        pacing = new LoopPacer(turnIntervalMicros * NANOS_PER_MICRO, System.nanoTime());
         this.context = context;
         eventLoop = (SingleThreadEventLoop) ((ContextInternal) context).nettyEventLoop();
     }
@@ -84,8 +84,8 @@ final class VertxEventLoop implements EventLoop {
         return traffic;
     }
 
-    CloseThrottle exit() {
-        return exit;
+    CloseThrottle closeThrottle() {
+        return closeThrottle;
     }
 
     Context context() {
@@ -109,10 +109,10 @@ final class VertxEventLoop implements EventLoop {
     }
 
     /**
-     * Schedules {@link TurnEnd#endTurn} as the last step of this iteration. Call this at most once per channel and
+     * Schedules {@link DeferredFlush#endTurn} as the last step of this iteration. Call this at most once per channel and
      * iteration.
      */
-    void flushAtEndOfTurn(TurnEnd channel) {
+    void flushAtEndOfTurn(DeferredFlush channel) {
         assert eventLoop.inEventLoop();
         unflushed.add(channel);
         awaitTurnEnd();
@@ -153,7 +153,7 @@ final class VertxEventLoop implements EventLoop {
     }
 
     @Override
-    public void endRest() {
+    public void wakeUp() {
         restEnds = true;
         Thread rests = resting;
         if (rests != null) {
@@ -162,7 +162,7 @@ final class VertxEventLoop implements EventLoop {
     }
 
     /**
-     * Counts a connection as active for {@link TurnPacing}.
+     * Counts a connection as active for {@link LoopPacer}.
      *
      * @param countedIn the value previously returned for this connection, initially 0
      */
@@ -177,9 +177,9 @@ final class VertxEventLoop implements EventLoop {
         for (int i = 0; i < tasks.size(); i++) {
             try {
                 tasks.get(i).run();
-            } catch (RuntimeException | AssertionError defect) {
+            } catch (RuntimeException | AssertionError internalError) {
                 // One failing task must not prevent the others from running. Netty treats submitted tasks the same way.
-                LOG.error("an end-of-iteration task failed; shard={}", shard, defect);
+                LOG.error("an end-of-iteration task failed; shard={}", shard, internalError);
             }
         }
         tasks.clear();
@@ -187,14 +187,14 @@ final class VertxEventLoop implements EventLoop {
     }
 
     private void flushAll() {
-        ArrayList<TurnEnd> channels = unflushed;
+        ArrayList<DeferredFlush> channels = unflushed;
         unflushed = unflushedSpare;
         for (int i = 0; i < channels.size(); i++) {
-            TurnEnd channel = channels.get(i);
+            DeferredFlush channel = channels.get(i);
             try {
                 channel.endTurn();
-            } catch (RuntimeException | AssertionError defect) {
-                channel.failed(defect);
+            } catch (RuntimeException | AssertionError internalError) {
+                channel.failed(internalError);
             }
         }
         channels.clear();
@@ -247,8 +247,8 @@ final class VertxEventLoop implements EventLoop {
     private void runTimed(Runnable task) {
         try {
             task.run();
-        } catch (RuntimeException | AssertionError defect) {
-            LOG.error("a scheduled task failed; shard={}", shard, defect);
+        } catch (RuntimeException | AssertionError internalError) {
+            LOG.error("a scheduled task failed; shard={}", shard, internalError);
         }
     }
 
@@ -263,7 +263,7 @@ final class VertxEventLoop implements EventLoop {
     }
 
     @Override
-    public boolean isCrowded() {
+    public boolean isBusy() {
         return pacing.isCrowded();
     }
 

@@ -31,7 +31,7 @@ public final class VertxEventLoops {
      * Deploys the verticles.
      *
      * @param shards the number of event loops; the future fails if Vert.x has fewer
-     * @param turnIntervalMicros the pacing interval of a busy loop ({@link TurnPacing}); 0 disables pacing
+     * @param turnIntervalMicros the pacing interval of a busy loop ({@link LoopPacer}); 0 disables pacing
      * @param clusterMillis returns the cluster time; must be thread-safe
      */
     public static Future<VertxEventLoops> deploy(
@@ -80,7 +80,7 @@ public final class VertxEventLoops {
                         return vertx.undeploy(id).map(false);
                     }
                     VertxEventLoop loop = made.apply(found.size(), context);
-                    loop.submit(() -> DescriptorTable.giveTo(loop.eventLoop()));
+                    loop.submit(() -> DescriptorTable.install(loop.eventLoop()));
                     found.add(loop);
                     return Future.succeededFuture(true);
                 })

@@ -33,7 +33,7 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
      */
     private static final String CODEC_PATH = "/mqtt";
 
-    private static final long PATIENCE_MILLIS = 10_000;
+    private static final long TIMEOUT_MILLIS = 10_000;
     private static final Set<String> SUB_PROTOCOLS =
             Set.copyOf(List.of(MqttServerOptions.MQTT_SUBPROTOCOL_CSV_LIST.split(", ")));
 
@@ -52,7 +52,7 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         timeout = context.executor()
-                .schedule(() -> MqttChannel.closeNow(context.channel()), PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+                .schedule(() -> MqttChannel.closeNow(context.channel()), TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     @Override
@@ -70,7 +70,7 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
             if (refusal == null) {
                 request.setUri(CODEC_PATH);
                 context.fireChannelRead(message);
-                context.pipeline().replace(this, "pings", WebSocketPings.LIMIT);
+                context.pipeline().replace(this, "pings", WebSocketPingFilter.LIMIT);
                 return;
             }
             gate.notUpgraded(settings.name(), mqtt.remoteAddress(), refusal);

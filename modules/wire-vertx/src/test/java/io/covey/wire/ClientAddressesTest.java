@@ -15,14 +15,14 @@ class ClientAddressesTest {
 
     private long now = Long.MAX_VALUE - 5 * SECOND; // the machine's clock may begin anywhere
 
-    private static ClientAddresses addresses(int connections, int perSecond, int failures) {
-        return new ClientAddresses(
-                new ClientLimits(connections, perSecond, failures, 10, NO, NO, ClientLimits.TooFast.PAUSE));
+    private static AddressLimiter addresses(int connections, int perSecond, int failures) {
+        return new AddressLimiter(
+                new ClientLimits(connections, perSecond, failures, 10, NO, NO, ClientLimits.RateLimitAction.PAUSE));
     }
 
     @Test
     void anAddressHasItsOwnConnections() {
-        ClientAddresses addresses = addresses(2, NO, NO);
+        AddressLimiter addresses = addresses(2, NO, NO);
 
         assertThat(addresses.enter(HERE, now)).isNull();
         assertThat(addresses.enter(HERE, now)).isNull();
@@ -34,7 +34,7 @@ class ClientAddressesTest {
 
     @Test
     void connectionsOfASecondMayComeAtOnce() {
-        ClientAddresses addresses = addresses(NO, 3, NO);
+        AddressLimiter addresses = addresses(NO, 3, NO);
         for (int second = 0; second < 3; second++) {
             for (int i = 0; i < 3; i++) {
                 assertThat(addresses.enter(HERE, now)).isNull();
@@ -47,7 +47,7 @@ class ClientAddressesTest {
 
     @Test
     void eachFurtherFailureDoublesTheWaitUntilThatEnds() {
-        ClientAddresses addresses = addresses(NO, NO, 3);
+        AddressLimiter addresses = addresses(NO, NO, 3);
         assertThat(addresses.enter(HERE, now)).isNull();
         for (int i = 0; i < 3; i++) {
             addresses.failed(HERE, now);
@@ -77,12 +77,12 @@ class ClientAddressesTest {
     }
 
     private static long key(String address) throws Exception {
-        return ClientAddresses.key(InetAddress.getByName(address));
+        return AddressLimiter.key(InetAddress.getByName(address));
     }
 
     @Test
     void addressesOfWhichNothingCountsAreForgotten() {
-        ClientAddresses addresses = addresses(1, NO, NO);
+        AddressLimiter addresses = addresses(1, NO, NO);
         assertThat(addresses.enter(-1, now)).isNull();
         for (int i = 0; i < 10_000; i++) {
             assertThat(addresses.enter(i, now)).isNull();

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Which connections a node takes [everything is bounded]. */
+/** Which connections a node takes [bounded resources]. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ConnectionGateTest {
     private static final ListenerSettings TCP = ListenerSettings.tcp("tcp", WireFixture.HOST, 0);
@@ -28,7 +28,7 @@ class ConnectionGateTest {
     private ConnectionGate gate(Limits limits) {
         ConnectionGate.Observer observer = new ConnectionGate.Observer() {
             @Override
-            public void notReached(String listener, String remoteAddress, String reason, String why, String remedy) {}
+            public void refusedBeforeMqtt(String listener, String remoteAddress, String reason, String why, String remedy) {}
 
             @Override
             public void refused(String listener, Refusal reason) {
@@ -41,7 +41,7 @@ class ConnectionGateTest {
             }
 
             @Override
-            public void closed(String listener, ConnectionGate.Slowness reason) {
+            public void closed(String listener, ConnectionGate.SlowConsumerReason reason) {
                 throw new AssertionError("nobody is slow here");
             }
         };

@@ -140,7 +140,7 @@ class LargePacketsTest {
             }
 
             @Override
-            public void notReached(String listener, String remoteAddress, String reason, String why, String remedy) {}
+            public void refusedBeforeMqtt(String listener, String remoteAddress, String reason, String why, String remedy) {}
 
             @Override
             public void refused(String listener, ConnectionGate.Refusal reason) {}
@@ -149,7 +149,7 @@ class LargePacketsTest {
             public void tooFast(String listener) {}
 
             @Override
-            public void closed(String listener, ConnectionGate.Slowness reason) {}
+            public void closed(String listener, ConnectionGate.SlowConsumerReason reason) {}
         };
         ConnectionGate timed =
                 new ConnectionGate(new Limits(1, 1, 1, 1, BYTES, 60), ClientLimits.NONE, observer, nanos::get);

@@ -48,10 +48,10 @@ class ProxyHeaderTest {
                     }
 
                     @Override
-                    public void closed(String listener, ConnectionGate.Slowness reason) {}
+                    public void closed(String listener, ConnectionGate.SlowConsumerReason reason) {}
 
                     @Override
-                    public void notReached(
+                    public void refusedBeforeMqtt(
                             String listener, String remoteAddress, String reason, String why, String remedy) {
                         refused.add(reason + ": " + why);
                     }

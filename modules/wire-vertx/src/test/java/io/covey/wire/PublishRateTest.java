@@ -1,8 +1,8 @@
 package io.covey.wire;
 
-import static io.covey.wire.ClientLimits.TooFast.DISCONNECT;
-import static io.covey.wire.ClientLimits.TooFast.PAUSE;
-import static io.covey.wire.ClientLimits.TooFast.REFUSE;
+import static io.covey.wire.ClientLimits.RateLimitAction.DISCONNECT;
+import static io.covey.wire.ClientLimits.RateLimitAction.PAUSE;
+import static io.covey.wire.ClientLimits.RateLimitAction.REFUSE;
 import static io.covey.wire.TestClient.connectPacket;
 import static io.covey.wire.TestClient.publish;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -26,7 +26,7 @@ class PublishRateTest {
 
     private final BlockingQueue<String> slowed = new LinkedBlockingQueue<>();
 
-    private static ClientLimits limits(int messages, int bytes, ClientLimits.TooFast tooFast) {
+    private static ClientLimits limits(int messages, int bytes, ClientLimits.RateLimitAction tooFast) {
         return new ClientLimits(NO, NO, NO, 300, messages, bytes, tooFast);
     }
 
@@ -58,10 +58,10 @@ class PublishRateTest {
             }
 
             @Override
-            public void closed(String listener, ConnectionGate.Slowness reason) {}
+            public void closed(String listener, ConnectionGate.SlowConsumerReason reason) {}
 
             @Override
-            public void notReached(String listener, String remoteAddress, String reason, String why, String remedy) {}
+            public void refusedBeforeMqtt(String listener, String remoteAddress, String reason, String why, String remedy) {}
         };
         return new WireFixture(
                 new FakeBroker(),

@@ -115,7 +115,7 @@ class ReceiveBufferTest {
                     packets.add(packet);
                 }
                 if (random.nextBoolean()) {
-                    fresh.settle();
+                    fresh.compact();
                 }
             }
             for (ControlPacket packet = fresh.next(); packet != null; packet = fresh.next()) {

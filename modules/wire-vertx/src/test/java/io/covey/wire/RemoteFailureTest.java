@@ -18,7 +18,7 @@ class RemoteFailureTest {
         SSLHandshakeException alert = new SSLHandshakeException("Received fatal alert: certificate_required");
 
         assertThat(RemoteFailure.broken(new DecoderException(alert)))
-                .isEqualTo(RemoteFailure.words(alert))
+                .isEqualTo(RemoteFailure.describe(alert))
                 .isEqualTo("the remote broker requires a client certificate, but none is configured");
         assertThat(RemoteFailure.broken(new SocketException("Connection reset")))
                 .isEqualTo("the connection was lost: Connection reset");
@@ -26,7 +26,7 @@ class RemoteFailureTest {
 
     @Test
     void aPortWithoutTlsIsSuspectedWhereItCloses() {
-        assertThat(RemoteFailure.words(handshake(new ClosedChannelException())))
+        assertThat(RemoteFailure.describe(handshake(new ClosedChannelException())))
                 .contains("check that this port uses TLS");
     }
 }

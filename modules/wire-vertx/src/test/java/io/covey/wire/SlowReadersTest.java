@@ -11,7 +11,7 @@ import io.covey.protocol.Publish;
 import io.covey.protocol.QoS;
 import io.covey.wire.ConnectionGate.Limits;
 import io.covey.wire.ConnectionGate.Refusal;
-import io.covey.wire.ConnectionGate.Slowness;
+import io.covey.wire.ConnectionGate.SlowConsumerReason;
 import io.netty.channel.ChannelOption;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Clients that do not read: they cost bounded memory, and nothing to those who do [everything is bounded]. */
+/** Clients that do not read: they cost bounded memory, and nothing to those who do [bounded resources]. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SlowReadersTest {
     private static final int HIGH_BYTES = 16 << 10;
@@ -34,7 +34,7 @@ class SlowReadersTest {
     /** What may wait for one client: the mark, what is collected before a flush, and the packet that passes it. */
     private static final long PER_CLIENT_MAX = HIGH_BYTES + SendBuffer.FLUSH_BYTES + PAYLOAD_BYTES + 100;
 
-    private final BlockingQueue<Slowness> closed = new LinkedBlockingQueue<>();
+    private final BlockingQueue<SlowConsumerReason> closed = new LinkedBlockingQueue<>();
     private final List<Socket> sockets = new ArrayList<>();
     private final List<FakeBroker.Client> stalled = new ArrayList<>();
     private volatile long nanos = 1;
@@ -43,7 +43,7 @@ class SlowReadersTest {
         Limits limits = new Limits(10_000, 100_000, 10_000, outputBytesMax, Long.MAX_VALUE, 60);
         ConnectionGate.Observer observer = new ConnectionGate.Observer() {
             @Override
-            public void notReached(String listener, String remoteAddress, String reason, String why, String remedy) {}
+            public void refusedBeforeMqtt(String listener, String remoteAddress, String reason, String why, String remedy) {}
 
             @Override
             public void refused(String listener, Refusal reason) {
@@ -54,7 +54,7 @@ class SlowReadersTest {
             public void tooFast(String listener) {}
 
             @Override
-            public void closed(String listener, Slowness reason) {
+            public void closed(String listener, SlowConsumerReason reason) {
                 closed.add(reason);
             }
         };
@@ -137,7 +137,7 @@ class SlowReadersTest {
 
     @Test
     @DisplayName(
-            "[everything is bounded] a thousand clients that do not read hold bounded memory, and others get everything meanwhile")
+            "[bounded resources] a thousand clients that do not read hold bounded memory, and others get everything meanwhile")
     void manyStalledReadersHoldBoundedMemoryAndSlowNobody() throws Exception {
         int clients = 1_000;
         ConnectionGate gate = gate(clients * PER_CLIENT_MAX);
@@ -175,7 +175,7 @@ class SlowReadersTest {
     }
 
     @Test
-    @DisplayName("[everything is bounded] beyond the node's limit those are closed that have waited longest")
+    @DisplayName("[bounded resources] beyond the node's limit those are closed that have waited longest")
     void stalledReadersAreClosedWhereTheNodeHasNoMoreMemoryForThem() throws Exception {
         long max = 10 * HIGH_BYTES;
         ConnectionGate gate = gate(max);
@@ -189,7 +189,7 @@ class SlowReadersTest {
             stalled.get(0)
                     .runAndWait(
                             () -> { // on the loop, which sweeps: not in the midst of that
-                                assertThat(closed).containsOnly(Slowness.MEMORY).hasSizeBetween(1, 29);
+                                assertThat(closed).containsOnly(SlowConsumerReason.MEMORY).hasSizeBetween(1, 29);
                                 long open = stalled.stream()
                                         .filter(client -> pending(client) > 0)
                                         .count();
@@ -248,7 +248,7 @@ class SlowReadersTest {
             nanos += TimeUnit.SECONDS.toNanos(1);
 
             assertThat(closed.poll(FakeBroker.PATIENCE_SECONDS, TimeUnit.SECONDS))
-                    .isEqualTo(Slowness.TIMEOUT);
+                    .isEqualTo(SlowConsumerReason.TIMEOUT);
             assertThat(stalled.get(0).event()).isEqualTo("unwritable");
             assertThat(stalled.get(0).event()).isEqualTo("lost");
             awaitSweep(reads);

@@ -326,7 +326,7 @@ class TcpTest {
         client.send(connectPacket(ProtocolVersion.V5));
         server.event();
 
-        long patienceMicros = TimeUnit.MILLISECONDS.toMicros(MqttChannel.CLOSE_PATIENCE_MILLIS);
+        long patienceMicros = TimeUnit.MILLISECONDS.toMicros(MqttChannel.CLOSE_TIMEOUT_MILLIS);
         EventLoop loop = fixture.loops.loops().get(0);
 
         // Told by timers of the same loop: their order stays, also where the machine stands still meanwhile.

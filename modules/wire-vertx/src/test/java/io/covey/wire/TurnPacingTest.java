@@ -9,7 +9,7 @@ class TurnPacingTest {
     private static final long INTERVAL = 1_000_000;
 
     private long now = 5_000_000_000L;
-    private final TurnPacing pacing = new TurnPacing(INTERVAL, now);
+    private final LoopPacer pacing = new LoopPacer(INTERVAL, now);
 
     /** One turn in which each of the first so many connections had work; returns the rest after it. */
     private long turn(int[] countedIn, int connections, long lastsNanos) {
@@ -35,7 +35,7 @@ class TurnPacingTest {
 
     @Test
     void aCrowdIsServedAtIntervals() {
-        int[] crowd = new int[TurnPacing.CONNECTIONS_MIN];
+        int[] crowd = new int[LoopPacer.CONNECTIONS_MIN];
         turns(100, crowd, crowd.length, 200_000);
 
         assertThat(pacing.isCrowded()).isTrue();
@@ -59,7 +59,7 @@ class TurnPacingTest {
 
     @Test
     void aFewBusyClientsAreServedAtOnce() {
-        int[] few = new int[TurnPacing.CONNECTIONS_MIN - 1];
+        int[] few = new int[LoopPacer.CONNECTIONS_MIN - 1];
 
         assertThat(turns(1_000, few, few.length, 20_000)).isZero();
         assertThat(pacing.isCrowded()).isFalse();
@@ -79,13 +79,13 @@ class TurnPacingTest {
         int[] crowd = new int[100];
         turns(100, crowd, crowd.length, 200_000);
 
-        assertThat(turn(crowd, 1, 10 * TurnPacing.SLICE_NANOS)).isZero();
+        assertThat(turn(crowd, 1, 10 * LoopPacer.SLICE_NANOS)).isZero();
         assertThat(pacing.isCrowded()).isFalse();
     }
 
     @Test
     void withoutAnIntervalNothingRests() {
-        TurnPacing never = new TurnPacing(0, now);
+        LoopPacer never = new LoopPacer(0, now);
         int[] crowd = new int[100];
         for (int i = 0; i < 1_000; i++) {
             now += 20_000;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Clients that send the beginning of large packets cost bounded memory [everything is bounded]. */
+/** Clients that send the beginning of large packets cost bounded memory [bounded resources]. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class UnfinishedPacketsTest {
     private static final byte[] CONNECT =

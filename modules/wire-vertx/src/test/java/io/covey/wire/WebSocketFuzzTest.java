@@ -179,7 +179,7 @@ class WebSocketFuzzTest {
                 .addLast(new WebSocketUpgrade(SETTINGS, gate, mqtt))
                 .addLast(new WebSocketServerProtocolHandler(
                         "/mqtt", MqttServerOptions.MQTT_SUBPROTOCOL_CSV_LIST, false, FRAME_BYTES_MAX, 10_000))
-                .addLast(new WebSocketBytes(mqtt));
+                .addLast(new WebSocketByteCodec(mqtt));
         write(channel, memory, first);
         write(channel, memory, second);
         boolean served = channel.isOpen() && packets > 0;

@@ -62,10 +62,10 @@ class WebSocketTest {
                     public void tooFast(String listener) {}
 
                     @Override
-                    public void closed(String listener, ConnectionGate.Slowness reason) {}
+                    public void closed(String listener, ConnectionGate.SlowConsumerReason reason) {}
 
                     @Override
-                    public void notReached(
+                    public void refusedBeforeMqtt(
                             String listener, String remoteAddress, String reason, String why, String remedy) {
                         refusals.add(listener + " " + remoteAddress + " " + reason + ": " + why);
                     }

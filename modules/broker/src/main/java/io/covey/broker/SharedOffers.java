@@ -1,0 +1,110 @@
+package io.covey.broker;
+
+import io.covey.bucket.DeduplicationId;
+import io.covey.bucket.SharedCommand;
+import io.covey.connection.SharedDeliveryCallback;
+import io.covey.protocol.Delivery;
+import io.covey.protocol.Message;
+import io.covey.protocol.QoS;
+import io.covey.routing.LocalSubscriptions;
+import io.covey.routing.Subscription;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Delivers Shared Subscription messages that buckets lend to this shard's connections, and reports which were completed
+ * or returned. A transient session has no queue in a bucket, so the group's bucket keeps the message until then.
+ * Bounded by the members' windows. Confined to the shard's event loop.
+ */
+final class SharedOffers {
+    private final Lanes lanes;
+    private final ConnectionRegistry registry;
+    private final LocalSubscriptions<ShardConnection> subscriptions;
+    private final PublishDeduplicator seen = new PublishDeduplicator();
+    private final Map<Recipient, Outcomes> unsettled = new LinkedHashMap<>();
+    private boolean flushing;
+
+    private record Recipient(String filter, String clientId, long epoch) {}
+
+    private static final class Outcomes {
+        private final List<Long> completed = new ArrayList<>();
+        private final List<Long> returned = new ArrayList<>();
+    }
+
+    SharedOffers(Lanes lanes, ConnectionRegistry registry, LocalSubscriptions<ShardConnection> subscriptions) {
+        this.lanes = lanes;
+        this.registry = registry;
+        this.subscriptions = subscriptions;
+    }
+
+    /** Records the outcome of one lent message. */
+    private final class Offer implements SharedDeliveryCallback {
+        private final Recipient recipient;
+        private final long number;
+
+        private Offer(Recipient recipient, long number) {
+            this.recipient = recipient;
+            this.number = number;
+        }
+
+        @Override
+        public void completed() {
+            settled(recipient).completed.add(number);
+        }
+
+        @Override
+        public void returned() {
+            settled(recipient).returned.add(number);
+        }
+    }
+
+    private Outcomes settled(Recipient recipient) {
+        if (!flushing) {
+            flushing = true;
+            lanes.loop.atEndOfTurn(this::flush);
+        }
+        return unsettled.computeIfAbsent(recipient, key -> new Outcomes());
+    }
+
+    /** Delivers a lent message to a connection of this shard, unless it is a duplicate. */
+    void lent(String filter, ShardMessage.Publishes.SharedOffer lent, Message message) {
+        if (seen.isDuplicate(DeduplicationId.ofOutbox(lent.partition(), lent.number(), lent.lowest()))) {
+            return;
+        }
+        Offer loan = new Offer(new Recipient(filter, lent.clientId(), lent.epoch()), lent.number());
+        ShardConnection connection = registry.current(lent.clientId());
+        Subscription subscription = connection == null ? null : subscriptions.subscription(connection, filter);
+        if (connection == null || subscription == null || connection.epoch() != lent.epoch()) {
+            loan.returned();
+            return;
+        }
+        QoS qos = message.qos().min(subscription.qos()); // [MQTT-4.8.2-3]
+        boolean retain = message.retain() && subscription.retainAsPublished();
+        int[] ids = LocalSubscriptions.idsOf(subscription);
+        if (!connection.deliverOffered(loan, new Delivery(message, qos, retain, ids), lanes.loop.clusterMillis())) {
+            loan.returned();
+        }
+    }
+
+    /** Reports the outcomes since the last call to the buckets. */
+    void flush() {
+        flushing = false;
+        unsettled.forEach((recipient, settled) -> lanes.lane(lanes.partitionOfShared(recipient.filter))
+                .submit(
+                        new SharedCommand.SettleOffers(
+                                recipient.filter,
+                                recipient.clientId,
+                                recipient.epoch,
+                                sorted(settled.completed),
+                                sorted(settled.returned)),
+                        true,
+                        result -> {}));
+        unsettled.clear();
+    }
+
+    private static long[] sorted(List<Long> numbers) {
+        return numbers.stream().mapToLong(Long::longValue).sorted().toArray();
+    }
+}

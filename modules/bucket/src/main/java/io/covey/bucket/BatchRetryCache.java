@@ -1,0 +1,67 @@
+package io.covey.bucket;
+
+import io.covey.routing.ShardAddress;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Caches the result of each sender's last batch, which makes retries idempotent. Also records departed nodes, so that
+ * their late batches are rejected. Bounded by the number of shards in the cluster and {@link #DEPARTED_MAX}.
+ */
+final class BatchRetryCache {
+    /**
+     * The maximum number of departed nodes to record. Late batches from older ones are still rejected by the membership
+     * check.
+     */
+    static final int DEPARTED_MAX = 256;
+
+    /** The last batch of one sender. */
+    record LastBatch(long sequence, ReplicationStep step, BatchResult result) {}
+
+    private final Map<ShardAddress, LastBatch> senders = new LinkedHashMap<>();
+    private final Set<Long> departed = new LinkedHashSet<>();
+
+    @Nullable
+    LastBatch last(ShardAddress sender) {
+        return senders.get(sender);
+    }
+
+    void put(ShardAddress sender, LastBatch last) {
+        senders.put(sender, last);
+    }
+
+    boolean hasDeparted(long node) {
+        return departed.contains(node);
+    }
+
+    /** Records that a node has left the cluster, and discards its cached results. */
+    void markDeparted(long node) {
+        senders.keySet().removeIf(sender -> sender.node() == node);
+        departed.add(node);
+        if (departed.size() > DEPARTED_MAX) {
+            Iterator<Long> oldest = departed.iterator();
+            oldest.next();
+            oldest.remove();
+        }
+    }
+
+    /** Returns the node of each sender, including duplicates. */
+    LongStream nodes() {
+        return senders.keySet().stream().mapToLong(ShardAddress::node);
+    }
+
+    /** Returns all senders, in the order of their first batches. */
+    Map<ShardAddress, LastBatch> senders() {
+        return senders;
+    }
+
+    /** Returns the departed nodes, in order of departure. */
+    Set<Long> departed() {
+        return departed;
+    }
+}

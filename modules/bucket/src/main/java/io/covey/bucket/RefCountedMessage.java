@@ -1,0 +1,59 @@
+package io.covey.bucket;
+
+import io.covey.protocol.Message;
+
+/**
+ * A reference-counted message shared by several queues, so that the bucket stores, accounts for and serializes it once.
+ */
+final class RefCountedMessage {
+    private final Message message;
+    private final int sizeBytes;
+    private int references;
+
+    /** The message's index within the snapshot numbered {@link #snapshotPass}. */
+    private int snapshotIndex = -1;
+
+    private long snapshotPass = -1;
+
+    RefCountedMessage(Message message) {
+        this.message = message;
+        this.sizeBytes = message.sizeBytes();
+    }
+
+    Message message() {
+        return message;
+    }
+
+    int sizeBytes() {
+        return sizeBytes;
+    }
+
+    /** Adds a reference. The first reference charges the message's size to the memory account. */
+    void retain(MemoryAccount memoryAccount) {
+        if (references++ == 0) {
+            memoryAccount.add(sizeBytes);
+            memoryAccount.holdPayload(message);
+        }
+    }
+
+    /** Removes a reference. Removing the last one releases the message's size from the memory account. */
+    void release(MemoryAccount memoryAccount) {
+        if (--references == 0) {
+            memoryAccount.add(-sizeBytes);
+            memoryAccount.releasePayload(message);
+        }
+    }
+
+    /**
+     * Returns the message's index in the snapshot with this number, or -1 when that snapshot does not contain the
+     * message yet.
+     */
+    int snapshotIndex(long pass) {
+        return snapshotPass == pass ? snapshotIndex : -1;
+    }
+
+    void indexInSnapshot(long pass, int index) {
+        snapshotPass = pass;
+        snapshotIndex = index;
+    }
+}

@@ -1,0 +1,80 @@
+package io.covey.bucket;
+
+/**
+ * A session's state for one Shared Subscription: how many of the group's messages it has queued and completed. The
+ * group uses these counts for flow control. After UNSUBSCRIBE, the state stays until its last message has left the
+ * queue.
+ */
+final class SharedSubscriptionState {
+    /**
+     * Completions are reported to the group in batches of this size, or when the queue has no more messages of the
+     * group.
+     */
+    private static final long REPORT_BATCH_SIZE = 8;
+
+    private final String filter;
+    private long completed;
+    private long reported;
+    private int entries;
+
+    /** The share's index in the snapshot that is being written. */
+    private int snapshotIndex;
+
+    SharedSubscriptionState(String filter) {
+        this.filter = filter;
+    }
+
+    String filter() {
+        return filter;
+    }
+
+    /** Returns how many messages the session has completed, dropped or returned to the group. */
+    long completed() {
+        return completed;
+    }
+
+    long reported() {
+        return reported;
+    }
+
+    /** Returns whether the queue has messages of the group. */
+    boolean hasEntries() {
+        return entries > 0;
+    }
+
+    void countEntryAdded() {
+        entries++;
+    }
+
+    /** Counts a message that left the queue for any reason as completed. */
+    void countEntryRemoved() {
+        entries--;
+        completed++;
+    }
+
+    /** Counts a message as completed that expired before it could be queued. */
+    void countCompleted() {
+        completed++;
+    }
+
+    /** Returns whether a progress report to the group is due, and if so marks the current count as reported. */
+    boolean markReportedIfDue() {
+        boolean due = completed - reported >= REPORT_BATCH_SIZE || entries == 0 && completed > reported;
+        reported = due ? completed : reported;
+        return due;
+    }
+
+    int snapshotIndex() {
+        return snapshotIndex;
+    }
+
+    void indexInSnapshot(int index) {
+        snapshotIndex = index;
+    }
+
+    /** Restores the counters from a snapshot. The entry count is rebuilt as the queue is read. */
+    void restoreCounters(long restoredCompleted, long restoredReported) {
+        completed = restoredCompleted;
+        reported = restoredReported;
+    }
+}

@@ -1,0 +1,113 @@
+package io.covey.grid;
+
+import com.hazelcast.config.Config;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.instance.EndpointQualifier;
+import com.hazelcast.instance.impl.DefaultNodeContext;
+import com.hazelcast.instance.impl.DefaultNodeExtension;
+import com.hazelcast.instance.impl.HazelcastInstanceFactory;
+import com.hazelcast.instance.impl.Node;
+import com.hazelcast.instance.impl.NodeExtension;
+import com.hazelcast.internal.cluster.impl.JoinMessage;
+import com.hazelcast.internal.hotrestart.InternalHotRestartService;
+import com.hazelcast.internal.networking.InboundHandler;
+import com.hazelcast.internal.networking.OutboundHandler;
+import com.hazelcast.internal.serialization.InternalSerializationService;
+import com.hazelcast.internal.server.ServerConnection;
+import com.hazelcast.internal.server.ServerContext;
+import com.hazelcast.internal.server.tcp.TcpServerConnection;
+import com.hazelcast.version.Version;
+import java.util.logging.Level;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Starts members whose connections go through a {@link MemberAuthenticator} and whose data is checked by a
+ * {@link ClassAllowList}. The open-source edition of Hazelcast admits any member that knows the cluster's name.
+ */
+public final class SecureMemberFactory {
+    private SecureMemberFactory() {}
+
+    /**
+     * Starts a member.
+     *
+     * @param secret the cluster secret, or null for none
+     * @param refused counts the members that this member rejects
+     * @throws IllegalStateException with the reason, if the member cannot start or the cluster rejects it
+     */
+    public static HazelcastInstance start(Config config, @Nullable ClusterSecret secret, RefusedMembers refused) {
+        JoinRefusal refusal = new JoinRefusal();
+        try {
+            HazelcastInstance started = HazelcastInstanceFactory.newHazelcastInstance(
+                    config, config.getInstanceName(), new DefaultNodeContext() {
+                        @Override
+                        public NodeExtension createNodeExtension(Node node) {
+                            node.getLoggingService().addLogListener(Level.SEVERE, refusal);
+                            return new Extension(node, secret, refused);
+                        }
+                    });
+            GridMember.of(started).cancelManagementPolling();
+            return started;
+        } catch (IllegalStateException failure) {
+            throw refusal.explain(failure);
+        }
+    }
+
+    private static final class Extension extends DefaultNodeExtension {
+        private final @Nullable ClusterSecret secret;
+        private final JoinRefusalLog refusals;
+        private final ClassAllowList allowed;
+
+        Extension(Node node, @Nullable ClusterSecret secret, RefusedMembers refused) {
+            super(node);
+            this.secret = secret;
+            this.refusals = new JoinRefusalLog(node.getLogger(MemberAuthenticator.class), refused);
+            this.allowed = new ClassAllowList(refusals::forbiddenClass);
+        }
+
+        @Override
+        public InternalSerializationService createSerializationService() {
+            return RestrictedSerialization.create(node, allowed, /* compatibility= */ false);
+        }
+
+        @Override
+        public InternalSerializationService createCompatibilitySerializationService() {
+            return RestrictedSerialization.create(node, allowed, /* compatibility= */ true);
+        }
+
+        /**
+         * Hooks into the hot restart service, which Hazelcast notifies when a member is removed from the partition
+         * table.
+         */
+        @Override
+        public InternalHotRestartService getInternalHotRestartService() {
+            return new FastLeaderFailover(node);
+        }
+
+        @Override
+        public void validateJoinRequest(JoinMessage request) {
+            Version cluster = node.getClusterService().getClusterVersion();
+            if (!request.getMemberVersion().asVersion().equals(cluster)) {
+                throw JoinRefusal.otherVersion(request.getMemberVersion(), cluster);
+            }
+            super.validateJoinRequest(request);
+        }
+
+        @Override
+        @SuppressWarnings("rawtypes") // the overridden method uses raw types
+        public InboundHandler[] createInboundHandlers(
+                EndpointQualifier qualifier, ServerConnection connection, ServerContext context) {
+            boolean hasAccepted = connection instanceof TcpServerConnection tcp && tcp.isAcceptorSide();
+            return new InboundHandler[] {
+                new MemberAuthenticator(
+                        connection, hasAccepted, node.getNodeEngine().getPacketDispatcher(), context, secret, refusals)
+            };
+        }
+
+        @Override
+        @SuppressWarnings("rawtypes") // the overridden method uses raw types
+        public OutboundHandler[] createOutboundHandlers(
+                EndpointQualifier qualifier, ServerConnection connection, ServerContext context) {
+            return new OutboundHandler[] {new MemberEncoder()};
+        }
+    }
+}

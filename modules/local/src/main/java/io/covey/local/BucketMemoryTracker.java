@@ -1,0 +1,346 @@
+package io.covey.local;
+
+import io.covey.broker.DropReason;
+import io.covey.bucket.Batch;
+import io.covey.bucket.Bucket;
+import io.covey.bucket.BucketStatistics;
+import io.covey.bucket.DropReport;
+import io.covey.bucket.MemoryPressure;
+import io.covey.bucket.OfflineDropCounts;
+import io.covey.bucket.QueueObserver;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.ObjIntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks the memory use of all bucket replicas on this node, and derives the memory pressure level from it. Each
+ * partition thread publishes its bucket's statistics after every batch, so readers never block it. An idle bucket still
+ * gets a batch every few seconds. Thread-safe.
+ */
+public final class BucketMemoryTracker {
+    /**
+     * The interval between scans of all queues for the oldest message. A scan takes a few microseconds per hundred
+     * sessions.
+     */
+    private static final long SCAN_NANOS = 5_000_000_000L;
+
+    /**
+     * The interval between checks of the sessions against the limits. It can be long, because limits change only on
+     * restart.
+     */
+    private static final long COMPARE_NANOS = 60_000_000_000L;
+
+    /** The high watermark, in percent of a limit, above which messages of offline sessions are evicted. */
+    private static final int HIGH_WATERMARK_PERCENT = 90;
+
+    /** The low watermark, in percent of a limit, at which eviction stops. */
+    private static final int LOW_WATERMARK_PERCENT = 80;
+
+    private final long bytesMax;
+    private final EvictionPolicy eviction;
+    private final ObjIntConsumer<DropReason> dropped;
+    private final LongConsumer expired;
+    private final AtomicReferenceArray<@Nullable ReplicaUsage> replicas;
+    private final SharedPayloads payloads;
+
+    /** The bytes of all replicas without their large payloads. */
+    private final AtomicLong bytes = new AtomicLong();
+
+    private volatile @Nullable QueueObserver observer;
+    private volatile Consumer<DropReport> dropLog = drop -> {};
+
+    /**
+     * The {@link System#nanoTime} of each partition's last scan for the oldest message. Each slot is confined to its
+     * partition's thread.
+     */
+    private final long[] scannedAtNanos;
+
+    /** The time of each partition's last check against the limits. Each slot is confined to its partition's thread. */
+    private final long[] comparedAtNanos;
+
+    /**
+     * The eviction policy for offline sessions.
+     *
+     * @param evicts whether their queued messages are evicted in favour of new messages
+     * @param evicted receives the eviction counts, on partition threads
+     * @param bucketBytesMax the maximum size of one bucket
+     * @param expirySecondsMax the maximum Session Expiry Interval
+     */
+    public record EvictionPolicy(
+            boolean evicts, Consumer<OfflineDropCounts> evicted, long bucketBytesMax, long expirySecondsMax) {
+        /** Never evicts messages of offline sessions. */
+        public static final EvictionPolicy NONE = new EvictionPolicy(false, losses -> {}, Long.MAX_VALUE, Long.MAX_VALUE);
+    }
+
+    /**
+     * The last published statistics of one replica.
+     *
+     * @param oldestQueuedAtMillis the publish time of the oldest message at the last scan, or -1 if the queues were
+     *     empty
+     */
+    private record ReplicaUsage(
+            BucketStatistics statistics,
+            long largePayloadBytes,
+            long duplicateBytes,
+            boolean owned,
+            long oldestQueuedAtMillis,
+            boolean overLimits,
+            long tickDueMillis) {
+        /** Returns the bytes that count towards the limit of one bucket. */
+        long bucketBytes() {
+            return statistics.bytes() - duplicateBytes;
+        }
+
+        long unsharedBytes() {
+            return statistics.bytes() - largePayloadBytes;
+        }
+    }
+
+    /**
+     * Creates a tracker without eviction.
+     *
+     * @param bytesMax the memory limit for buckets on this node. Above it new messages are rejected, and 25 % above it
+     *     new sessions too
+     * @param dropped receives the drop counts of owned buckets, on partition threads
+     */
+    public BucketMemoryTracker(int partitions, long bytesMax, ObjIntConsumer<DropReason> dropped) {
+        this(partitions, bytesMax, dropped, count -> {}, EvictionPolicy.NONE);
+    }
+
+    /**
+     * Creates a tracker with the given eviction policy.
+     *
+     * @param expired receives the number of expired sessions in owned buckets, on partition threads
+     */
+    public BucketMemoryTracker(
+            int partitions, long bytesMax, ObjIntConsumer<DropReason> dropped, LongConsumer expired, EvictionPolicy eviction) {
+        this.eviction = eviction;
+        this.expired = expired;
+        this.bytesMax = bytesMax;
+        this.dropped = dropped;
+        this.replicas = new AtomicReferenceArray<>(partitions);
+        this.payloads = new SharedPayloads(partitions);
+        this.scannedAtNanos = new long[partitions];
+        this.comparedAtNanos = new long[partitions];
+    }
+
+    /** Returns the current memory pressure level for an owned bucket. */
+    public MemoryPressure pressure(int partition) {
+        return pressure(partition, bytes(), 0);
+    }
+
+    /**
+     * Returns the memory pressure level for applying this batch. Its large payloads must fit before they are stored,
+     * and count once, so the result is the same for the first and the last partition that receives a message.
+     */
+    public MemoryPressure pressure(int partition, Batch batch) {
+        List<byte[]> carried = batch.largePayloads();
+        if (carried.isEmpty()) {
+            return pressure(partition);
+        }
+        List<byte[]> distinct = carried.stream().distinct().toList();
+        long added = distinct.stream().mapToLong(SharedPayloads::heapBytes).sum();
+        return pressure(partition, bytes.get() + payloads.bytesExcept(distinct), added);
+    }
+
+    private MemoryPressure pressure(int partition, long held, long added) {
+        if (held >= bytesMax + bytesMax / 4) {
+            return MemoryPressure.NOTHING;
+        }
+        if (held + added >= bytesMax) {
+            // Evicting a payload frees no memory while another bucket holds it, so an exchange needs a hard limit too.
+            boolean exchanges = eviction.evicts && added < bytesMax && held + added < bytesMax + bytesMax / 4;
+            return exchanges ? MemoryPressure.EXCHANGE : MemoryPressure.SESSIONS;
+        }
+        ReplicaUsage replica = replicas.get(partition);
+        long inBucket = replica == null ? 0 : replica.bucketBytes();
+        return eviction.evicts && (isNearlyFull(held, bytesMax) || isNearlyFull(inBucket, eviction.bucketBytesMax))
+                ? MemoryPressure.TIGHT
+                : MemoryPressure.ALL;
+    }
+
+    private static boolean isNearlyFull(long held, long max) {
+        return held >= max / 100 * HIGH_WATERMARK_PERCENT;
+    }
+
+    /**
+     * Sets the observer for message tracing, or null for none. It takes effect with each owned bucket's next batch.
+     * Thread-safe.
+     */
+    public void setObserver(@Nullable QueueObserver now) {
+        observer = now;
+    }
+
+    /** Sets the logger for acknowledged messages that owned buckets drop. It is called on partition threads. */
+    public void logDropsTo(Consumer<DropReport> log) {
+        dropLog = log;
+    }
+
+    /** Returns the observer for message tracing, or null. */
+    public @Nullable QueueObserver observer() {
+        return observer;
+    }
+
+    /** Updates the statistics after this node has applied a batch as the owner. Call it on the partition's thread. */
+    public void applied(int partition, Bucket bucket) {
+        OfflineDropCounts losses = bucket.takeEvictionCounts();
+        if (losses.messages() > 0) {
+            eviction.evicted.accept(losses);
+        }
+        bucket.takeDrops().forEach(dropLog);
+        payloads.track(partition, bucket);
+        BucketStatistics now = bucket.statistics();
+        BucketStatistics before = update(
+                partition,
+                new ReplicaUsage(
+                        now,
+                        bucket.largePayloadBytes(),
+                        bucket.duplicateBytes(),
+                        true,
+                        oldest(partition, bucket, now),
+                        exceedsLimits(partition, bucket),
+                        bucket.tickDueMillis()));
+        if (before != null) {
+            report(
+                    DropReason.QUEUE_FULL,
+                    now.losses().byQueueLimit() - before.losses().byQueueLimit());
+            report(DropReason.EXPIRED, now.losses().byExpiry() - before.losses().byExpiry());
+            report(
+                    DropReason.OUTBOX_FULL,
+                    now.losses().wills() - before.losses().wills());
+            if (now.sessions().expired() > before.sessions().expired()) {
+                expired.accept(now.sessions().expired() - before.sessions().expired());
+            }
+        }
+    }
+
+    private long oldest(int partition, Bucket bucket, BucketStatistics now) {
+        if (now.queues().messages() == 0) {
+            return -1;
+        }
+        ReplicaUsage before = replicas.get(partition);
+        long nanos = System.nanoTime();
+        if (before != null && before.owned && nanos - scannedAtNanos[partition] < SCAN_NANOS) {
+            return before.oldestQueuedAtMillis;
+        }
+        scannedAtNanos[partition] = nanos;
+        return bucket.oldestQueuedAtMillis();
+    }
+
+    private boolean exceedsLimits(int partition, Bucket bucket) {
+        ReplicaUsage before = replicas.get(partition);
+        long nanos = System.nanoTime();
+        if (before != null && before.owned && nanos - comparedAtNanos[partition] < COMPARE_NANOS) {
+            return before.overLimits;
+        }
+        comparedAtNanos[partition] = nanos;
+        return bucket.exceedsLimits(eviction.expirySecondsMax);
+    }
+
+    private void report(DropReason reason, long count) {
+        if (count > 0) {
+            dropped.accept(reason, (int) Math.min(count, Integer.MAX_VALUE));
+        }
+    }
+
+    /** Updates the statistics after this node has updated a bucket as a backup. Call it on the partition's thread. */
+    public void replicated(int partition, Bucket bucket) {
+        payloads.track(partition, bucket);
+        update(
+                partition,
+                new ReplicaUsage(
+                        bucket.statistics(), bucket.largePayloadBytes(), bucket.duplicateBytes(), false, -1, false, 0));
+    }
+
+    /** Removes the statistics of a partition of which this node no longer has a replica. */
+    public void removed(int partition) {
+        payloads.forget(partition);
+        update(partition, null);
+    }
+
+    private @Nullable BucketStatistics update(int partition, @Nullable ReplicaUsage replica) {
+        ReplicaUsage before = replicas.getAndSet(partition, replica);
+        long added = (replica == null ? 0 : replica.unsharedBytes()) - (before == null ? 0 : before.unsharedBytes());
+        if (added != 0) {
+            bytes.addAndGet(added);
+        }
+        return before == null ? null : before.statistics;
+    }
+
+    /**
+     * Returns how many bytes an owned bucket should evict to get below the bucket and node watermarks. Returns 0 if
+     * there is no memory pressure or the bucket has no queued messages.
+     */
+    public long excessBytes(int partition) {
+        ReplicaUsage replica = replicas.get(partition);
+        if (!eviction.evicts
+                || replica == null
+                || !replica.owned
+                || replica.statistics.queues().messages() == 0) {
+            return 0;
+        }
+        long held = replica.bucketBytes();
+        long onNode = bytes();
+        double share = (double) held / Math.max(1, onNode);
+        return Math.max(excess(held, eviction.bucketBytesMax), (long) (share * excess(onNode, bytesMax)));
+    }
+
+    private static long excess(long held, long max) {
+        return isNearlyFull(held, max) ? held - max / 100 * LOW_WATERMARK_PERCENT : 0;
+    }
+
+    /** Returns whether sessions of an owned bucket exceeded the limits at the last check, up to a minute ago. */
+    public boolean exceedsLimits(int partition) {
+        ReplicaUsage replica = replicas.get(partition);
+        return replica != null && replica.owned && replica.overLimits;
+    }
+
+    /** Returns the last {@link Bucket#tickDueMillis} of an owned bucket, or 0 if it is unknown. */
+    public long tickDueMillis(int partition) {
+        ReplicaUsage replica = replicas.get(partition);
+        return replica == null ? 0 : replica.tickDueMillis;
+    }
+
+    /** Returns the estimated size of all replicas on this node in bytes. A large payload counts once. */
+    public long bytes() {
+        return bytes.get() + payloads.bytes();
+    }
+
+    /** Returns the memory limit above which the replicas on this node reject new messages. */
+    public long bytesMax() {
+        return bytesMax;
+    }
+
+    /**
+     * Returns the publish time of the oldest queued message in the owned buckets, or -1 if all queues were empty. The
+     * value can be a few seconds old.
+     */
+    public long oldestQueuedAtMillis() {
+        long oldest = -1;
+        for (int partition = 0; partition < replicas.length(); partition++) {
+            ReplicaUsage replica = replicas.get(partition);
+            long at = replica == null ? -1 : replica.oldestQueuedAtMillis;
+            oldest = oldest < 0 || at >= 0 && at < oldest ? at : oldest;
+        }
+        return oldest;
+    }
+
+    /**
+     * Returns the total statistics of the owned buckets. Summing this over all nodes counts each session and message
+     * once.
+     */
+    public BucketStatistics owned() {
+        BucketStatistics sum = BucketStatistics.NONE;
+        for (int partition = 0; partition < replicas.length(); partition++) {
+            ReplicaUsage replica = replicas.get(partition);
+            if (replica != null && replica.owned) {
+                sum = sum.plus(replica.statistics);
+            }
+        }
+        return sum;
+    }
+}

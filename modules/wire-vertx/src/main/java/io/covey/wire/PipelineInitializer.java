@@ -1,0 +1,201 @@
+package io.covey.wire;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.EventLoop;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.ssl.SslHandler;
+import io.vertx.core.Future;
+import io.vertx.core.internal.net.NetSocketInternal;
+import io.vertx.core.net.impl.ConnectionGroup;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds the Netty pipeline for each connection of one listener, in place of vertx-mqtt's handlers, and counts the
+ * connections. vertx-mqtt initializes only WebSocket connections, whose WebSocket handlers are kept. The order is PROXY
+ * protocol, TLS, WebSocket, and then {@link MqttChannel}.
+ */
+final class PipelineInitializer {
+    /** The maximum body size of the HTTP upgrade request, which needs no body. */
+    private static final int UPGRADE_BODY_BYTES_MAX = 4096;
+
+    /** The name of {@link MqttChannel} in the pipeline. */
+    static final String MQTT = "covey";
+
+    private final ListenerSettings settings;
+    private final ConnectionAcceptor acceptor;
+    private final ConnectionGate gate;
+    private final AcceptedSockets sockets;
+    private final WriteBufferWaterMark waterMark;
+    private final @Nullable TlsHandlers tls;
+    private final AtomicInteger connections = new AtomicInteger();
+    private final AtomicLong refused = new AtomicLong();
+    private final Map<EventLoop, VertxEventLoop> loops;
+
+    /** The open connections that Vert.x does not track: all except WebSocket connections. */
+    private final ConnectionGroup ownConnections;
+
+    /** @param loops the event loops that serve connections */
+    PipelineInitializer(
+            ListenerSettings settings, ConnectionAcceptor acceptor, ConnectionGate gate, List<VertxEventLoop> loops) {
+        this.settings = settings;
+        this.acceptor = acceptor;
+        this.gate = gate;
+        this.loops = loops.stream().collect(Collectors.toUnmodifiableMap(VertxEventLoop::eventLoop, loop -> loop));
+        ownConnections = new ConnectionGroup(loops.get(0).eventLoop());
+        sockets = new AcceptedSockets(settings, gate, loops.size());
+        TlsSettings secured = settings.tls();
+        tls = secured == null ? null : new TlsHandlers(secured, settings);
+        waterMark = new WriteBufferWaterMark(
+                settings.limits().writeHighBytes() / 2, settings.limits().writeHighBytes());
+    }
+
+    ListenerSettings settings() {
+        return settings;
+    }
+
+    int connections() {
+        return connections.get();
+    }
+
+    long refused() {
+        return refused.get();
+    }
+
+    /** Stops accepting connections. */
+    Future<Void> stopAccepting() {
+        return sockets.close();
+    }
+
+    /**
+     * Waits for the connections that Vert.x does not track to close, and closes the remaining ones after the timeout.
+     */
+    Future<Void> closeConnections(Duration timeout) {
+        return ownConnections.shutdown(timeout);
+    }
+
+    /** Adjusts Vert.x's server bootstrap before the socket is bound. */
+    void prepare(ServerBootstrap listening) {
+        listening.handler(sockets);
+        // Each option costs a system call per connection. Netty already sets TCP_NODELAY, and TcpKeepAlive sets
+        // SO_KEEPALIVE.
+        listening.childOption(ChannelOption.TCP_NODELAY, null);
+        listening.childOption(ChannelOption.SO_KEEPALIVE, null);
+        if (settings.type() == ListenerSettings.Type.TCP) {
+            listening.childHandler(new ChannelInitializer<>() {
+                @Override
+                protected void initChannel(Channel channel) {
+                    take(channel);
+                    ownConnections.add(channel);
+                }
+            });
+        }
+    }
+
+    /** Replaces the handlers that vertx-mqtt has added to a connection. */
+    void takeFromVertx(NetSocketInternal socket) {
+        Channel channel = socket.channelHandlerContext().channel();
+        ChannelPipeline pipeline = channel.pipeline();
+        pipeline.remove("mqttEncoder");
+        pipeline.remove("mqttDecoder");
+        pipeline.remove("idle");
+        pipeline.remove("timeoutOnConnect");
+        pipeline.remove("handler");
+        take(channel);
+    }
+
+    /** Sets up a connection. Runs on its event loop before any byte is read. */
+    private void take(Channel channel) {
+        VertxEventLoop loop =
+                Objects.requireNonNull(loops.get(channel.eventLoop()), "the event loop belongs to no shard");
+        ChannelPipeline pipeline = channel.pipeline();
+        sockets.taken(loop, channel);
+        if (!admit(channel)) {
+            refused.incrementAndGet();
+            MqttChannel.closeNow(channel);
+            return;
+        }
+        channel.config().setWriteBufferWaterMark(waterMark);
+        MqttChannel mqtt = new MqttChannel(channel, loop, settings, acceptor, gate);
+        channel.closeFuture().addListener(closed -> {
+            connections.decrementAndGet();
+            gate.left(mqtt.isHalfOpen());
+        });
+        if (settings.proxies().isEmpty()) {
+            secure(pipeline, mqtt);
+        } else {
+            ProxyProtocolDecoder.readFirst(pipeline, settings, gate, origin -> proxied(mqtt, origin));
+        }
+    }
+
+    private void proxied(MqttChannel mqtt, ProxyProtocolDecoder.Origin origin) {
+        mqtt.applyProxyHeader(origin);
+        InetSocketAddress client = origin.address(); // null for the proxy's own connections, such as health checks
+        if (client == null || gate.enter(settings.name(), client, mqtt.channel())) {
+            secure(mqtt.channel().pipeline(), mqtt);
+        } else {
+            MqttChannel.closeNow(mqtt.channel());
+        }
+    }
+
+    /** Starts the TLS handshake if the listener uses TLS, and then MQTT or WebSocket. */
+    private void secure(ChannelPipeline pipeline, MqttChannel mqtt) {
+        if (tls == null) {
+            serve(pipeline, mqtt);
+            return;
+        }
+        TlsHandshake handshake = new TlsHandshake(settings, gate, mqtt, () -> serve(pipeline, mqtt));
+        SslHandler handler = tls.next(pipeline.channel());
+        if (pipeline.get(ProxyProtocolDecoder.RESULT) == null) {
+            pipeline.addFirst("handshake", handshake);
+            pipeline.addFirst("tls", handler);
+        } else {
+            pipeline.addAfter(ProxyProtocolDecoder.RESULT, "handshake", handshake);
+            pipeline.addAfter(ProxyProtocolDecoder.RESULT, "tls", handler);
+        }
+    }
+
+    private void serve(ChannelPipeline pipeline, MqttChannel mqtt) {
+        switch (settings.type()) {
+            case TCP -> pipeline.addLast(MQTT, mqtt);
+            case WEBSOCKET -> upgradeFirst(pipeline, mqtt);
+        }
+    }
+
+    private boolean admit(Channel channel) {
+        if (sockets.hasTimedOut(channel)) {
+            gate.refused(settings.name(), ConnectionGate.Refusal.HALF_OPEN);
+            return false;
+        }
+        if (connections.incrementAndGet() > settings.limits().connectionsMax()) {
+            gate.refused(settings.name(), ConnectionGate.Refusal.LISTENER_CONNECTIONS);
+        } else if (gate.enter(settings.name()) == null) {
+            return true;
+        }
+        connections.decrementAndGet();
+        return false;
+    }
+
+    /** Adds the WebSocket handlers. Netty's upgrade handler and frame codec remain as vertx-mqtt configured them. */
+    private void upgradeFirst(ChannelPipeline pipeline, MqttChannel mqtt) {
+        pipeline.remove("bytebuf2wsEncoder");
+        pipeline.remove("ws2bytebufDecoder");
+        // vertx-mqtt's aggregator accepts requests as large as a WebSocket frame, which is too much before the upgrade.
+        pipeline.replace("aggregator", "aggregator", new HttpObjectAggregator(UPGRADE_BODY_BYTES_MAX));
+        pipeline.addAfter("aggregator", "upgrade", new WebSocketUpgrade(settings, gate, mqtt));
+        pipeline.addLast("frames", new WebSocketByteCodec(mqtt));
+        pipeline.addBefore("httpServerCodec", "parts", new PartialFrameCounter(mqtt));
+    }
+}
