@@ -139,8 +139,8 @@ final class BugInjector {
                 && command instanceof Command.Append append
                 && append.origin() != null) {
             DeduplicationId origin = append.origin();
-            DeduplicationId byShard =
-                    new DeduplicationId(origin.source() + sender, origin.incarnation(), origin.number(), origin.floor());
+            DeduplicationId byShard = new DeduplicationId(
+                    origin.source() + sender, origin.incarnation(), origin.number(), origin.floor());
             return new Command.Append(append.message(), append.publisher(), byShard, append.shared());
         }
         if (tampering == Tampering.WILL_PUBLISHED_AGAIN || tampering == Tampering.RETAINED_LATE) {

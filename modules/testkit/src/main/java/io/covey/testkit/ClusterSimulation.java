@@ -111,9 +111,10 @@ public final class ClusterSimulation {
             return;
         }
         List<Missing> missing = history.missing();
-        throw new History.InvariantViolated("not settled after " + QuiescenceWait.TIMEOUT_MICROS / 1_000_000 + " s: missing "
-                + missing.size() + " " + missing.subList(0, Math.min(5, missing.size())) + "; clients "
-                + population.unsettled() + "; in sync and serving: " + hosts.allServe());
+        throw new History.InvariantViolated(
+                "not settled after " + QuiescenceWait.TIMEOUT_MICROS / 1_000_000 + " s: missing "
+                        + missing.size() + " " + missing.subList(0, Math.min(5, missing.size())) + "; clients "
+                        + population.unsettled() + "; in sync and serving: " + hosts.allServe());
     }
 
     private boolean isSettled() {

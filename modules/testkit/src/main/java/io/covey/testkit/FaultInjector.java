@@ -156,7 +156,10 @@ final class FaultInjector {
             if (hosts.hasExpelled(other, frozen)) {
                 long table = hosts.tableVersion(other);
                 events.after(events.between(0, 400_000), () -> {
-                    if (hosts.hasExpelled(other, frozen) && hosts.tableVersion(other) == table && !ownerIsolated) {
+                    if (hosts.hasExpelled(other, frozen)
+                            && hosts.tableVersion(other) == table
+                            && !hosts.hasReplaced(other, frozen)
+                            && !ownerIsolated) {
                         kill(other);
                     }
                 });

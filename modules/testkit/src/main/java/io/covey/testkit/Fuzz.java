@@ -76,7 +76,8 @@ public final class Fuzz {
                         "covey.fuzz.seed=" + (SEED + i) + ", " + input.length + " bytes: " + shown(input), defect);
             }
         }
-        if (MUTANTS >= SIGNIFICANT_MUTANTS && (taken < MUTANTS / RARE_ONE_IN || taken > MUTANTS - MUTANTS / RARE_ONE_IN)) {
+        if (MUTANTS >= SIGNIFICANT_MUTANTS
+                && (taken < MUTANTS / RARE_ONE_IN || taken > MUTANTS - MUTANTS / RARE_ONE_IN)) {
             throw new AssertionError("the parser accepted " + taken + " of " + MUTANTS
                     + " inputs; expected a mix of accepted and rejected");
         }

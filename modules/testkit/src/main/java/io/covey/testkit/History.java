@@ -140,8 +140,8 @@ final class History {
 
     /** Records that a client sent or resent a PUBLISH. */
     void sent(PublishKey key, QoS qos, boolean expires, boolean reportsRejections) {
-        Published message =
-                published.computeIfAbsent(key, k -> new Published(k, qos, expires, reportsRejections, events.nowMicros()));
+        Published message = published.computeIfAbsent(
+                key, k -> new Published(k, qos, expires, reportsRejections, events.nowMicros()));
         message.lastSentMicros = events.nowMicros();
         message.transmissions++;
     }
@@ -196,7 +196,8 @@ final class History {
      * @param isOver whether a node may consider a connection closed, or other nodes may consider its node dead
      */
     void share(String client, String filter, boolean keepsItsSession, Predicate<SimulatedSocket> isOver) {
-        SharedGroupChecker groupChecker = groupCheckers.computeIfAbsent(filter, f -> new SharedGroupChecker(this, f, isOver));
+        SharedGroupChecker groupChecker =
+                groupCheckers.computeIfAbsent(filter, f -> new SharedGroupChecker(this, f, isOver));
         groupChecker.admit(client, keepsItsSession);
         groupCheckerByClient.put(client, groupChecker);
     }
@@ -204,7 +205,8 @@ final class History {
     /** Starts checking a new session in which the client will subscribe to this filter. */
     SubscriptionChecker listen(String client, String filter, QoS qos, boolean persistent) {
         SharedGroupChecker groupChecker = groupCheckerByClient.get(client);
-        SubscriptionChecker subscription = new SubscriptionChecker(events, this, client, filter, qos, persistent, groupChecker);
+        SubscriptionChecker subscription =
+                new SubscriptionChecker(events, this, client, filter, qos, persistent, groupChecker);
         subscriptions.add(subscription);
         if (groupChecker != null) {
             groupChecker.add(subscription);

@@ -90,8 +90,7 @@ record Scenario(int hosts, int backups, int queueMessagesMax, QueueOverflow over
 
     BucketLimits limits() {
         BucketLimits limits = BucketLimits.DEFAULT;
-        return new BucketLimits(
-                        queueMessagesMax, limits.queueBytesMax(), limits.bucketBytesMax(), limits.prefetchMin())
+        return new BucketLimits(queueMessagesMax, limits.queueBytesMax(), limits.bucketBytesMax(), limits.prefetchMin())
                 .withQueueOverflow(overflow);
     }
 

@@ -154,7 +154,8 @@ abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
                         .add(Property.RECEIVE_MAXIMUM, receiveMaximum())
                         .build()
                 : Properties.EMPTY;
-        return new Connect(version, false, sessionOptions.cleanStart(), 0, properties, id, sessionOptions.will(), null, null);
+        return new Connect(
+                version, false, sessionOptions.cleanStart(), 0, properties, id, sessionOptions.will(), null, null);
     }
 
     /** Aborts the connection and reconnects after a random delay. */

@@ -221,7 +221,8 @@ final class SimulatedGateway implements BucketGateway {
         boolean present = holders.size() > grid.backups() && owner.view.containsAll(holders);
         long now = events.nowMillis();
         NodeState state = owner.node().state();
-        long term = bugInjector.bucketTerm(state, bugInjector.monotonicMillis(owner.process, now), owner.departureView());
+        long term =
+                bugInjector.bucketTerm(state, bugInjector.monotonicMillis(owner.process, now), owner.departureView());
         return new ApplyContext(
                 bugInjector.owner(owner.incarnation().id(), bucket.owner()),
                 term,

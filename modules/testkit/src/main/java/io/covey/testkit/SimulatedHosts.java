@@ -238,6 +238,16 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
         return member == null ? -1 : member.table().version();
     }
 
+    /** Returns whether a host's partition table has a full replica set again for a partition that the other host holds. */
+    boolean hasReplaced(int host, int other) {
+        GridMember member = member(host);
+        GridMember expelled = member(other);
+        return member != null
+                && expelled != null
+                && expelled.replicas.keySet().stream()
+                        .anyMatch(partition -> member.table().of(partition).size() > grid.backups());
+    }
+
     boolean isFrozen(int host) {
         return process(host).isAlive() && process(host).isFrozen();
     }

@@ -30,7 +30,8 @@ final class SimulatedPublisher extends SimulatedClient {
      * @param expiring the fraction of messages that expire soon
      * @param pauseMicrosMax the maximum pause between publishes
      */
-    record PublishPattern(QoS qos, String[] topics, int window, boolean retains, double expiring, long pauseMicrosMax) {}
+    record PublishPattern(
+            QoS qos, String[] topics, int window, boolean retains, double expiring, long pauseMicrosMax) {}
 
     private static final class Pending {
         final History.PublishKey key;

@@ -59,7 +59,8 @@ final class SimulatedWillClient extends SimulatedClient {
                 ? Properties.EMPTY
                 : Properties.builder().add(Property.WILL_DELAY_INTERVAL, delay).build();
         byte[] payload = key.payload().getBytes(StandardCharsets.UTF_8);
-        sessionOptions = new SessionOptions(clean, expiry, new Connect.Will(topic, payload, qos, events.chance(0.2), properties));
+        sessionOptions = new SessionOptions(
+                clean, expiry, new Connect.Will(topic, payload, qos, events.chance(0.2), properties));
         TrackedWill waiting = pending;
         if (clean
                 && waiting != null) { // Clean Start ends the session, so the will is published before its delay is over
@@ -82,7 +83,8 @@ final class SimulatedWillClient extends SimulatedClient {
             if (sessionOptions.cleanStart()) {
                 history.wills().decide(waiting, ExpectedOutcome.PUBLISHED, "its session ended by clean start");
             } else if (events.nowMicros() < waiting.notBeforeMicros()) {
-                history.wills().decide(waiting, ExpectedOutcome.DISCARDED, "the session was resumed within the will delay");
+                history.wills()
+                        .decide(waiting, ExpectedOutcome.DISCARDED, "the session was resumed within the will delay");
             }
         }
         keepAlive();

@@ -107,8 +107,8 @@ final class WillChecker {
             if (will.fate == ExpectedOutcome.PUBLISHED) {
                 for (SubscriptionChecker watcher : watchers(will)) {
                     if (!will.receivedMicros.containsKey(watcher.client())) {
-                        String text = watcher.client() + " lacks the will " + will.key + " (" + will.reason
-                                + " at " + will.decidedMicros / 1000 + " ms)";
+                        String text = watcher.client() + " lacks the will " + will.key + " (" + will.reason + " at "
+                                + will.decidedMicros / 1000 + " ms)";
                         missing.add(new Missing(Missing.NOT_QUEUED, text));
                     }
                 }
@@ -134,12 +134,12 @@ final class WillChecker {
         for (TrackedWill will : all.values()) {
             will.receivedMicros.forEach((client, micros) -> {
                 if (will.fate == ExpectedOutcome.DISCARDED && !mayHaveBeenLost(will)) {
-                    throw new InvariantViolated("will: " + client + " received " + will.key + " although "
-                            + will.reason + " at " + will.decidedMicros / 1000 + " ms");
+                    throw new InvariantViolated("will: " + client + " received " + will.key + " although " + will.reason
+                            + " at " + will.decidedMicros / 1000 + " ms");
                 }
                 if (micros < will.notBeforeMicros) {
-                    throw new InvariantViolated("will: " + client + " received " + will.key + " at "
-                            + micros / 1000 + " ms, not due before " + will.notBeforeMicros / 1000 + " ms");
+                    throw new InvariantViolated("will: " + client + " received " + will.key + " at " + micros / 1000
+                            + " ms, not due before " + will.notBeforeMicros / 1000 + " ms");
                 }
             });
         }

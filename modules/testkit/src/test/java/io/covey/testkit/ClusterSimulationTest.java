@@ -52,6 +52,13 @@ class ClusterSimulationTest {
                 .isPositive();
     }
 
+    /** In this seed a host learns of a frozen host's removal and of the new backups in the same partition table. */
+    @Test
+    void aSecondFaultNeverHitsTheLastCurrentReplica() {
+        assertThat(new ClusterSimulation(1_700_618, Tampering.NONE).run().acknowledged())
+                .isPositive();
+    }
+
     @Tag("slow")
     @ParameterizedTest
     @EnumSource(value = Tampering.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
