@@ -75,7 +75,7 @@
           <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
             <!-- Hazelcast chooses its clock once per JVM, and some tests use it before a ClusterNode has installed ours. -->
-            <com.hazelcast.clock.impl>io.covey.grid.GridTime</com.hazelcast.clock.impl>
+            <com.hazelcast.clock.impl>io.covey.grid.HazelcastClock</com.hazelcast.clock.impl>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -101,7 +101,8 @@ public final class AccessRules implements AccessControl {
     }
 
     /** Loads the rules and checks whether a client may subscribe. Throws like {@link #open}. */
-    public static CheckResult checkSubscribe(Configuration configuration, ClientIdentity client, String filter, QoS qos) {
+    public static CheckResult checkSubscribe(
+            Configuration configuration, ClientIdentity client, String filter, QoS qos) {
         return CheckResult.of(rulesOf(configuration)
                 .of(client)
                 .decideSubscribe(TopicFilters.plainFilter(filter), qos, TopicFilters.isShared(filter)));

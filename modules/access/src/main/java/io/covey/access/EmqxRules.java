@@ -54,7 +54,8 @@ final class EmqxRules {
                 // A rule without topics covers all topics, including those that start with $.
                 List<TopicPattern> meant =
                         allTopics ? List.of(new TopicPattern("#", false, false, true)) : read.topics();
-                rules.add(new Rule(location, term.text(), read.allow(), read.clients(), read.operations(), meant, false));
+                rules.add(
+                        new Rule(location, term.text(), read.allow(), read.clients(), read.operations(), meant, false));
             }
         }
         return rules;

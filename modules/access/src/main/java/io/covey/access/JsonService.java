@@ -72,7 +72,8 @@ public final class JsonService implements AutoCloseable {
                 });
     }
 
-    private <T> T read(HttpEndpoint.Response response, ResponseParser<T> reader, BiFunction<ReasonCode, String, T> failed) {
+    private <T> T read(
+            HttpEndpoint.Response response, ResponseParser<T> reader, BiFunction<ReasonCode, String, T> failed) {
         try {
             if (response.status() / 100 == 3) {
                 throw new IOException("it redirects with status " + response.status() + "; set " + section

@@ -128,8 +128,8 @@ final class MosquittoRules {
                 new Rule(location, line, allow, who, operations, topic, allow && (operations & Operation.RECEIVE) != 0);
         (pattern ? allow ? patterns : patternDenials : allow ? topics : topicDenials).add(rule);
         if (allow && who.names() == ClientMatcher.NameCondition.ANONYMOUS) {
-            notForUsers.add(
-                    new Rule(location, line + ANONYMOUS_ONLY_HINT, false, ClientMatcher.ANYBODY, operations, topic, false));
+            notForUsers.add(new Rule(
+                    location, line + ANONYMOUS_ONLY_HINT, false, ClientMatcher.ANYBODY, operations, topic, false));
         }
     }
 

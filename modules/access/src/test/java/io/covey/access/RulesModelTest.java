@@ -94,7 +94,13 @@ class RulesModelTest {
                     (allow ? "allow " : "deny ") + who + action + filter(true) + ", " + filter(true),
                     RuleLocation.line("rules", i + 1));
             rules.add(new Rule(
-                    rule.location(), rule.text(), allow, rule.clients(), rule.operations(), rule.topics(), partial && allow));
+                    rule.location(),
+                    rule.text(),
+                    allow,
+                    rule.clients(),
+                    rule.operations(),
+                    rule.topics(),
+                    partial && allow));
         }
     }
 

@@ -116,7 +116,8 @@ public final class AuthSettings {
         }
         configured.removeAll(chain);
         if (!configured.isEmpty()) {
-            throw error("'" + configured.get(0).text() + "' is missing, although " + configured.get(0).condition + " is set");
+            throw error("'" + configured.get(0).text() + "' is missing, although " + configured.get(0).condition
+                    + " is set");
         }
         return List.copyOf(chain);
     }

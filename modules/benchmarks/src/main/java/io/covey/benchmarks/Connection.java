@@ -51,7 +51,12 @@ final class Connection implements PacketHandler {
     private int receiveMaximum = 65_535;
 
     /** @param source the local address to connect from, or null for the system's choice */
-    Connection(EventLoop loop, NodeAddress node, @Nullable InetSocketAddress source, ClientSpec spec, ClientBehavior role) {
+    Connection(
+            EventLoop loop,
+            NodeAddress node,
+            @Nullable InetSocketAddress source,
+            ClientSpec spec,
+            ClientBehavior role) {
         this.loop = loop;
         this.node = node;
         this.source = source;

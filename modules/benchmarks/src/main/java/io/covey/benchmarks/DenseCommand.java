@@ -66,7 +66,8 @@ class DenseCommand extends LoadCommand {
                         target,
                         run,
                         pair,
-                        new PairRun.Parameters(name, pairs, window, lag, persistent, false, oneSubscriber, isOneWay(), 0))
+                        new PairRun.Parameters(
+                                name, pairs, window, lag, persistent, false, oneSubscriber, isOneWay(), 0))
                 .run();
     }
 }

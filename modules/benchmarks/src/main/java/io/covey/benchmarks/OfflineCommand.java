@@ -7,9 +7,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "offline",
         mixinStandardHelpOptions = true,
-        description =
-                "Offline queues: publishes to offline persistent sessions, then reconnects them. Reports the"
-                        + " store and drain rates.")
+        description = "Offline queues: publishes to offline persistent sessions, then reconnects them. Reports the"
+                + " store and drain rates.")
 final class OfflineCommand extends LoadCommand {
 
     @Option(
@@ -81,8 +80,8 @@ final class OfflineCommand extends LoadCommand {
 
     @Override
     Report run() throws InterruptedException {
-        OfflineRun.Parameters parameters =
-                new OfflineRun.Parameters(sessions, messagesEach, publishers, window, warmupCycles, returnRate, storeOnly);
+        OfflineRun.Parameters parameters = new OfflineRun.Parameters(
+                sessions, messagesEach, publishers, window, warmupCycles, returnRate, storeOnly);
         return new OfflineRun(target, pair, parameters, quietSeconds).run();
     }
 }

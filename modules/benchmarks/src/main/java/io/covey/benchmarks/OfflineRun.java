@@ -40,7 +40,8 @@ final class OfflineRun {
 
     /** @return one report for the store and the drain of the last cycle */
     Report run() throws InterruptedException {
-        int concurrent = parameters.storeOnly ? Math.min(parameters.sessions, CONCURRENT_CONNECTS) : parameters.sessions;
+        int concurrent =
+                parameters.storeOnly ? Math.min(parameters.sessions, CONCURRENT_CONNECTS) : parameters.sessions;
         HostLimits.requireDescriptors(concurrent + parameters.publishers);
         for (int i = 0; i < parameters.warmupCycles; i++) {
             Report warmup = new Cycle().run();
@@ -94,7 +95,8 @@ final class OfflineRun {
         private void connectBatch(LoopGroup loopGroup, List<ClientSpec> clients) throws InterruptedException {
             List<Connection> connections = new ArrayList<>();
             for (int i = 0; i < clients.size(); i++) {
-                connections.add(new Connection(loopGroup.loop(i), target.node(i), null, clients.get(i), new ConnectOnlyClient()));
+                connections.add(new Connection(
+                        loopGroup.loop(i), target.node(i), null, clients.get(i), new ConnectOnlyClient()));
             }
             loopGroup.connect(connections, target.connectRate, target.connectTimeoutSeconds);
             loopGroup.disconnect(connections, target.connectTimeoutSeconds);

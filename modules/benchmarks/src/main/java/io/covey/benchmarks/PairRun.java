@@ -61,7 +61,10 @@ final class PairRun {
             double connectSeconds = (System.nanoTime() - connectStart) / 1e9;
             start(loopGroup);
             Measurement measurement = Measurement.take(
-                    loopGroup, target.pids, run, () -> loopGroup.sum(stats -> stats.finishedPublishers) == parameters.pairs);
+                    loopGroup,
+                    target.pids,
+                    run,
+                    () -> loopGroup.sum(stats -> stats.finishedPublishers) == parameters.pairs);
             stop(loopGroup);
             Report report = report(loopGroup, connectSeconds, measurement);
             loopGroup.disconnect(connections, target.connectTimeoutSeconds);
@@ -76,7 +79,8 @@ final class PairRun {
         for (int i = 0; i < parameters.pairs; i++) {
             LoopStats stats = loopGroup.loop(i).stats;
             PublishTemplate[] stream = {new PublishTemplate(topic(i), i, options.qos, padding, target.version)};
-            Publisher publisher = new Publisher(stats, stream, options.qos, parameters.window, parameters.lagMax, budgetEach);
+            Publisher publisher =
+                    new Publisher(stats, stream, options.qos, parameters.window, parameters.lagMax, budgetEach);
             boolean followed = parameters.perSecond == 0;
             if (followed) {
                 publisher.followDelivery();
@@ -94,7 +98,12 @@ final class PairRun {
             }
             String filter = parameters.gathered ? "bench/" + runId + "/+" : topic(i);
             ClientSpec spec = new ClientSpec(
-                    clientId("s", i), !parameters.persistent, parameters.persistent, filter, options.qos, target.version);
+                    clientId("s", i),
+                    !parameters.persistent,
+                    parameters.persistent,
+                    filter,
+                    options.qos,
+                    target.version);
             if (parameters.persistent) {
                 persistentSpecs.add(spec);
             }
@@ -122,7 +131,8 @@ final class PairRun {
             }
             loop.submit(() -> {
                 if (parameters.perSecond > 0) {
-                    loop.add(new Pacer<>(loop.stats, own, Publisher::publishOne, parameters.perSecond, System.nanoTime()));
+                    loop.add(new Pacer<>(
+                            loop.stats, own, Publisher::publishOne, parameters.perSecond, System.nanoTime()));
                     return;
                 }
                 own.forEach(Publisher::start);
@@ -211,7 +221,8 @@ final class PairRun {
                 .requireNone(loopGroup.sum(stats -> stats.lostConnections), "connections lost");
     }
 
-    private void eraseSessions(LoopGroup loopGroup, List<@Nullable InetSocketAddress> sources) throws InterruptedException {
+    private void eraseSessions(LoopGroup loopGroup, List<@Nullable InetSocketAddress> sources)
+            throws InterruptedException {
         List<Connection> visitors = new ArrayList<>();
         for (int i = 0; i < persistentSpecs.size(); i++) {
             visitors.add(new Connection(

@@ -7,9 +7,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "crowd",
         mixinStandardHelpOptions = true,
-        description =
-                "Reconnect storm: many persistent sessions reconnect concurrently, each receiving a queued"
-                        + " message and subscribing to unique filters, under background traffic.")
+        description = "Reconnect storm: many persistent sessions reconnect concurrently, each receiving a queued"
+                + " message and subscribing to unique filters, under background traffic.")
 final class ReconnectStormCommand extends LoadCommand {
 
     @Override
@@ -62,6 +61,8 @@ final class ReconnectStormCommand extends LoadCommand {
 
     @Override
     Report run() throws InterruptedException {
-        return new ReconnectStormRun(target, pair, new ReconnectStormRun.Parameters(clients, filters, witnesses), quietSeconds).run();
+        return new ReconnectStormRun(
+                        target, pair, new ReconnectStormRun.Parameters(clients, filters, witnesses), quietSeconds)
+                .run();
     }
 }

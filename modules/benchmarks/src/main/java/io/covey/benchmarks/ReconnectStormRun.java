@@ -42,7 +42,8 @@ final class ReconnectStormRun {
             if (waiting > 0) {
                 publishToAll(loopGroup);
             }
-            BackgroundTraffic witnesses = new BackgroundTraffic(loopGroup, target, options, runId, parameters.witnesses);
+            BackgroundTraffic witnesses =
+                    new BackgroundTraffic(loopGroup, target, options, runId, parameters.witnesses);
             witnesses.start();
             Report report = pass(loopGroup, 1, 0, waiting);
             report.requireNone(witnesses.stop(quietSeconds), "background messages lost or duplicated");
@@ -59,8 +60,8 @@ final class ReconnectStormRun {
         for (int i = 0; i < streams.length; i++) {
             streams[i] = new PublishTemplate(topic(i, 0), i, options.qos, padding, target.version);
         }
-        Publisher publisher =
-                new Publisher(loop.stats, streams, options.qos, PUBLISHER_WINDOW, Integer.MAX_VALUE, parameters.clients);
+        Publisher publisher = new Publisher(
+                loop.stats, streams, options.qos, PUBLISHER_WINDOW, Integer.MAX_VALUE, parameters.clients);
         ClientSpec spec = ClientSpec.publisher("bench-" + runId + "-p", target.version);
         List<Connection> connection = List.of(new Connection(loop, target.node(0), null, spec, publisher));
         loopGroup.connect(connection, target.connectRate, target.connectTimeoutSeconds);
@@ -84,7 +85,8 @@ final class ReconnectStormRun {
             for (int filter = 0; filter < parameters.filters; filter++) {
                 filters.add(topic(i, filter));
             }
-            ReconnectingClient newcomer = new ReconnectingClient(loop.stats, filters, options.qos, target.version, waiting);
+            ReconnectingClient newcomer =
+                    new ReconnectingClient(loop.stats, filters, options.qos, target.version, waiting);
             connections.add(new Connection(loop, target.node(i + shift), null, specs.get(i), newcomer));
         }
         Measurement.Snapshot start = Measurement.Snapshot.now(loopGroup, target.pids);
@@ -95,7 +97,8 @@ final class ReconnectStormRun {
         loopGroup.settle();
         Report report = report(loopGroup, measured, seconds)
                 .requireNone(
-                        wanted - loopGroup.sum(stats -> stats.served), "clients without SUBACK or their queued message");
+                        wanted - loopGroup.sum(stats -> stats.served),
+                        "clients without SUBACK or their queued message");
         loopGroup.disconnect(connections, target.connectTimeoutSeconds);
         return report;
     }

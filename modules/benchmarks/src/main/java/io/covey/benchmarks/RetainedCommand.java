@@ -67,7 +67,8 @@ final class RetainedCommand extends LoadCommand {
 
     @Override
     Report run() throws InterruptedException {
-        RetainedRun.Parameters parameters = new RetainedRun.Parameters(topics, publishers, window, warmupSeconds, storeOnly);
+        RetainedRun.Parameters parameters =
+                new RetainedRun.Parameters(topics, publishers, window, warmupSeconds, storeOnly);
         return new RetainedRun(target, pair, parameters, quietSeconds).run();
     }
 }

@@ -188,7 +188,8 @@ public final class Scale implements Callable<Integer> {
         return "site/" + number % 1_000 + "/device/" + (filter ? "+" : number) + "/temperature";
     }
 
-    private static List<String> subscribe(ScaleNode node, int count, int each, boolean persistent, TopicGenerator naming) {
+    private static List<String> subscribe(
+            ScaleNode node, int count, int each, boolean persistent, TopicGenerator naming) {
         List<String> topics = new ArrayList<>();
         int step = Math.max(1, count / 10_000);
         for (int from = 0; from < count; from += each) {

@@ -56,7 +56,8 @@ final class ScaleConnections implements AutoCloseable, NodeLifecycle {
                 .await()
                 .loops()
                 .get(0);
-        BucketMemoryTracker load = new BucketMemoryTracker(ScaleNode.PARTITIONS, Long.MAX_VALUE / 2, (reason, count) -> {});
+        BucketMemoryTracker load =
+                new BucketMemoryTracker(ScaleNode.PARTITIONS, Long.MAX_VALUE / 2, (reason, count) -> {});
         buckets = new LocalBuckets(
                 ScaleNode.PARTITIONS,
                 ScaleNode.LIMITS,

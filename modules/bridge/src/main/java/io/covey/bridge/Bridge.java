@@ -207,7 +207,10 @@ final class Bridge implements LocalSession.Listener, RemoteSession.Listener {
         }
         if (answer.sessionPresent()) {
             String clientId = credentials.clientId();
-            environment.command(clientId, new Command.DescribeSession(clientId), result -> removeStaleSubscriptions(session, result));
+            environment.command(
+                    clientId,
+                    new Command.DescribeSession(clientId),
+                    result -> removeStaleSubscriptions(session, result));
         }
         if (context.names.out().isEmpty()) {
             ready(session);
@@ -283,7 +286,10 @@ final class Bridge implements LocalSession.Listener, RemoteSession.Listener {
         if (session == local) {
             local = null;
             end();
-            LOG.info("bridge lost its local session and stopped on this node; name={} reason={}", settings.name(), reason);
+            LOG.info(
+                    "bridge lost its local session and stopped on this node; name={} reason={}",
+                    settings.name(),
+                    reason);
         }
     }
 
@@ -293,8 +299,8 @@ final class Bridge implements LocalSession.Listener, RemoteSession.Listener {
         long now = loop.monotonicMicros();
         var unused = loop.schedule(Math.max(connectNotBeforeMicros, now) - now, () -> {
             if (session == local) {
-                RemoteSession opening = new RemoteSession(
-                        context, reconnectPolicy.variant(), session, reconnectPolicy.address(), this);
+                RemoteSession opening =
+                        new RemoteSession(context, reconnectPolicy.variant(), session, reconnectPolicy.address(), this);
                 remote = opening;
                 environment.network().connect(reconnectPolicy.address(), opening.variant(), opening);
             }

@@ -123,7 +123,8 @@ public record BridgeSettings(
     /**
      * Rejects two bridges with the same client id and remote broker, which would keep taking over each other's session.
      */
-    private static void rejectDuplicateClientId(Configuration configuration, BridgeSettings bridge, BridgeSettings other) {
+    private static void rejectDuplicateClientId(
+            Configuration configuration, BridgeSettings bridge, BridgeSettings other) {
         boolean sameBroker = bridge.remote.addresses.stream().anyMatch(other.remote.addresses::contains);
         if (sameBroker && bridge.session.clientId.equals(other.session.clientId)) {
             throw configuration.notAllowed(

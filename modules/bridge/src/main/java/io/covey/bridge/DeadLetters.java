@@ -115,7 +115,8 @@ final class DeadLetters implements LocalSession.Listener {
 
     private void enqueue(Result.SessionDescription before) {
         List<DeadLetter> batch = pending.stream().limit(BATCH_MESSAGES_MAX).toList();
-        List<Command.EnqueueRetained.Item> items = batch.stream().map(DeadLetters::item).toList();
+        List<Command.EnqueueRetained.Item> items =
+                batch.stream().map(DeadLetters::item).toList();
         environment.command(clientId(), new Command.EnqueueRetained(clientId(), before.epoch(), items), result -> {
             if (!(result instanceof Result.Dispatched)) {
                 retry();

@@ -53,7 +53,8 @@ final class OutgoingRelay {
     private final ArrayDeque<OutgoingMessage> held = new ArrayDeque<>();
 
     /** Rejected messages awaiting a retry. They are sent before any unsent message. */
-    private final PriorityQueue<OutgoingMessage> retries = new PriorityQueue<>(Comparator.comparingLong(each -> each.number));
+    private final PriorityQueue<OutgoingMessage> retries =
+            new PriorityQueue<>(Comparator.comparingLong(each -> each.number));
 
     /** Unacknowledged messages by Packet Identifier, oldest first. */
     private final Map<Integer, OutgoingMessage> inFlight = new LinkedHashMap<>();

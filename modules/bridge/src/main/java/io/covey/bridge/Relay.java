@@ -48,7 +48,12 @@ final class Relay {
         traffic = new RetainedTraffic(context, link, flagCleared);
         outgoing = new OutgoingRelay(context, link, local, traffic, echoFilter);
         incoming = new IncomingRelay(
-                context, link, local, traffic, echoFilter, reason -> close.accept(reason, Rejections.DisconnectCause.NOT_A_MESSAGE));
+                context,
+                link,
+                local,
+                traffic,
+                echoFilter,
+                reason -> close.accept(reason, Rejections.DisconnectCause.NOT_A_MESSAGE));
         subscriptions = new RemoteSubscriptions(context, link, sessionPresent, this::subscribed);
         second = new RetainedReadConnection(context, link, address);
         repairs = new RetainedRepairs(context, local, outgoing);

@@ -138,7 +138,9 @@ final class RemoteSession implements RemoteInput {
     private void handleFirstPacket(ControlPacket packet) {
         if (!(packet instanceof ConnAck answer) || end != CloseStage.CLOSED) {
             end = CloseStage.NO_CONNACK;
-            close("the remote broker sent a packet before CONNACK", Rejections.DisconnectCause.NOT_A_MESSAGE); // [MQTT-3.2.0-1]
+            close(
+                    "the remote broker sent a packet before CONNACK",
+                    Rejections.DisconnectCause.NOT_A_MESSAGE); // [MQTT-3.2.0-1]
             return;
         }
         if (answer.reason().isError()) {
@@ -249,6 +251,7 @@ final class RemoteSession implements RemoteInput {
         boolean poisonFound = relay != null && relay.lost(blame, takenOver);
         owner.lost(
                 this,
-                new Outcome(end, reason == null ? because : reason, relay != null && relay.hasProgressed(), poisonFound));
+                new Outcome(
+                        end, reason == null ? because : reason, relay != null && relay.hasProgressed(), poisonFound));
     }
 }

@@ -7,7 +7,6 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.covey.broker.Node;
 import io.covey.bucket.BucketLimits;
-import io.covey.bucket.DropReport;
 import io.covey.bucket.QueueLimits;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.QoS;

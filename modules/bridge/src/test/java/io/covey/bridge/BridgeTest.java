@@ -2,7 +2,6 @@ package io.covey.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.covey.bucket.DropReport;
 import io.covey.bucket.QueueLimits;
 import io.covey.bucket.Result;
 import io.covey.protocol.ConnAck;
@@ -324,7 +323,8 @@ class BridgeTest {
         assertThat(cluster.received(Publish.class)).isEmpty();
         assertThat(remote.received(PubAck.class)).hasSize(1);
         assertThat(events).contains("in LOOP");
-        assertThat(LoopDetector.hasLeftThrough(List.of(settings(List.of(OUT, IN)))).test(passed))
+        assertThat(LoopDetector.hasLeftThrough(List.of(settings(List.of(OUT, IN))))
+                        .test(passed))
                 .as("a client that is another broker's bridge may not bring it back either")
                 .isTrue();
     }

@@ -59,7 +59,8 @@ final class ClientSearch {
                 new MaintenanceCommand.FindSessions(
                         filter.restrictedTo(named.getOrDefault(partition, List.of())), from, slice),
                 result -> found.accept(slice((Result.SessionList) result, from)));
-        new MergedListing<>(shard, Comparator.naturalOrder(), Result.SessionSummary::clientId, reader, max, answer::found)
+        new MergedListing<>(
+                        shard, Comparator.naturalOrder(), Result.SessionSummary::clientId, reader, max, answer::found)
                 .begin(partitions, after);
     }
 

@@ -43,7 +43,8 @@ final class DeduplicationWatermarks {
         for (int partition = 0; partition < highest.length; partition++) {
             if (highest[partition] > 0 && highest[partition] < floor) {
                 highest[partition] = 0;
-                lanes.lane(partition).submit(new Command.AdvanceWatermark(source, incarnation, floor), false, result -> {});
+                lanes.lane(partition)
+                        .submit(new Command.AdvanceWatermark(source, incarnation, floor), false, result -> {});
             }
         }
     }

@@ -40,7 +40,8 @@ final class DeliveryProgress {
     /** Records that the bucket has handed out messages that have not arrived. */
     void behind(boolean hasRoom, long nowMillis) {
         if (stuck == null) {
-            stuck = new StuckSessionDetector(shard.settings.maintenance().stuckMillis(), shard.events, shard::countStuck);
+            stuck = new StuckSessionDetector(
+                    shard.settings.maintenance().stuckMillis(), shard.events, shard::countStuck);
         }
         stuck.behind(hasRoom, nowMillis);
     }

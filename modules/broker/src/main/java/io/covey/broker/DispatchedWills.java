@@ -68,7 +68,8 @@ final class DispatchedWills {
                 for (ShardAddress shard : shards) {
                     if (will.informed.add(shard)) {
                         channels.offer(
-                                shard, new ShardMessage.Publishes.PublishItem(later.publisher, MARKER, will.origin, null));
+                                shard,
+                                new ShardMessage.Publishes.PublishItem(later.publisher, MARKER, will.origin, null));
                     }
                 }
             }

@@ -262,7 +262,10 @@ final class FanOut {
             channels.offer(
                     offer.shard(),
                     new ShardMessage.Publishes.PublishItem(
-                            "", offer.message(), null, new ShardMessage.Publishes.SharedTarget(offer.filter(), 0, loan)));
+                            "",
+                            offer.message(),
+                            null,
+                            new ShardMessage.Publishes.SharedTarget(offer.filter(), 0, loan)));
         }
     }
 

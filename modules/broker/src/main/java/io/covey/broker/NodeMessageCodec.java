@@ -191,7 +191,8 @@ public final class NodeMessageCodec {
     private static NodeMessage readMessage(ByteReader in, ShardAddress target) {
         return switch (Kind.of(in.u8())) {
             case LEASE_REQUEST ->
-                new ControlMessage.LeaseRequest(in.i64(), in.varLong(), in.varLong(), ListCodec.read(in, ByteReader::i64));
+                new ControlMessage.LeaseRequest(
+                        in.i64(), in.varLong(), in.varLong(), ListCodec.read(in, ByteReader::i64));
             case LEASE_GRANT -> new ControlMessage.LeaseGrant(in.i64(), in.varLong(), in.varLong(), in.i64());
             case LEASE_RETURNED -> new ControlMessage.LeaseRelease(in.i64());
             case ROUTE_BATCH ->
@@ -301,7 +302,8 @@ public final class NodeMessageCodec {
         String filter = in.string();
         int passes = in.varInt();
         ShardMessage.Publishes.SharedOffer loan = in.bool()
-                ? new ShardMessage.Publishes.SharedOffer(in.varInt(), in.varLong(), in.varLong(), in.string(), in.varLong())
+                ? new ShardMessage.Publishes.SharedOffer(
+                        in.varInt(), in.varLong(), in.varLong(), in.string(), in.varLong())
                 : null;
         return new ShardMessage.Publishes.SharedTarget(filter, passes, loan);
     }
@@ -322,7 +324,10 @@ public final class NodeMessageCodec {
 
     private static ControlMessage.RouteBatch.PartitionDelta readPartitionDelta(ByteReader in) {
         return new ControlMessage.RouteBatch.PartitionDelta(
-                in.varInt(), in.varLong(), ListCodec.read(in, ByteReader::string), ListCodec.read(in, ByteReader::string));
+                in.varInt(),
+                in.varLong(),
+                ListCodec.read(in, ByteReader::string),
+                ListCodec.read(in, ByteReader::string));
     }
 
     private static void writeShardDelta(ByteWriter out, ControlMessage.RouteBatch.ShardDelta delta) {

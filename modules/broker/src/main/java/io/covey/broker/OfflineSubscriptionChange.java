@@ -130,7 +130,10 @@ final class OfflineSubscriptionChange {
             if (items.isEmpty() || answered) {
                 next.run();
             } else {
-                lane().submit(new Command.EnqueueRetained(clientId, epoch, items), true, result -> queued(result, next));
+                lane().submit(
+                                new Command.EnqueueRetained(clientId, epoch, items),
+                                true,
+                                result -> queued(result, next));
             }
         });
     }

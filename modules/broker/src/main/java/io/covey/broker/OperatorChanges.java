@@ -32,7 +32,8 @@ final class OperatorChanges {
      * @param epoch the epoch of the session's last connection
      * @param done receives null if the client has reconnected meanwhile, or the bucket times out
      */
-    void offlineSubscription(String clientId, long epoch, SubscriptionChange change, Consumer<@Nullable ReasonCode> done) {
+    void offlineSubscription(
+            String clientId, long epoch, SubscriptionChange change, Consumer<@Nullable ReasonCode> done) {
         new OfflineSubscriptionChange(shard, clientId, epoch, change, done).begin();
     }
 

@@ -55,7 +55,8 @@ final class PendingTakeovers {
         if (Takeovers.isGone(shard, occupied.shard().node(), asks.attempts)) {
             vacated(clientId, occupied.epoch());
         } else {
-            ShardMessage.TakeoverRequest kick = new ShardMessage.TakeoverRequest(shard.lanes.self, clientId, occupied.epoch());
+            ShardMessage.TakeoverRequest kick =
+                    new ShardMessage.TakeoverRequest(shard.lanes.self, clientId, occupied.epoch());
             shard.link.send(occupied.shard(), kick);
         }
     }

@@ -1,8 +1,8 @@
 package io.covey.broker;
 
 import io.covey.bucket.Command;
-import io.covey.bucket.DropReport;
 import io.covey.bucket.DeduplicationId;
+import io.covey.bucket.DropReport;
 import io.covey.bucket.QuotaReason;
 import io.covey.bucket.Result;
 import io.covey.connection.PublishHandler;
@@ -133,7 +133,9 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
             publication.returned = true;
             connection.events().dropped(DropReason.BRIDGE_LOOP, 1);
             if (answered) {
-                connection.events().lost(DropReport.of(connection.clientId(), DropReport.Cause.BRIDGE_LOOP, 0, message));
+                connection
+                        .events()
+                        .lost(DropReport.of(connection.clientId(), DropReport.Cause.BRIDGE_LOOP, 0, message));
             }
             if (tracer != null) {
                 tracer.dropped(connection.clientId(), message, DropReason.BRIDGE_LOOP);

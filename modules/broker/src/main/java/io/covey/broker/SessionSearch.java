@@ -85,6 +85,7 @@ final class SessionSearch {
 
     /** Deletes offline sessions. After {@link #MILLIS_MAX} it reports its progress and continues in the background. */
     void end(SessionSelection selection, SessionsCallback answer) {
-        new Query(new MaintenanceCommand.DeleteSessions(selection), MaintenanceCommand.SortOrder.ABSENT, 0, answer).ask();
+        new Query(new MaintenanceCommand.DeleteSessions(selection), MaintenanceCommand.SortOrder.ABSENT, 0, answer)
+                .ask();
     }
 }

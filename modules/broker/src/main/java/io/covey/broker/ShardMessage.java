@@ -28,7 +28,8 @@ public sealed interface ShardMessage extends NodeMessage {
          * @param origin the deduplication number of a publish that may also arrive by another path, or null
          * @param share set if the publish is for one member of a Shared Subscription, otherwise null
          */
-        public record PublishItem(String publisher, Message message, @Nullable DeduplicationId origin, @Nullable SharedTarget share) {}
+        public record PublishItem(
+                String publisher, Message message, @Nullable DeduplicationId origin, @Nullable SharedTarget share) {}
 
         /**
          * The Shared Subscription of which one member on the receiving shard gets the message.

@@ -1,7 +1,7 @@
 package io.covey.broker;
 
-import io.covey.bucket.DropReport;
 import io.covey.bucket.DeduplicationId;
+import io.covey.bucket.DropReport;
 import io.covey.bucket.SharedCommand;
 import io.covey.connection.SharedDeliveryCallback;
 import io.covey.protocol.Delivery;
@@ -119,10 +119,12 @@ final class SharedFanOut {
             return null;
         }
         publication.channelled = true;
-        return send(chosen, new ForwardedReceipt(route.filter(), publication.publisher, publication.message, 0), origin);
+        return send(
+                chosen, new ForwardedReceipt(route.filter(), publication.publisher, publication.message, 0), origin);
     }
 
-    private @Nullable BackPressureSource send(ShardAddress shard, ForwardedReceipt passed, @Nullable DeduplicationId origin) {
+    private @Nullable BackPressureSource send(
+            ShardAddress shard, ForwardedReceipt passed, @Nullable DeduplicationId origin) {
         return channels.offer(
                 shard,
                 new ShardMessage.Publishes.PublishItem(
@@ -170,7 +172,8 @@ final class SharedFanOut {
     }
 
     /** @param origin the deduplication number, checked on the message's first shard [exactly once], or null */
-    private void deliver(String filter, int passes, String publisher, Message message, @Nullable DeduplicationId origin) {
+    private void deliver(
+            String filter, int passes, String publisher, Message message, @Nullable DeduplicationId origin) {
         if (origin != null && passes == 0 && recent.isDuplicate(ofGroup(origin, filter))) {
             return;
         }
@@ -181,7 +184,8 @@ final class SharedFanOut {
     }
 
     private static DeduplicationId ofGroup(DeduplicationId origin, String filter) {
-        return new DeduplicationId(origin.source() + '\n' + filter, origin.incarnation(), origin.number(), origin.floor());
+        return new DeduplicationId(
+                origin.source() + '\n' + filter, origin.incarnation(), origin.number(), origin.floor());
     }
 
     private boolean delivered(ForwardedReceipt passed) {

@@ -108,7 +108,10 @@ final class SharedMemberships {
     void end() {
         for (String filter : List.copyOf(filters)) {
             if (connection.persistent()) {
-                submit(filter, new SharedCommand.MemberOffline(filter, connection.clientId(), connection.epoch()), result -> {});
+                submit(
+                        filter,
+                        new SharedCommand.MemberOffline(filter, connection.clientId(), connection.epoch()),
+                        result -> {});
             } else {
                 leave(filter);
             }

@@ -358,7 +358,10 @@ final class SubscribeFlow {
         enqueuing = true;
         connection
                 .lane()
-                .submit(new Command.EnqueueRetained(connection.clientId(), connection.epoch(), items), true, this::deliver);
+                .submit(
+                        new Command.EnqueueRetained(connection.clientId(), connection.epoch(), items),
+                        true,
+                        this::deliver);
     }
 
     private List<Command.EnqueueRetained.Item> takeQueued() {

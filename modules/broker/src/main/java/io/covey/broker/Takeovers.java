@@ -37,7 +37,8 @@ final class Takeovers { // [MQTT311-3.1.4-2]
 
         private int attempts;
 
-        private Takeover(ShardConnection connection, Result.SessionOpened opened, List<Result.SupersededConnection> remote) {
+        private Takeover(
+                ShardConnection connection, Result.SessionOpened opened, List<Result.SupersededConnection> remote) {
             this.connection = connection;
             this.opened = opened;
             this.remote = remote;

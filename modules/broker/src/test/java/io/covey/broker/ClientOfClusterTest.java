@@ -20,7 +20,8 @@ class ClientOfClusterTest {
             new TestCluster().with(NodeSettings.SINGLE.with(settings(new SessionSettings.RateLimit(1, 0), 1, "#")));
     private final TestCluster.TestNode node = cluster.start(1, 1);
 
-    private static SessionSettings settings(SessionSettings.RateLimit refusedBeyond, int subscriptionsMax, String filter) {
+    private static SessionSettings settings(
+            SessionSettings.RateLimit refusedBeyond, int subscriptionsMax, String filter) {
         SessionSettings usual = SessionSettings.DEFAULT;
         return new SessionSettings(
                 usual.times(),

@@ -245,8 +245,8 @@ class MovingClientTest {
         TestClient fourth = two.client().connect("c", false, 60);
         assertThat(third.closed).as("overtaken at its own shard").isTrue();
         pass(30);
-        cluster.lost = message ->
-                message instanceof ShardMessage.TakeoverRequest kick && kick.replyTo().node() == 3;
+        cluster.lost = message -> message instanceof ShardMessage.TakeoverRequest kick
+                && kick.replyTo().node() == 3;
         pass(200);
         assertThat(isConnected(fourth)).isTrue();
 
@@ -280,8 +280,8 @@ class MovingClientTest {
         assertThat(isConnected(earlier)).isTrue();
         assertThat(later.connAck()).isNull();
 
-        cluster.lost = message ->
-                message instanceof ShardMessage.TakeoverRequest kick && kick.replyTo().node() == 2;
+        cluster.lost = message -> message instanceof ShardMessage.TakeoverRequest kick
+                && kick.replyTo().node() == 2;
         TestClient last = one.client(1).connect("c", false, 60);
         pass(50);
         assertThat(later.closed).isTrue();

@@ -107,9 +107,13 @@ class NodeMessageCodecTest {
                         9,
                         List.of(
                                 new ShardMessage.Publishes.PublishItem("p", MESSAGE, null, null),
-                                new ShardMessage.Publishes.PublishItem("q", MESSAGE, DeduplicationId.ofClient("q", 2, 5, 3), null),
                                 new ShardMessage.Publishes.PublishItem(
-                                        "r", MESSAGE, null, new ShardMessage.Publishes.SharedTarget("$share/g/a", 2, LOAN)))),
+                                        "q", MESSAGE, DeduplicationId.ofClient("q", 2, 5, 3), null),
+                                new ShardMessage.Publishes.PublishItem(
+                                        "r",
+                                        MESSAGE,
+                                        null,
+                                        new ShardMessage.Publishes.SharedTarget("$share/g/a", 2, LOAN)))),
                 new ShardMessage.NodeStatistics(7, new long[] {3, Long.MAX_VALUE}));
         List<NodeMessage> read = new ArrayList<>();
 
@@ -126,11 +130,13 @@ class NodeMessageCodecTest {
         assertThat(publishes.items().get(0).origin()).isNull();
         assertThat(publishes.items().get(1).origin()).isEqualTo(DeduplicationId.ofClient("q", 2, 5, 3));
         assertThat(((ShardMessage.NodeStatistics) read.get(2)).values()).containsExactly(3, Long.MAX_VALUE);
-        assertThat(publishes.items().get(2).share()).isEqualTo(new ShardMessage.Publishes.SharedTarget("$share/g/a", 2, LOAN));
+        assertThat(publishes.items().get(2).share())
+                .isEqualTo(new ShardMessage.Publishes.SharedTarget("$share/g/a", 2, LOAN));
         assertThat(written(read)).isEqualTo(written(messages));
     }
 
-    private static final ShardMessage.Publishes.SharedOffer LOAN = new ShardMessage.Publishes.SharedOffer(3, 9, 7, "c", 5);
+    private static final ShardMessage.Publishes.SharedOffer LOAN =
+            new ShardMessage.Publishes.SharedOffer(3, 9, 7, "c", 5);
 
     @Test
     void anotherFormatIsRefusedByName() {

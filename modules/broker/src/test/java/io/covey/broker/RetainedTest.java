@@ -130,7 +130,8 @@ class RetainedTest {
         TestClient publisher = node.client().connect("publisher", true, 0);
         TestClient subscriber = node.client().connect("subscriber", true, 0);
         subscriber.subscribe("#", QoS.AT_LEAST_ONCE);
-        cluster.buckets.script = submission -> submission.has(Command.StoreRetained.class) ? Fault.ANSWER_HELD : Fault.NONE;
+        cluster.buckets.script =
+                submission -> submission.has(Command.StoreRetained.class) ? Fault.ANSWER_HELD : Fault.NONE;
 
         for (String topic : List.of("a", "b", "c", "a", "d")) {
             publisher.publish(topic, "v", QoS.AT_LEAST_ONCE, true);
@@ -152,7 +153,8 @@ class RetainedTest {
         TestClient publisher = node.client().connect("publisher", true, 0);
         TestClient subscriber = node.client().connect("subscriber", true, 0);
         subscriber.subscribe("#", QoS.AT_LEAST_ONCE);
-        cluster.buckets.script = submission -> submission.has(Command.StoreRetained.class) ? Fault.ANSWER_HELD : Fault.NONE;
+        cluster.buckets.script =
+                submission -> submission.has(Command.StoreRetained.class) ? Fault.ANSWER_HELD : Fault.NONE;
 
         for (int i = 0; i < 50; i++) {
             publisher.publish("state/" + i, "v", QoS.AT_LEAST_ONCE, true);
@@ -179,7 +181,8 @@ class RetainedTest {
     @Test
     void aRetainedMessageIsNotStoredBeforeAnEarlierSubscribeHasItsTurn() {
         TestClient client = node.client().connect("c", true, 0);
-        cluster.buckets.script = submission -> submission.has(Command.StoreRetained.class) ? Fault.ANSWER_HELD : Fault.NONE;
+        cluster.buckets.script =
+                submission -> submission.has(Command.StoreRetained.class) ? Fault.ANSWER_HELD : Fault.NONE;
 
         client.publish("a", "v", QoS.AT_LEAST_ONCE, true);
         client.packet(new Subscribe(
@@ -198,7 +201,8 @@ class RetainedTest {
     @Test
     void aRetainedMessageIsNotStoredBeforeAnEarlierOneOfItsTopicHasItsTurn() {
         TestClient publisher = node.client().connect("publisher", true, 0);
-        cluster.buckets.script = submission -> submission.has(Command.StoreRetained.class) ? Fault.ANSWER_HELD : Fault.NONE;
+        cluster.buckets.script =
+                submission -> submission.has(Command.StoreRetained.class) ? Fault.ANSWER_HELD : Fault.NONE;
 
         publisher.publish("a", "v", QoS.AT_LEAST_ONCE, true);
         publisher.publish("b", "v", QoS.AT_LEAST_ONCE);
@@ -248,7 +252,8 @@ class RetainedTest {
         TestClient publisher = node.client().connect("p", true, 0);
         TestClient subscriber = node.client().connect("s", true, 0);
         subscriber.subscribe("#", QoS.AT_LEAST_ONCE);
-        cluster.buckets.script = submission -> submission.has(Command.StoreRetained.class) ? Fault.ANSWER_HELD : Fault.NONE;
+        cluster.buckets.script =
+                submission -> submission.has(Command.StoreRetained.class) ? Fault.ANSWER_HELD : Fault.NONE;
 
         publisher.publish("a", "1", QoS.AT_LEAST_ONCE, true);
         publisher.publish("b", "2", QoS.AT_LEAST_ONCE);

@@ -30,7 +30,8 @@ class StuckSessionTest {
     /** Hints are looked for so seldom that one that is lost leaves the session stuck. */
     private static NodeSettings seldomReconciled() {
         NodeSettings usual = NodeSettings.SINGLE;
-        return usual.with(new NodeSettings.Maintenance(usual.maintenance().tickMillis(), RECONCILE_MILLIS, STUCK_MILLIS));
+        return usual.with(
+                new NodeSettings.Maintenance(usual.maintenance().tickMillis(), RECONCILE_MILLIS, STUCK_MILLIS));
     }
 
     private LiveConnection live() {

@@ -120,7 +120,8 @@ class TakeoverTest {
             if (message instanceof ShardMessage.TakeoverRequest kick && !answered[0]) {
                 answered[0] = true;
                 TestCluster.TestNode asking = cluster.nodes.get(kick.replyTo().node());
-                ShardMessage.TakeoverResponse answer = new ShardMessage.TakeoverResponse(kick.clientId(), kick.epoch(), 0);
+                ShardMessage.TakeoverResponse answer =
+                        new ShardMessage.TakeoverResponse(kick.clientId(), kick.epoch(), 0);
                 cluster.time.after(100, () -> asking.node.deliver(kick.replyTo(), answer));
             }
             return message instanceof ShardMessage.TakeoverRequest;
@@ -410,7 +411,9 @@ class TakeoverTest {
 
         assertThat(isConnected(second)).isTrue();
         assertThat(Objects.requireNonNull(second.connAck()).sessionPresent()).isTrue();
-        assertThat(cluster.sent).as("nobody held the session").noneMatch(ShardMessage.TakeoverRequest.class::isInstance);
+        assertThat(cluster.sent)
+                .as("nobody held the session")
+                .noneMatch(ShardMessage.TakeoverRequest.class::isInstance);
     }
 
     @Test
@@ -428,7 +431,8 @@ class TakeoverTest {
         assertThat(isConnected(third)).isTrue();
         assertThat(cluster.sent.stream()
                         .filter(ShardMessage.TakeoverRequest.class::isInstance)
-                        .filter(kick -> ((ShardMessage.TakeoverRequest) kick).replyTo().node() == 1))
+                        .filter(kick ->
+                                ((ShardMessage.TakeoverRequest) kick).replyTo().node() == 1))
                 .as("nobody held the session any more")
                 .isEmpty();
     }

@@ -113,7 +113,11 @@ final class TestBuckets {
 
     private BatchOutcome apply(Submission submission) {
         ApplyContext standing = new ApplyContext(
-                1, ApplyContext.STANDALONE_TERM, true, members::contains, time.loop().clusterMillis());
+                1,
+                ApplyContext.STANDALONE_TERM,
+                true,
+                members::contains,
+                time.loop().clusterMillis());
         BatchOutcome outcome = owners.get(submission.partition).apply(submission.batch, standing);
         if (outcome instanceof BatchOutcome.Applied applied
                 && !backups.get(submission.partition).replicate(submission.batch, applied.step())) {

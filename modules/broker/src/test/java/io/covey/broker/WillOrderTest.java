@@ -141,7 +141,8 @@ class WillOrderTest {
         cluster.kill(dying);
         node.client(1).connect(DEVICE, true, 0).publish(STATE, "online", QoS.AT_LEAST_ONCE);
 
-        cluster.buckets.script = submission -> submission.has(Command.NodeDeparted.class) ? Fault.REQUEST_LOST : Fault.NONE;
+        cluster.buckets.script =
+                submission -> submission.has(Command.NodeDeparted.class) ? Fault.REQUEST_LOST : Fault.NONE;
         cluster.buckets.release();
         pass(200);
 

@@ -36,7 +36,12 @@ public record ApplyContext(
 
     /** Creates the context of a node without an active message trace. */
     public ApplyContext(
-            long self, long term, boolean replicasPresent, LongPredicate isMember, long timeMillis, MemoryPressure pressure) {
+            long self,
+            long term,
+            boolean replicasPresent,
+            LongPredicate isMember,
+            long timeMillis,
+            MemoryPressure pressure) {
         this(self, term, replicasPresent, isMember, timeMillis, pressure, null);
     }
 

@@ -75,7 +75,8 @@ public final class BatchCodec {
         List<Result> results = ListCodec.read(in, reader -> ResultCodec.read(reader, format));
         long version = in.varLong();
         RouteDelta routes = in.bool()
-                ? new RouteDelta(version, true, ListCodec.read(in, ByteReader::string), ListCodec.read(in, ByteReader::string))
+                ? new RouteDelta(
+                        version, true, ListCodec.read(in, ByteReader::string), ListCodec.read(in, ByteReader::string))
                 : new RouteDelta(version, false, List.of(), List.of());
         return new BatchResult(results, routes, ListCodec.read(in, OutboxEntry::read));
     }

@@ -222,7 +222,8 @@ public sealed interface Command {
      * @param shared the matching Shared Subscriptions whose groups are in this bucket; one member of each gets the
      *     message [MQTT 5.0, 4.8.2]
      */
-    record Append(Message message, String publisher, @Nullable DeduplicationId origin, List<String> shared) implements Command {
+    record Append(Message message, String publisher, @Nullable DeduplicationId origin, List<String> shared)
+            implements Command {
         public Append {
             check(message.qos() != QoS.AT_MOST_ONCE, "qos");
         }

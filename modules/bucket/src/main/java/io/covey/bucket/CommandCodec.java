@@ -52,7 +52,8 @@ final class CommandCodec {
             case SETTLE_OFFERS -> SharedCommandCodec.writeSettleOffers(out, (SharedCommand.SettleOffers) command);
             case TRANSFER_TO_SESSION ->
                 SharedCommandCodec.writeTransferToSession(out, (SharedCommand.TransferToSession) command);
-            case DECLINE_TRANSFER -> SharedCommandCodec.writeDeclineTransfer(out, (SharedCommand.DeclineTransfer) command);
+            case DECLINE_TRANSFER ->
+                SharedCommandCodec.writeDeclineTransfer(out, (SharedCommand.DeclineTransfer) command);
             case RETURN_TO_GROUP -> SharedCommandCodec.writeReturnToGroup(out, (SharedCommand.ReturnToGroup) command);
             case EVICT_MESSAGES ->
                 MaintenanceCommandCodec.writeEvictMessages(out, (MaintenanceCommand.EvictMessages) command);
@@ -67,8 +68,7 @@ final class CommandCodec {
             case FIND_SESSIONS ->
                 MaintenanceCommandCodec.writeFindSessions(out, (MaintenanceCommand.FindSessions) command);
             case READ_QUEUE -> MaintenanceCommandCodec.writeReadQueue(out, (MaintenanceCommand.ReadQueue) command);
-            case PURGE_QUEUE ->
-                MaintenanceCommandCodec.writePurgeQueue(out, (MaintenanceCommand.PurgeQueue) command);
+            case PURGE_QUEUE -> MaintenanceCommandCodec.writePurgeQueue(out, (MaintenanceCommand.PurgeQueue) command);
             case FIND_RETAINED ->
                 MaintenanceCommandCodec.writeFindRetained(out, (MaintenanceCommand.FindRetained) command);
         };
@@ -87,7 +87,8 @@ final class CommandCodec {
             case OPEN_SESSION -> readOpenSession(in, tag, format);
             case CLOSE_SESSION -> new Command.CloseSession(in.string(), in.varLong(), in.i64(), in.bool(), in.i64());
             case SUBSCRIBE -> new Command.Subscribe(in.string(), in.varLong(), ListCodec.read(in, Subscription::read));
-            case UNSUBSCRIBE -> new Command.Unsubscribe(in.string(), in.varLong(), ListCodec.read(in, ByteReader::string));
+            case UNSUBSCRIBE ->
+                new Command.Unsubscribe(in.string(), in.varLong(), ListCodec.read(in, ByteReader::string));
             case ENQUEUE_RETAINED -> readEnqueueRetained(in);
             case FETCH -> new Command.Fetch(in.string(), in.varLong(), in.varLong());
             case RECEIVE_QOS2 -> new Command.ReceiveQos2(in.string(), in.varLong(), in.varInt());
@@ -132,7 +133,8 @@ final class CommandCodec {
     }
 
     private static Command readAppend(ByteReader in) {
-        return new Command.Append(Message.read(in), in.string(), DeduplicationId.read(in), ListCodec.read(in, ByteReader::string));
+        return new Command.Append(
+                Message.read(in), in.string(), DeduplicationId.read(in), ListCodec.read(in, ByteReader::string));
     }
 
     private static ByteWriter writeAcknowledge(ByteWriter out, Command.Acknowledge acknowledge) {

@@ -594,7 +594,7 @@ final class DeliveryQueue {
     }
 
     private void trackExpiry(QueuedMessage entry) {
-        earliestExpiryMillis =
-                Math.min(earliestExpiryMillis, sessionLimits.expiresAtMillis(entry.held().message()));
+        earliestExpiryMillis = Math.min(
+                earliestExpiryMillis, sessionLimits.expiresAtMillis(entry.held().message()));
     }
 }

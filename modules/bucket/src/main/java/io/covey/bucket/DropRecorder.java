@@ -38,7 +38,8 @@ final class DropRecorder {
     }
 
     private static DropReport sum(DropReport first, DropReport next) {
-        return new DropReport(first.receiver(), first.cause(), first.limit(), first.topic(), first.count() + next.count());
+        return new DropReport(
+                first.receiver(), first.cause(), first.limit(), first.topic(), first.count() + next.count());
     }
 
     /** Returns and clears the recorded drops. */

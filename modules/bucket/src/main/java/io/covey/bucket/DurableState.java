@@ -120,13 +120,16 @@ final class DurableState {
         shares = new ArrayList<>(shares);
         shares.remove(share);
         if (share.hasEntries()) {
-            unsubscribed = with(withEntries(unsubscribed), share); // the client still gets the messages that are in the queue
+            unsubscribed =
+                    with(withEntries(unsubscribed), share); // the client still gets the messages that are in the queue
         }
         return true;
     }
 
     private static List<SharedSubscriptionState> withEntries(List<SharedSubscriptionState> some) {
-        return some.isEmpty() ? some : some.stream().filter(SharedSubscriptionState::hasEntries).toList();
+        return some.isEmpty()
+                ? some
+                : some.stream().filter(SharedSubscriptionState::hasEntries).toList();
     }
 
     @Nullable

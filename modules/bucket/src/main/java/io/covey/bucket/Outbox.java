@@ -79,7 +79,9 @@ final class Outbox {
             dropped++;
             if (effect instanceof OutboxEffect.ReturnToGroup back) {
                 int count = back.messages().size();
-                memoryAccount.drops().record(new DropReport(back.filter(), DropReport.Cause.OUTBOX_FULL, ENTRIES_MAX, "", count));
+                memoryAccount
+                        .drops()
+                        .record(new DropReport(back.filter(), DropReport.Cause.OUTBOX_FULL, ENTRIES_MAX, "", count));
             }
             return 0;
         }

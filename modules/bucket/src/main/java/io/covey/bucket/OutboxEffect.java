@@ -18,7 +18,8 @@ public sealed interface OutboxEffect {
     record PublishWill(String clientId, Message message) implements OutboxEffect {}
 
     /** Transfers a Shared Subscription message to a member's persistent session with {@link SharedCommand.TransferToSession}. */
-    record TransferToSession(String filter, String clientId, long incarnation, Message message) implements OutboxEffect {}
+    record TransferToSession(String filter, String clientId, long incarnation, Message message)
+            implements OutboxEffect {}
 
     /**
      * Offers a Shared Subscription message directly to a member's connection, bypassing the session queue. The effect
@@ -82,8 +83,10 @@ public sealed interface OutboxEffect {
         return switch (tag) {
             case 1 -> new PublishWill(in.string(), Message.read(in));
             case 2 -> new TransferToSession(in.string(), in.string(), in.varLong(), Message.read(in));
-            case 3 -> new OfferToConnection(in.string(), in.string(), in.varLong(), ShardAddress.read(in), Message.read(in));
-            case 4 -> new ReturnToGroup(in.string(), in.string(), in.varLong(), ListCodec.read(in, Message::read), in.bool());
+            case 3 ->
+                new OfferToConnection(in.string(), in.string(), in.varLong(), ShardAddress.read(in), Message.read(in));
+            case 4 ->
+                new ReturnToGroup(in.string(), in.string(), in.varLong(), ListCodec.read(in, Message::read), in.bool());
             default -> throw new UnknownFormatException("an outbox effect", tag, 4);
         };
     }

@@ -28,7 +28,12 @@ final class QueuedMessage {
      *
      * @param share the Shared Subscription that delivered the message, or null
      */
-    QueuedMessage(RefCountedMessage held, QoS qos, boolean retain, int[] subscriptionIds, @Nullable SharedSubscriptionState share) {
+    QueuedMessage(
+            RefCountedMessage held,
+            QoS qos,
+            boolean retain,
+            int[] subscriptionIds,
+            @Nullable SharedSubscriptionState share) {
         this.share = share;
         this.held = held;
         this.qos = qos;

@@ -140,7 +140,8 @@ public sealed interface Result {
      * @param offlineEpoch the epoch of the session's last connection if it declined because it is offline, otherwise -1
      * @param recipients the session's connection, if the message fits into its window
      */
-    record TransferResult(boolean taken, boolean gone, long offlineEpoch, List<Recipient> recipients) implements Result {
+    record TransferResult(boolean taken, boolean gone, long offlineEpoch, List<Recipient> recipients)
+            implements Result {
         @Override
         public ResultType type() {
             return ResultType.TRANSFER_RESULT;
@@ -417,7 +418,8 @@ public sealed interface Result {
      * @param messages the total number of messages in the queue
      * @param nextSequence the lowest sequence that has not been dispatched yet
      */
-    record QueueContents(boolean present, int messages, long nextSequence, List<QueueEntry> first) implements MaintenanceResult {
+    record QueueContents(boolean present, int messages, long nextSequence, List<QueueEntry> first)
+            implements MaintenanceResult {
         @Override
         public ResultType type() {
             return ResultType.QUEUE_CONTENTS;

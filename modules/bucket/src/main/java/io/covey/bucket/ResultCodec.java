@@ -80,7 +80,8 @@ final class ResultCodec {
             case RECONCILED -> readReconciled(in);
             case TICK_RESULT -> new Result.TickResult(ListCodec.read(in, OutboxEntry::read));
             case SESSION_DESCRIBED -> readDescribed(in);
-            case CONNECTED_ELSEWHERE -> new Result.ConnectedElsewhere(ShardAddress.read(in), in.varLong(), in.varLong());
+            case CONNECTED_ELSEWHERE ->
+                new Result.ConnectedElsewhere(ShardAddress.read(in), in.varLong(), in.varLong());
             case NODE_LIST -> new Result.NodeList(ListCodec.read(in, ByteReader::i64));
             case BOUND_TO_OTHER_USER -> new Result.BoundToOtherUser();
             case TRANSFER_RESULT -> readTransferResult(in);
@@ -186,7 +187,8 @@ final class ResultCodec {
     }
 
     private static Result readTransferResult(ByteReader in) {
-        return new Result.TransferResult(in.bool(), in.bool(), in.i64(), ListCodec.read(in, ResultCodec::readRecipient));
+        return new Result.TransferResult(
+                in.bool(), in.bool(), in.i64(), ListCodec.read(in, ResultCodec::readRecipient));
     }
 
     private static ByteWriter writeMessagesDropped(ByteWriter out, Result.MessagesDropped made) {
@@ -218,7 +220,9 @@ final class ResultCodec {
     private static Result readSubscriptionList(ByteReader in) {
         return new Result.SubscriptionList(
                 in.varInt(),
-                ListCodec.read(in, from -> new Result.MatchingSubscription(from.string(), from.bool(), from.string(), from.u8())));
+                ListCodec.read(
+                        in,
+                        from -> new Result.MatchingSubscription(from.string(), from.bool(), from.string(), from.u8())));
     }
 
     private static ByteWriter writeQueueContents(ByteWriter out, Result.QueueContents queue) {
@@ -228,7 +232,8 @@ final class ResultCodec {
     }
 
     private static Result readQueueContents(ByteReader in) {
-        return new Result.QueueContents(in.bool(), in.varInt(), in.varLong(), ListCodec.read(in, ResultCodec::readEntry));
+        return new Result.QueueContents(
+                in.bool(), in.varInt(), in.varLong(), ListCodec.read(in, ResultCodec::readEntry));
     }
 
     private static ByteWriter writeRetainedPages(ByteWriter out, Result.RetainedPages found) {
@@ -387,7 +392,8 @@ final class ResultCodec {
                 in.varLong(),
                 in.i64(),
                 ListCodec.read(in, Subscription::read),
-                new Result.QueueStatistics(in.varInt(), in.varLong(), in.i64(), in.varInt(), in.varLong(), in.varLong()),
+                new Result.QueueStatistics(
+                        in.varInt(), in.varLong(), in.i64(), in.varInt(), in.varLong(), in.varLong()),
                 in.varInt()));
     }
 }

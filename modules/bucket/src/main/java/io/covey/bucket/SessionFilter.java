@@ -16,7 +16,12 @@ import java.util.Locale;
  * @param offlineMillisMin the minimum offline time, used with {@link ConnectionState#AWAY}
  */
 public record SessionFilter(
-        String clientIds, List<String> only, ConnectionState presence, boolean queued, boolean dropped, long offlineMillisMin) {
+        String clientIds,
+        List<String> only,
+        ConnectionState presence,
+        boolean queued,
+        boolean dropped,
+        long offlineMillisMin) {
     /** Selects sessions by connection state. The ordinals are serialized, so do not reorder the constants. */
     public enum ConnectionState {
         ANY,

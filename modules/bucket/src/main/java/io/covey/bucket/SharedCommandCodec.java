@@ -75,7 +75,8 @@ final class SharedCommandCodec {
     }
 
     static Command readTransferToSession(ByteReader in) {
-        return new SharedCommand.TransferToSession(in.string(), in.string(), in.varLong(), Message.read(in), requiredOrigin(in));
+        return new SharedCommand.TransferToSession(
+                in.string(), in.string(), in.varLong(), Message.read(in), requiredOrigin(in));
     }
 
     static ByteWriter writeDeclineTransfer(ByteWriter out, SharedCommand.DeclineTransfer decline) {
@@ -96,7 +97,12 @@ final class SharedCommandCodec {
 
     static Command readReturnToGroup(ByteReader in) {
         return new SharedCommand.ReturnToGroup(
-                in.string(), in.string(), in.varLong(), ListCodec.read(in, Message::read), in.bool(), DeduplicationId.read(in));
+                in.string(),
+                in.string(),
+                in.varLong(),
+                ListCodec.read(in, Message::read),
+                in.bool(),
+                DeduplicationId.read(in));
     }
 
     static Command readJoin(ByteReader in) {

@@ -267,7 +267,8 @@ final class SharedGroup {
 
     /** Requeues a message that a member has returned, at the front of the queue. */
     void requeue(Message message) {
-        QueuedMessage entry = new QueuedMessage(new RefCountedMessage(message), message.qos(), message.retain(), NO_IDS);
+        QueuedMessage entry =
+                new QueuedMessage(new RefCountedMessage(message), message.qos(), message.retain(), NO_IDS);
         charge(entry);
         waiting.addFirst(entry);
         trackExpiry(entry);
@@ -298,7 +299,9 @@ final class SharedGroup {
     }
 
     private void lose(QueuedMessage entry, DropReport.Cause cause, long limit) {
-        memoryAccount.drops().record(DropReport.of(filter, cause, limit, entry.held().message()));
+        memoryAccount
+                .drops()
+                .record(DropReport.of(filter, cause, limit, entry.held().message()));
         drop(entry);
     }
 
@@ -351,7 +354,8 @@ final class SharedGroup {
             return;
         }
         ShardAddress shard = Objects.requireNonNull(member.shard);
-        long number = outbox.add(new OutboxEffect.OfferToConnection(filter, member.clientId, member.epoch, shard, message));
+        long number =
+                outbox.add(new OutboxEffect.OfferToConnection(filter, member.clientId, member.epoch, shard, message));
         QoS qos = message.qos().min(member.qos); // [MQTT-4.8.2-3]
         offered.put(number, new PendingOffer(member.clientId, member.epoch, shard, qos, entry));
     }

@@ -32,7 +32,8 @@ final class SharedMessageTransfer {
         DeduplicationId origin = over.origin();
         // A retry must get the same result as the first attempt, or the message reaches two members or none. So a
         // rejection is recorded too, under a separate origin.
-        DeduplicationId rejection = new DeduplicationId(origin.source() + "!", origin.incarnation(), origin.number(), origin.floor());
+        DeduplicationId rejection =
+                new DeduplicationId(origin.source() + "!", origin.incarnation(), origin.number(), origin.floor());
         if (origins.isDuplicate(origin)) {
             return new Result.TransferResult(true, false, -1, List.of());
         }
@@ -67,7 +68,11 @@ final class SharedMessageTransfer {
      * messages.
      */
     private List<Result.Recipient> queue(
-            Message message, DurableState durable, Subscriber subscriber, SharedSubscriptionState share, long nowMillis) {
+            Message message,
+            DurableState durable,
+            Subscriber subscriber,
+            SharedSubscriptionState share,
+            long nowMillis) {
         SessionState session = durable.session();
         if (message.isExpired(nowMillis)) { // [MQTT-3.3.2-5]
             durable.queue().reportExpired(message);

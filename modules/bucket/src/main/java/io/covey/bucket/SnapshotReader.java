@@ -86,7 +86,8 @@ final class SnapshotReader {
         for (int i = ListCodec.count(in); i > 0; i--) {
             String filter = in.string();
             boolean subscribed = in.bool();
-            SharedSubscriptionState share = subscribed ? Objects.requireNonNull(durable.share(filter)) : new SharedSubscriptionState(filter);
+            SharedSubscriptionState share =
+                    subscribed ? Objects.requireNonNull(durable.share(filter)) : new SharedSubscriptionState(filter);
             share.restoreCounters(in.varLong(), in.varLong());
             if (!subscribed) {
                 durable.restoreUnsubscribed(share);

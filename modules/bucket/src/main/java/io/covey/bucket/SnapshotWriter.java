@@ -222,7 +222,8 @@ final class SnapshotWriter {
 
     private void senders(BatchRetryCache senders) {
         out.varInt(senders.senders().size());
-        for (Map.Entry<ShardAddress, BatchRetryCache.LastBatch> entry : senders.senders().entrySet()) {
+        for (Map.Entry<ShardAddress, BatchRetryCache.LastBatch> entry :
+                senders.senders().entrySet()) {
             entry.getKey().write(out);
             out.varLong(entry.getValue().sequence());
             entry.getValue().step().write(out);

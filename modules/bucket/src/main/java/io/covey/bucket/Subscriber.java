@@ -1,8 +1,8 @@
 package io.covey.bucket;
 
 import io.covey.protocol.QoS;
-import io.covey.routing.ShardRoute;
 import io.covey.routing.FilterEntry;
+import io.covey.routing.ShardRoute;
 import io.covey.routing.Subscription;
 
 /** One session's subscription to one filter, as stored in the subscription trie. */

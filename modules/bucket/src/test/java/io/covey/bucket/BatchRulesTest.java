@@ -18,8 +18,10 @@ import org.junit.jupiter.api.Test;
 class BatchRulesTest {
     private static final long TIME = TestBucket.START_MILLIS;
     private static final ApplyContext FIT = new ApplyContext(1, ApplyContext.STANDALONE_TERM, true, node -> true, TIME);
-    private static final ApplyContext FIT_2 = new ApplyContext(2, ApplyContext.STANDALONE_TERM, true, node -> true, TIME);
-    private static final ApplyContext FIT_3 = new ApplyContext(3, ApplyContext.STANDALONE_TERM, true, node -> true, TIME);
+    private static final ApplyContext FIT_2 =
+            new ApplyContext(2, ApplyContext.STANDALONE_TERM, true, node -> true, TIME);
+    private static final ApplyContext FIT_3 =
+            new ApplyContext(3, ApplyContext.STANDALONE_TERM, true, node -> true, TIME);
 
     private final Bucket owner = new Bucket(BucketLimits.DEFAULT);
     private final Bucket backup = new Bucket(BucketLimits.DEFAULT);
@@ -206,7 +208,8 @@ class BatchRulesTest {
                 .isEqualTo(BatchRejection.SENDER_NOT_MEMBER);
         assertThat(refused(owner.apply(gap, new ApplyContext(1, ApplyContext.NO_TERM, false, node -> true, TIME))))
                 .isEqualTo(BatchRejection.LEASE_LOST);
-        assertThat(refused(owner.apply(gap, new ApplyContext(1, ApplyContext.STANDALONE_TERM, false, node -> true, TIME))))
+        assertThat(refused(
+                        owner.apply(gap, new ApplyContext(1, ApplyContext.STANDALONE_TERM, false, node -> true, TIME))))
                 .isEqualTo(BatchRejection.REPLICAS_MISSING);
         assertThat(refused(owner.apply(gap, FIT))).isEqualTo(BatchRejection.SEQUENCE_GAP);
         assertThat(owner.digest()).isEqualTo(empty);

@@ -64,7 +64,9 @@ class DropsTest {
         assertThat(bucket.owner.takeDrops()).containsExactlyInAnyOrder(expected);
         assertThat(bucket.owner.takeDrops()).as("a second call").isEmpty();
         assertThat(bucket.backup.takeDrops()).as("the backup").isEmpty();
-        assertThat(bucket.backup.takeEvictionCounts().messages()).as("the backup").isZero();
+        assertThat(bucket.backup.takeEvictionCounts().messages())
+                .as("the backup")
+                .isZero();
     }
 
     @ParameterizedTest
@@ -148,7 +150,8 @@ class DropsTest {
         bucket.run(new MaintenanceCommand.EvictMessages(100_000));
 
         assertDrops(
-                new DropReport("c", Cause.EVICTED_FOR_NODE, 0, "a", 3), new DropReport(GROUP, Cause.EVICTED_FOR_NODE, 0, "a", 1));
+                new DropReport("c", Cause.EVICTED_FOR_NODE, 0, "a", 3),
+                new DropReport(GROUP, Cause.EVICTED_FOR_NODE, 0, "a", 1));
     }
 
     @Test
@@ -188,8 +191,8 @@ class DropsTest {
         offline("c");
         publish(3);
 
-        bucket.run(new MaintenanceCommand.PurgeQueue(
-                "c", List.of(MaintenanceCommand.PurgeQueue.fingerprint(sized(1)))));
+        bucket.run(
+                new MaintenanceCommand.PurgeQueue("c", List.of(MaintenanceCommand.PurgeQueue.fingerprint(sized(1)))));
         assertDrops();
         bucket.run(new MaintenanceCommand.PurgeQueue("c", List.of()));
         assertDrops(new DropReport("c", Cause.DELETED, 0, "", 2));

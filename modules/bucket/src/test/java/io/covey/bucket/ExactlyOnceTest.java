@@ -129,8 +129,8 @@ class ExactlyOnceTest {
     @Test
     void sourcesDoNotMeet() {
         subscribe();
-        OutboxEntry entry =
-                new OutboxEntry(5, 5, new OutboxEffect.PublishWill("x", bucket.message("a", "will", QoS.AT_LEAST_ONCE)));
+        OutboxEntry entry = new OutboxEntry(
+                5, 5, new OutboxEffect.PublishWill("x", bucket.message("a", "will", QoS.AT_LEAST_ONCE)));
 
         assertThat(appended(origin(0, 5, 5))).isTrue();
         assertThat(appended(DeduplicationId.ofOutbox(3, entry))).isTrue();
@@ -155,7 +155,8 @@ class ExactlyOnceTest {
         assertThat(bucket.answer(new Command.StoreRetained(message, origin(1, 5, 5))))
                 .isEqualTo(new Result.RetainedStored(1, null));
         assertThat(appended(origin(1, 5, 5))).isTrue();
-        assertThat(bucket.answer(new Command.StoreRetained(overwritten, null))).isEqualTo(new Result.RetainedStored(2, null));
+        assertThat(bucket.answer(new Command.StoreRetained(overwritten, null)))
+                .isEqualTo(new Result.RetainedStored(2, null));
         // The repeat must not bring back the older value.
         assertThat(bucket.answer(new Command.StoreRetained(message, origin(1, 5, 5))))
                 .isEqualTo(new Result.RetainedStored(2, null));
@@ -195,10 +196,10 @@ class ExactlyOnceTest {
 
         long forgotten = small.owner.statistics().losses().forgottenOrigins();
         assertThat(forgotten).isBetween(10L, 30L);
-        Command oldest =
-                new Command.Append(small.message("a", "m", QoS.EXACTLY_ONCE), "p", DeduplicationId.ofClient("p0", 1, 1, 1));
-        Command newest =
-                new Command.Append(small.message("a", "m", QoS.EXACTLY_ONCE), "p", DeduplicationId.ofClient("p39", 1, 1, 1));
+        Command oldest = new Command.Append(
+                small.message("a", "m", QoS.EXACTLY_ONCE), "p", DeduplicationId.ofClient("p0", 1, 1, 1));
+        Command newest = new Command.Append(
+                small.message("a", "m", QoS.EXACTLY_ONCE), "p", DeduplicationId.ofClient("p39", 1, 1, 1));
         assertThat(((Result.Appended) small.answer(newest)).matched()).isZero();
         assertThat(((Result.Appended) small.answer(oldest)).matched()).isEqualTo(1);
         small.tick();

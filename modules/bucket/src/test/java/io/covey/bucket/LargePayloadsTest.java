@@ -24,7 +24,8 @@ class LargePayloadsTest {
     private void enqueue(int sessions) {
         for (int i = 0; i < sessions; i++) {
             long epoch = bucket.connect("device-" + i).epoch();
-            Command.EnqueueRetained.Item item = new Command.EnqueueRetained.Item(firmware, QoS.AT_LEAST_ONCE, true, new int[0]);
+            Command.EnqueueRetained.Item item =
+                    new Command.EnqueueRetained.Item(firmware, QoS.AT_LEAST_ONCE, true, new int[0]);
             Result.Dispatched handed = bucket.run(new Command.EnqueueRetained("device-" + i, epoch, List.of(item)));
             assertThat(handed.entries()).hasSize(1);
         }

@@ -105,8 +105,8 @@ class LimitsTest {
         bucket.publish("a", "one");
         bucket.publish("a", "two");
         long epoch = subscribed(bucket, "empty", "a");
-        Command append =
-                new Command.Append(bucket.message("a", "three", QoS.EXACTLY_ONCE), "p", DeduplicationId.ofClient("p", 1, 1, 1));
+        Command append = new Command.Append(
+                bucket.message("a", "three", QoS.EXACTLY_ONCE), "p", DeduplicationId.ofClient("p", 1, 1, 1));
 
         assertThat(bucket.answer(append)).isEqualTo(new Result.Appended(List.of(), 2, 0, QuotaReason.QUEUE));
 
@@ -320,8 +320,10 @@ class LimitsTest {
         assertThat(bucket.answer(new Command.StoreRetained(first, null))).isEqualTo(new Result.RetainedStored(1, null));
         assertThat(bucket.answer(new Command.StoreRetained(second, null)))
                 .isEqualTo(new Result.RetainedStored(1, QuotaReason.BUCKET));
-        assertThat(bucket.answer(new Command.StoreRetained(deletion, null))).isEqualTo(new Result.RetainedStored(2, null));
-        assertThat(bucket.answer(new Command.StoreRetained(second, null))).isEqualTo(new Result.RetainedStored(3, null));
+        assertThat(bucket.answer(new Command.StoreRetained(deletion, null)))
+                .isEqualTo(new Result.RetainedStored(2, null));
+        assertThat(bucket.answer(new Command.StoreRetained(second, null)))
+                .isEqualTo(new Result.RetainedStored(3, null));
     }
 
     @Test
@@ -357,7 +359,8 @@ class LimitsTest {
         bucket.publish("a", "one");
         bucket.publish("b/1", "two");
         bucket.run(new Command.ReceiveQos2("c", epoch, 1));
-        bucket.run(new Command.Append(bucket.message("a", "m", QoS.EXACTLY_ONCE), "p", DeduplicationId.ofClient("p", 1, 1, 1)));
+        bucket.run(new Command.Append(
+                bucket.message("a", "m", QoS.EXACTLY_ONCE), "p", DeduplicationId.ofClient("p", 1, 1, 1)));
         bucket.run(new Command.AdvanceWatermark("c:p", 1, 2));
         bucket.close("c", epoch, true, -1);
         bucket.run(new Command.FinishOutbox(new long[] {1}));

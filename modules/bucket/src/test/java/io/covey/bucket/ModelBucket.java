@@ -259,7 +259,8 @@ final class ModelBucket {
             return new Result.Fenced();
         }
         remind(open.clientId());
-        List<Result.SupersededConnection> before = predecessors.computeIfAbsent(open.clientId(), id -> new ArrayList<>());
+        List<Result.SupersededConnection> before =
+                predecessors.computeIfAbsent(open.clientId(), id -> new ArrayList<>());
         if (old != null && old.owner != null) {
             ShardAddress last = old.owner;
             before.removeIf(each -> each.shard().equals(last));

@@ -321,7 +321,8 @@ final class ModelGroups {
             lastNumber++;
             OutboxEffect effect = member.isQueued()
                     ? new OutboxEffect.TransferToSession(group.filter, member.clientId, member.incarnation, message)
-                    : new OutboxEffect.OfferToConnection(group.filter, member.clientId, member.epoch, member.shard, message);
+                    : new OutboxEffect.OfferToConnection(
+                            group.filter, member.clientId, member.epoch, member.shard, message);
             if (!member.isQueued()) {
                 QoS qos = message.qos().min(member.qos);
                 group.lent.put(lastNumber, new Loan(member, member.epoch, member.shard, qos, message));

@@ -41,8 +41,10 @@ class OperatorQuestionsTest {
         assertThat(find(all, "", 3)).containsExactly("a", "b", "bb");
         assertThat(find(all, "bb", 9)).containsExactly("c", "d", "here");
         assertThat(find(filter("*b*", ConnectionState.ANY, false, 0), "", 9)).containsExactly("b", "bb");
-        assertThat(find(filter("*", ConnectionState.CONNECTED, false, 0), "", 9)).containsExactly("here");
-        assertThat(find(filter("*", ConnectionState.AWAY, false, 35_000), "", 9)).containsExactly("b", "d");
+        assertThat(find(filter("*", ConnectionState.CONNECTED, false, 0), "", 9))
+                .containsExactly("here");
+        assertThat(find(filter("*", ConnectionState.AWAY, false, 35_000), "", 9))
+                .containsExactly("b", "d");
         assertThat(find(all.restrictedTo(List.of("c", "nobody", "a")), "", 9)).containsExactly("a", "c");
         assertThat(find(filter("*", ConnectionState.ANY, true, 0), "", 9)).isEmpty();
         bucket.publish("a", "one");

@@ -101,13 +101,15 @@ final class RandomCommands {
         String filter = "$share/g/" + filter();
         String clientId = CLIENTS[random.nextInt(CLIENTS.length)];
         long number = 1 + random.nextInt(60);
-        DeduplicationId origin = new DeduplicationId("o:" + random.nextInt(3), 0, number, Math.max(1, number - random.nextInt(9)));
+        DeduplicationId origin =
+                new DeduplicationId("o:" + random.nextInt(3), 0, number, Math.max(1, number - random.nextInt(9)));
         return switch (random.nextInt(10)) {
             case 0 -> new SharedCommand.Leave(filter, clientId, random.nextInt(3), random.nextInt(5));
             case 1 -> new SharedCommand.MemberOffline(filter, clientId, random.nextInt(5));
             case 2 -> new SharedCommand.ReportProgress(filter, clientId, random.nextInt(3), random.nextInt(30));
             case 3 -> new SharedCommand.SettleOffers(filter, clientId, random.nextInt(5), sequences(30), sequences(30));
-            case 4 -> new SharedCommand.TransferToSession(filter, clientId, random.nextInt(3), message(nowMillis, 1), origin);
+            case 4 ->
+                new SharedCommand.TransferToSession(filter, clientId, random.nextInt(3), message(nowMillis, 1), origin);
             case 5 -> new SharedCommand.DeclineTransfer(number, random.nextBoolean(), random.nextInt(5) - 1);
             case 6 ->
                 new SharedCommand.ReturnToGroup(
@@ -145,7 +147,8 @@ final class RandomCommands {
             case 2 ->
                 new MaintenanceCommand.ListSessions(
                         selection, MaintenanceCommand.SortOrder.of(random.nextInt(2)), 1 + random.nextInt(9));
-            case 3 -> new MaintenanceCommand.FindSubscriptions(random.nextBoolean() ? "a" : "a/b", 1 + random.nextInt(3));
+            case 3 ->
+                new MaintenanceCommand.FindSubscriptions(random.nextBoolean() ? "a" : "a/b", 1 + random.nextInt(3));
             case 4 ->
                 new MaintenanceCommand.FindSessions(
                         filter(clientIds), random.nextBoolean() ? "" : "b", 1 + random.nextInt(9));

@@ -26,7 +26,8 @@ class RetainedTest {
     }
 
     private void retainQuietly(String topic) {
-        bucket.runQuietly(new Command.StoreRetained(bucket.message(topic, "1", QoS.AT_LEAST_ONCE, true, Message.NEVER), null));
+        bucket.runQuietly(
+                new Command.StoreRetained(bucket.message(topic, "1", QoS.AT_LEAST_ONCE, true, Message.NEVER), null));
     }
 
     private List<String> read(String filter) {
@@ -157,7 +158,8 @@ class RetainedTest {
     void expiredValuesAreSkippedAndTickDropsThem() { // [MQTT-3.3.2-5]
         for (int i = 1; i <= 3; i++) {
             long expires = bucket.nowMillis + 1000L * i;
-            bucket.run(new Command.StoreRetained(bucket.message("t/" + i, "1", QoS.AT_LEAST_ONCE, true, expires), null));
+            bucket.run(
+                    new Command.StoreRetained(bucket.message("t/" + i, "1", QoS.AT_LEAST_ONCE, true, expires), null));
         }
         retain("t/2", "kept");
         bucket.restart();
@@ -200,8 +202,8 @@ class RetainedTest {
                 if (topic.isEmpty()) {
                     continue;
                 }
-                tried.runQuietly(
-                        new Command.StoreRetained(tried.message(topic, "" + i, QoS.AT_LEAST_ONCE, true, Message.NEVER), null));
+                tried.runQuietly(new Command.StoreRetained(
+                        tried.message(topic, "" + i, QoS.AT_LEAST_ONCE, true, Message.NEVER), null));
                 naive.put(topic, "" + i);
             }
             for (int i = 0; i < 20; i++) {
@@ -237,8 +239,8 @@ class RetainedTest {
                 String topic =
                         "site/" + random.nextInt(20) + (random.nextBoolean() ? "/dev-" : "/") + random.nextInt(100);
                 String text = random.nextInt(round < 15 ? 4 : 2) == 0 ? "" : round + "." + i;
-                bucket.runQuietly(
-                        new Command.StoreRetained(bucket.message(topic, text, QoS.AT_LEAST_ONCE, true, Message.NEVER), null));
+                bucket.runQuietly(new Command.StoreRetained(
+                        bucket.message(topic, text, QoS.AT_LEAST_ONCE, true, Message.NEVER), null));
                 if (text.isEmpty()) {
                     naive.remove(topic);
                 } else {

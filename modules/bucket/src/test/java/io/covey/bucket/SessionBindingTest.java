@@ -56,14 +56,16 @@ class SessionBindingTest {
 
         bucket.advanceSeconds(1);
 
-        assertThat(((Result.SessionOpened) open("bob", false, 60)).sessionPresent()).isFalse();
+        assertThat(((Result.SessionOpened) open("bob", false, 60)).sessionPresent())
+                .isFalse();
     }
 
     @Test
     void theFirstUserAdoptsAnUnboundSession() {
         createOffline(ANONYMOUS);
 
-        assertThat(((Result.SessionOpened) open("ann", false, 60)).sessionPresent()).isTrue();
+        assertThat(((Result.SessionOpened) open("ann", false, 60)).sessionPresent())
+                .isTrue();
         assertThat(open("bob", false, 60)).isEqualTo(DENIED);
     }
 
@@ -71,7 +73,8 @@ class SessionBindingTest {
     void withBindingOffAnyClientOpensTheSessionAndReleasesIt() {
         createOffline("ann");
 
-        assertThat(((Result.SessionOpened) open(null, false, 60)).sessionPresent()).isTrue();
+        assertThat(((Result.SessionOpened) open(null, false, 60)).sessionPresent())
+                .isTrue();
         assertThat(open("bob", false, 60)).isInstanceOf(Result.SessionOpened.class);
     }
 }

@@ -178,7 +178,8 @@ class SessionTest {
             bucket.close("c", opened.epoch());
             winner = bucket.run(earlier.withTicket(one.ticket()));
             Result.SessionOpened last = bucket.run(later.withTicket(two.ticket()));
-            assertThat(last.predecessors()).containsExactly(new Result.SupersededConnection(earlier.owner(), winner.epoch()));
+            assertThat(last.predecessors())
+                    .containsExactly(new Result.SupersededConnection(earlier.owner(), winner.epoch()));
             bucket.close("c", last.epoch());
         }
     }
@@ -389,7 +390,8 @@ class SessionTest {
         assertThatThrownBy(() -> new Command.OpenSession(
                         "c", SHARD_A, false, 0x1_0000_0000L, 1, null, Command.OpenSession.IMMEDIATE))
                 .hasMessageContaining("expirySeconds");
-        assertThatThrownBy(() -> new Command.OpenSession("c", SHARD_A, false, 0, 0, null, Command.OpenSession.IMMEDIATE))
+        assertThatThrownBy(
+                        () -> new Command.OpenSession("c", SHARD_A, false, 0, 0, null, Command.OpenSession.IMMEDIATE))
                 .hasMessageContaining("receiveMaximum");
         assertThatThrownBy(() -> new Command.CloseSession("c", 1, -2, false, 0)).hasMessageContaining("expirySeconds");
         assertThatThrownBy(() -> new Command.CloseSession("c", 1, 0, false, -2)).hasMessageContaining("lastSent");

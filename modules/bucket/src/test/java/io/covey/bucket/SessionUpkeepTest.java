@@ -44,7 +44,8 @@ class SessionUpkeepTest {
         assertThat(bucket.describe("second").queue().messages()).isEqualTo(10);
         Result.MessagesDropped all = bucket.run(new MaintenanceCommand.EvictMessages(1 << 20));
         assertThat(all.messages()).isEqualTo(16);
-        assertThat(bucket.owner.takeEvictionCounts().topFilters(9)).containsExactly(Map.entry("a/b", 10L), Map.entry("a/#", 6L));
+        assertThat(bucket.owner.takeEvictionCounts().topFilters(9))
+                .containsExactly(Map.entry("a/b", 10L), Map.entry("a/#", 6L));
         assertThat(bucket.owner.takeEvictionCounts().messages()).isZero();
         assertThat(bucket.describe("here").queue().messages()).isEqualTo(10);
         assertThat(texts(bucket.fetch("here", connected, 1).entries())).hasSize(10);

@@ -240,7 +240,8 @@ class SharedDistributionTest {
             for (Result.ShareProgress share : handed.shares()) {
                 run(
                         buckets[0],
-                        new SharedCommand.ReportProgress(share.filter(), client.id, client.incarnation, share.completed()));
+                        new SharedCommand.ReportProgress(
+                                share.filter(), client.id, client.incarnation, share.completed()));
             }
         }
 

@@ -130,7 +130,8 @@ class SharedGroupModelTest {
                 case 7, 8, 9:
                     return new SharedCommand.SettleOffers(filter, clientId, epoch, loans(group), loans(group));
                 case 10:
-                    return new SharedCommand.DeclineTransfer(outboxNumber(), random(4) == 0, random(2) == 0 ? -1 : epoch);
+                    return new SharedCommand.DeclineTransfer(
+                            outboxNumber(), random(4) == 0, random(2) == 0 ? -1 : epoch);
                 case 11:
                     return giveBack(filter, clientId, incarnation);
                 case 12, 13:
@@ -168,7 +169,8 @@ class SharedGroupModelTest {
             }
             long number = Math.max(1, lastOrigin + (random(4) == 0 ? 0 : 1));
             lastOrigin = number;
-            DeduplicationId origin = random(4) == 0 ? null : new DeduplicationId("o:1", 0, number, Math.max(1, number - 3));
+            DeduplicationId origin =
+                    random(4) == 0 ? null : new DeduplicationId("o:1", 0, number, Math.max(1, number - 3));
             return new SharedCommand.ReturnToGroup(filter, clientId, incarnation, messages, random(3) == 0, origin);
         }
     }

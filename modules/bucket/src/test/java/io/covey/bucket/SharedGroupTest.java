@@ -211,7 +211,11 @@ class SharedGroupTest {
 
     private SharedCommand handOver(long incarnation, long number, String text) {
         return new SharedCommand.TransferToSession(
-                FILTER, "c", incarnation, bucket.message("t", text, QoS.EXACTLY_ONCE), new DeduplicationId("o:5", 0, number, 1));
+                FILTER,
+                "c",
+                incarnation,
+                bucket.message("t", text, QoS.EXACTLY_ONCE),
+                new DeduplicationId("o:5", 0, number, 1));
     }
 
     @Test
@@ -269,7 +273,8 @@ class SharedGroupTest {
         List<Integer> parts = new ArrayList<>();
         List<String> order = new ArrayList<>();
         for (List<OutboxEntry> some = bucket.tick(); !some.isEmpty(); some = bucket.tick()) {
-            OutboxEffect.ReturnToGroup back = (OutboxEffect.ReturnToGroup) some.get(0).effect();
+            OutboxEffect.ReturnToGroup back =
+                    (OutboxEffect.ReturnToGroup) some.get(0).effect();
             parts.add(back.messages().size());
             // The group puts each part before the messages that wait.
             order.addAll(

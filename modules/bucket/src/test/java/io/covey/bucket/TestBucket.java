@@ -78,8 +78,8 @@ final class TestBucket {
     }
 
     Result.SessionOpened openQuietly(String clientId, long expirySeconds) {
-        return runQuietly(
-                new Command.OpenSession(clientId, sender, false, expirySeconds, 10, null, Command.OpenSession.IMMEDIATE));
+        return runQuietly(new Command.OpenSession(
+                clientId, sender, false, expirySeconds, 10, null, Command.OpenSession.IMMEDIATE));
     }
 
     void closeQuietly(String clientId, long epoch) {

@@ -17,7 +17,8 @@ final class DnsCacheSettings {
 
     /** Sets the cache TTLs, unless they were given as JVM options. Call it before the first DNS lookup. */
     static void apply() {
-        Security.setProperty("networkaddress.cache.ttl", System.getProperty("sun.net.inetaddr.ttl", POSITIVE_TTL_SECONDS));
+        Security.setProperty(
+                "networkaddress.cache.ttl", System.getProperty("sun.net.inetaddr.ttl", POSITIVE_TTL_SECONDS));
         Security.setProperty(
                 "networkaddress.cache.negative.ttl",
                 System.getProperty("sun.net.inetaddr.negative.ttl", NEGATIVE_TTL_SECONDS));

@@ -35,8 +35,8 @@ final class DrainCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         ManagementClient client = node.client();
         JsonObject progress = client.send("POST", PATH + "?deadline=" + deadlineSeconds);
-        long limit = System.nanoTime()
-                + TimeUnit.SECONDS.toNanos(deadlineSeconds + ManagementClient.TIMEOUT.toSeconds());
+        long limit =
+                System.nanoTime() + TimeUnit.SECONDS.toNanos(deadlineSeconds + ManagementClient.TIMEOUT.toSeconds());
         while (true) {
             show(progress);
             String state = progress.getString("state", "");

@@ -79,8 +79,9 @@ final class TopicCommands {
                 deleted += response.getInteger("deleted");
             } while (!dryRun && response.getBoolean("more") && response.getInteger("deleted") > 0);
             if (json) {
-                System.out.println(
-                        response.put("selected", selected).put("deleted", deleted).encodePrettily());
+                System.out.println(response.put("selected", selected)
+                        .put("deleted", deleted)
+                        .encodePrettily());
             } else {
                 response.getJsonArray("topics").forEach(topic -> System.out.println(printable(topic.toString())));
                 System.out.println(

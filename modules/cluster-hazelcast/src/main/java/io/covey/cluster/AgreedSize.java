@@ -211,7 +211,8 @@ final class AgreedSize {
                 continue;
             }
             // The size may not include nodes that joined recently.
-            VersionedSize smaller = VersionedSize.of(encoded).next(Math.max(1, Math.max(VersionedSize.of(encoded).nodes, present) - 1));
+            VersionedSize smaller =
+                    VersionedSize.of(encoded).next(Math.max(1, Math.max(VersionedSize.of(encoded).nodes, present) - 1));
             // Write the timestamp first, so that a concurrent drain either waits or reads the new size.
             boolean mine = last == null
                     ? registry.putIfAbsent(SHRUNK_AT, now) == null

@@ -76,6 +76,7 @@ final class FailureDetector {
         polls.forEach(HazelcastMembership::runLoggingFailure);
         boolean isAlert = unreachable.isProbePending() || System.nanoTime() - alertNanos < ALERT_NANOS;
         long pauseMillis = isAlert ? ALERT_PAUSE_MILLIS : PAUSE_MILLIS;
-        HazelcastMembership.runLoggingFailure(() -> next = thread.schedule(this::poll, pauseMillis, TimeUnit.MILLISECONDS));
+        HazelcastMembership.runLoggingFailure(
+                () -> next = thread.schedule(this::poll, pauseMillis, TimeUnit.MILLISECONDS));
     }
 }

@@ -354,9 +354,8 @@ final class Formation implements Runnable {
     /** Runs the next step as the oldest member. Returns whether all buckets exist. */
     private boolean lead(@Nullable Object mark) throws RecoveryPlan.NotReadyException {
         if (mark == null && isAnyUsed()) {
-            LOG.error(
-                    "the cluster formation marker is lost although partitions hold data; not creating empty"
-                            + " partitions");
+            LOG.error("the cluster formation marker is lost although partitions hold data; not creating empty"
+                    + " partitions");
             return true;
         }
         Map<String, ReplicaInventory> disks = inventories.all();
@@ -364,7 +363,8 @@ final class Formation implements Runnable {
         return isNew ? form(mark, disks) : recover(mark, disks);
     }
 
-    private boolean form(@Nullable Object mark, Map<String, ReplicaInventory> disks) throws RecoveryPlan.NotReadyException {
+    private boolean form(@Nullable Object mark, Map<String, ReplicaInventory> disks)
+            throws RecoveryPlan.NotReadyException {
         if (mark == null) {
             LOG.info("new cluster formed; members={} partitions={}", disks.size(), buckets.partitionCount());
             marks.set(ID, UUID.randomUUID().toString());
@@ -376,8 +376,10 @@ final class Formation implements Runnable {
         return areDone(disks, noted) == disks.size() && areAllPresent(partition -> true);
     }
 
-    private boolean recover(@Nullable Object mark, Map<String, ReplicaInventory> disks) throws RecoveryPlan.NotReadyException {
-        RecoveryOverride recoveryOverride = RecoveryOverride.of(hazelcast.getCluster().getMembers());
+    private boolean recover(@Nullable Object mark, Map<String, ReplicaInventory> disks)
+            throws RecoveryPlan.NotReadyException {
+        RecoveryOverride recoveryOverride =
+                RecoveryOverride.of(hazelcast.getCluster().getMembers());
         RecoveryPlan.Rules rules = new RecoveryPlan.Rules(
                 AgreedSize.newest(disks.values(), settings.members().expected()),
                 recoveryOverride.members(),

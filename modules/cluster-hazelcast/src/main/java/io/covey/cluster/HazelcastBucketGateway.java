@@ -152,7 +152,8 @@ final class HazelcastBucketGateway implements BucketGateway {
             });
             return;
         }
-        ThreadQueue bundle = sentAlone[partition] ? new ThreadQueue(place) : bundles.computeIfAbsent(place, ThreadQueue::new);
+        ThreadQueue bundle =
+                sentAlone[partition] ? new ThreadQueue(place) : bundles.computeIfAbsent(place, ThreadQueue::new);
         bundle.waiting.add(attempt);
         sendAtEndOfTurn(bundle);
     }
@@ -250,7 +251,8 @@ final class HazelcastBucketGateway implements BucketGateway {
         }
     }
 
-    private void onResponse(ThreadQueue bundle, List<Attempt> sent, @Nullable Object value, @Nullable Throwable failure) {
+    private void onResponse(
+            ThreadQueue bundle, List<Attempt> sent, @Nullable Object value, @Nullable Throwable failure) {
         if (bundle.sent != sent) {
             return; // already abandoned
         }

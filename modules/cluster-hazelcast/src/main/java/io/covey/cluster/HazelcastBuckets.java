@@ -172,12 +172,15 @@ final class HazelcastBuckets {
 
     /** Sends batches to one member, without retry. Decode the result with {@link #readAll}. */
     CompletableFuture<Object> send(
-            PartitionLocator.ThreadLocation place, List<OwnerBatchOperation.Part> batches, @Nullable LargeTransfer transfer) {
+            PartitionLocator.ThreadLocation place,
+            List<OwnerBatchOperation.Part> batches,
+            @Nullable LargeTransfer transfer) {
         return member.invokeOnce(
                 place.address(),
                 transfer == null
                         ? new OwnerBatchOperation(batches)
-                        : new OwnerBatchOperation(batches, /* backReferences= */ true, transfer.expectsLargeResponse()));
+                        : new OwnerBatchOperation(
+                                batches, /* backReferences= */ true, transfer.expectsLargeResponse()));
     }
 
     BatchResponse[] readAll(Object answer) {

@@ -311,7 +311,8 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
     private void changed(List<Long> present, Map<Long, String> ids, int listVersion, List<UUID> listed) {
         int featureLevel =
                 HazelcastConfiguration.featureLevel(hazelcast.getCluster().getMembers());
-        serving.entrySet().removeIf(each -> !present.contains(each.getKey()) && !failureDetector.mayServe(each.getValue()));
+        serving.entrySet()
+                .removeIf(each -> !present.contains(each.getKey()) && !failureDetector.mayServe(each.getValue()));
         incarnations.mayServe(serving.keySet());
         MembershipView next = incarnations.update(present, featureLevel);
         if (view != null && !present.containsAll(view.nodes())) {

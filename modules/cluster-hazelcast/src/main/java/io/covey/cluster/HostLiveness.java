@@ -89,12 +89,12 @@ final class HostLiveness {
      *     one, and waits until the other member's lease has expired, like its own
      */
     Action poll(long nowNanos, long newReadMillis, TcpProbe.ProbeResult answer, boolean inMajority) {
-        boolean stoodStill = nowNanos - polledNanos > nanos(PAUSE_MILLIS_MAX);
+        boolean paused = nowNanos - polledNanos > nanos(PAUSE_MILLIS_MAX);
         polledNanos = nowNanos;
-        if (stoodStill || newReadMillis != readMillis || newReadMillis == GridMember.NOT_CONNECTED) {
+        if (paused || newReadMillis != readMillis || newReadMillis == GridMember.NOT_CONNECTED) {
             readMillis = newReadMillis;
             heardNanos = nowNanos;
-            if (asking && (stoodStill || hasResponded)) {
+            if (asking && (paused || hasResponded)) {
                 return forget();
             }
         }

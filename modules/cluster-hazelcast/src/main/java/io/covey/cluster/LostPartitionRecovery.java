@@ -357,7 +357,8 @@ final class LostPartitionRecovery {
         int known = (int) marks.keySet().stream()
                 .filter(key -> key.startsWith(NAME_PREFIX))
                 .count();
-        RecoveryOverride recoveryOverride = RecoveryOverride.of(hazelcast.getCluster().getMembers());
+        RecoveryOverride recoveryOverride =
+                RecoveryOverride.of(hazelcast.getCluster().getMembers());
         return new RecoveryPlan.Rules(
                 Math.max(AgreedSize.of(marks, settings.members().expected()), known),
                 recoveryOverride.members(),
@@ -365,7 +366,8 @@ final class LostPartitionRecovery {
                 recoveryOverride.salvage());
     }
 
-    private static void requireEnough(int here, int drained, RecoveryPlan.Rules rules) throws RecoveryPlan.NotReadyException {
+    private static void requireEnough(int here, int drained, RecoveryPlan.Rules rules)
+            throws RecoveryPlan.NotReadyException {
         int needed = rules.recoveryMembers() > 0
                 ? rules.membersNeeded()
                 : Math.max(1, rules.expectedMembers() - rules.backupsRequired());

@@ -117,7 +117,8 @@ final class MemberAddresses extends AbstractDiscoveryStrategy {
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while resolving the host names in cluster.members", interrupted);
+            throw new IllegalStateException(
+                    "interrupted while resolving the host names in cluster.members", interrupted);
         }
     }
 

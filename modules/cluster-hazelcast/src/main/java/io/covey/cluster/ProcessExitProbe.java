@@ -35,8 +35,8 @@ final class ProcessExitProbe {
     /** Starts a probe for a departed member. */
     void left(Member member, long incarnation) {
         try {
-            PendingProbe before =
-                    asked.put(incarnation, new PendingProbe(new TcpProbe(member.getSocketAddress()), System.nanoTime()));
+            PendingProbe before = asked.put(
+                    incarnation, new PendingProbe(new TcpProbe(member.getSocketAddress()), System.nanoTime()));
             if (before != null) {
                 before.probe.close();
             }

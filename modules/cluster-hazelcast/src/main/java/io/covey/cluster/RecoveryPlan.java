@@ -65,7 +65,8 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
      *
      * @throws NotReadyException with the reason to wait
      */
-    static RecoveryPlan of(Map<String, ReplicaInventory> inventories, int partitions, Rules rules) throws NotReadyException {
+    static RecoveryPlan of(Map<String, ReplicaInventory> inventories, int partitions, Rules rules)
+            throws NotReadyException {
         String formation = formation(inventories);
         Map<String, ReplicaInventory> counted = counted(inventories);
         int holders = holders(counted);
@@ -75,8 +76,8 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
             int here = tooFew ? counted.size() : holders;
             int empty = counted.size() - holders;
             if (formation.isEmpty() && counted.values().stream().anyMatch(ReplicaInventory::isRestored)) {
-                throw new NotReadyException("the restore waits for all members: " + here + " of " + rules.membersNeeded()
-                        + " are present; start the others with empty directories");
+                throw new NotReadyException("the restore waits for all members: " + here + " of "
+                        + rules.membersNeeded() + " are present; start the others with empty directories");
             }
             throw new NotReadyException("recovery waits for the members that hold the data: " + here + " of "
                     + rules.membersNeeded() + " are present" + (empty == 0 ? "" : ", " + empty + " with an empty disk")
@@ -137,18 +138,19 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
     static String formation(Map<String, ReplicaInventory> inventories) throws NotReadyException {
         for (ReplicaInventory disk : inventories.values()) {
             if (disk.isRestored() && inventories.values().stream().anyMatch(disk::differsFrom)) {
-                throw new NotReadyException("one member was restored from a backup, but another has different data; nothing was"
-                        + " changed. To use the backup, stop all nodes, move the directories of the other nodes away and"
-                        + " start the restored node first. To keep their data instead, start the restored node with an"
-                        + " empty directory");
+                throw new NotReadyException(
+                        "one member was restored from a backup, but another has different data; nothing was"
+                                + " changed. To use the backup, stop all nodes, move the directories of the other nodes away and"
+                                + " start the restored node first. To keep their data instead, start the restored node with an"
+                                + " empty directory");
             }
         }
         Set<String> formations = new TreeSet<>();
         inventories.values().forEach(inventory -> formations.add(inventory.formation()));
         formations.remove("");
         if (formations.size() > 1) {
-            throw new NotReadyException("the members' directories belong to different formations of the cluster " + formations
-                    + ": stop the members whose data is not wanted and give them empty directories");
+            throw new NotReadyException("the members' directories belong to different formations of the cluster "
+                    + formations + ": stop the members whose data is not wanted and give them empty directories");
         }
         return formations.isEmpty() ? "" : formations.iterator().next();
     }
@@ -159,7 +161,8 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
      *
      * @throws NotReadyException if the rules forbid using the available replicas
      */
-    static String source(Map<String, ReplicaInventory> inventories, int partition, Rules rules) throws NotReadyException {
+    static String source(Map<String, ReplicaInventory> inventories, int partition, Rules rules)
+            throws NotReadyException {
         String best = best(inventories, partition, Copy.SOUND);
         String damaged = best(inventories, partition, Copy.DAMAGED);
         boolean certain = holders(inventories) >= rules.expectedMembers() - rules.backupsRequired();
@@ -179,8 +182,8 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
             return damaged;
         }
         if (!certain && !rules.salvage()) {
-            throw new NotReadyException("no replica of partition " + partition + " is on the disks of the running nodes;"
-                    + " storage.recovery=salvage recreates it empty");
+            throw new NotReadyException("no replica of partition " + partition
+                    + " is on the disks of the running nodes;" + " storage.recovery=salvage recreates it empty");
         }
         return "";
     }
@@ -227,6 +230,7 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
 
     static RecoveryPlan read(byte[] bytes) {
         ByteReader in = new ByteReader(bytes);
-        return new RecoveryPlan(in.string(), ListCodec.read(in, ByteReader::string), ListCodec.read(in, ByteReader::i64));
+        return new RecoveryPlan(
+                in.string(), ListCodec.read(in, ByteReader::string), ListCodec.read(in, ByteReader::i64));
     }
 }

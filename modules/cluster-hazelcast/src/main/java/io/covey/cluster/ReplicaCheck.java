@@ -48,8 +48,8 @@ final class ReplicaCheck {
             int behind = poll(partition -> true);
             return behind == 0
                     ? ""
-                    : behind + " of " + confirmedAssignments.length() + " partitions do not have their " + host.backupCount()
-                            + " backups yet";
+                    : behind + " of " + confirmedAssignments.length() + " partitions do not have their "
+                            + host.backupCount() + " backups yet";
         } catch (HazelcastInstanceNotActiveException ended) {
             return "the Hazelcast member has shut down";
         } catch (InterruptedException interrupted) {
@@ -95,7 +95,8 @@ final class ReplicaCheck {
         List<PendingCheck> all = new ArrayList<>();
         for (int partition = 0; partition < confirmedAssignments.length(); partition++) {
             int assignment = host.assignmentVersion(hazelcast, partition);
-            if (which.test(partition) && (confirmedAssignments.get(partition) != assignment || missing.get(partition) != 0)) {
+            if (which.test(partition)
+                    && (confirmedAssignments.get(partition) != assignment || missing.get(partition) != 0)) {
                 all.add(new PendingCheck(
                         partition,
                         assignment,

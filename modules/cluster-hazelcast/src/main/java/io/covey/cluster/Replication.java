@@ -127,7 +127,8 @@ final class Replication {
         groups.values().forEach(this::withdrawUnheld);
         for (int i = 0; i < answers.length; i++) {
             Applied outcome = applied[i];
-            if (outcome != null && !(written && host.isAssignmentCurrent(here, outcome.partition, outcome.assignmentVersion))) {
+            if (outcome != null
+                    && !(written && host.isAssignmentCurrent(here, outcome.partition, outcome.assignmentVersion))) {
                 answers[i] = new BatchResponse.Unconfirmed();
             }
         }

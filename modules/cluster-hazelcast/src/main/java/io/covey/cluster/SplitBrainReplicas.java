@@ -58,9 +58,8 @@ final class SplitBrainReplicas {
         }
         try {
             if (!looked.await(TAKE_SECONDS_MAX, TimeUnit.SECONDS)) {
-                LOG.error(
-                        "timed out saving this node's replicas before a split-brain merge: partition threads"
-                                + " were busy");
+                LOG.error("timed out saving this node's replicas before a split-brain merge: partition threads"
+                        + " were busy");
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

@@ -42,7 +42,9 @@ final class StaleFileCleaner {
     /** Checks every partition once. */
     void runOnce() {
         for (int partition = 0; partition < buckets.partitionCount() && !loop.isStopped(); partition++) {
-            if (recovered.getAsBoolean() && host.storage().mayHold(partition) && !host.isReplica(hazelcast, partition)) {
+            if (recovered.getAsBoolean()
+                    && host.storage().mayHold(partition)
+                    && !host.isReplica(hazelcast, partition)) {
                 drop(partition);
             }
         }

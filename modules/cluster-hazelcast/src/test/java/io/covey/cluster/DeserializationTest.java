@@ -201,7 +201,9 @@ class DeserializationTest {
         }
         assertThat(CREATED).hasValue(created);
 
-        sender.node.link().send(new ShardAddress(node.incarnation, 0), new ShardMessage.TakeoverResponse("client", 1, 0));
+        sender.node
+                .link()
+                .send(new ShardAddress(node.incarnation, 0), new ShardMessage.TakeoverResponse("client", 1, 0));
         node.await(() -> !node.received.isEmpty());
     }
 }

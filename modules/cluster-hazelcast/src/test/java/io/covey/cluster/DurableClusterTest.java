@@ -263,7 +263,8 @@ class DurableClusterTest {
         any.await(
                 () -> any.view.nodes().size() == 3 && any.node.replicasBehind().isEmpty());
         // A disk that was told less waits for more.
-        members.forEach(each -> each.await(() -> VersionedSize.of(each.storage.agreed()).nodes() == 3));
+        members.forEach(
+                each -> each.await(() -> VersionedSize.of(each.storage.agreed()).nodes() == 3));
         Map<Integer, BucketVersion> versions = fill("u");
         crashAll();
 

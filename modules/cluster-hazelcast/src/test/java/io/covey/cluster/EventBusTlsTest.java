@@ -139,7 +139,9 @@ class EventBusTlsTest {
             TestMember to = members.get(1);
             to.await(() -> {
                 // The link drops a message if the connection is not established in time.
-                from.node.link().send(new ShardAddress(to.incarnation, 0), new ShardMessage.TakeoverResponse("client", 1, 0));
+                from.node
+                        .link()
+                        .send(new ShardAddress(to.incarnation, 0), new ShardMessage.TakeoverResponse("client", 1, 0));
                 return !to.received.isEmpty();
             });
 

@@ -159,7 +159,8 @@ class HazelcastBucketsTest {
         assertThat(digest(meddled, 3)).isEqualTo(digest(cluster.owner(3), 3));
         assertThat(answers).hasSizeGreaterThan(1);
         return micros >= HazelcastBucketGateway.COMPARED_AFTER_MICROS
-                && answers.subList(0, answers.size() - 1).stream().allMatch(new GatewayResponse.Unknown("unconfirmed")::equals);
+                && answers.subList(0, answers.size() - 1).stream()
+                        .allMatch(new GatewayResponse.Unknown("unconfirmed")::equals);
     }
 
     /** As where two senders' batches reach a backup that has just taken over, in the wrong order. */
@@ -240,8 +241,8 @@ class HazelcastBucketsTest {
     /** Makes a bucket fail while it applies a batch; it refuses everything from then on. */
     private static boolean fail(BucketHolder holder) {
         Batch failing = new Batch(new ShardAddress(1, 99), 1, 0, Collections.singletonList(null));
-        assertThatThrownBy(() ->
-                        holder.bucket().apply(failing, new ApplyContext(1, ApplyContext.STANDALONE_TERM, true, id -> true, 0)))
+        assertThatThrownBy(() -> holder.bucket()
+                        .apply(failing, new ApplyContext(1, ApplyContext.STANDALONE_TERM, true, id -> true, 0)))
                 .isInstanceOf(NullPointerException.class);
         return true;
     }
@@ -355,8 +356,12 @@ class HazelcastBucketsTest {
         TestMember from = cluster.members.get(0);
         TestMember to = cluster.members.get(2);
         for (int i = 1; i <= 1_000; i++) {
-            from.node.link().send(new ShardAddress(to.incarnation + 1, 0), new ShardMessage.TakeoverResponse("nobody", i, 0));
-            from.node.link().send(new ShardAddress(to.incarnation, 7), new ShardMessage.TakeoverResponse("client", i, 0));
+            from.node
+                    .link()
+                    .send(new ShardAddress(to.incarnation + 1, 0), new ShardMessage.TakeoverResponse("nobody", i, 0));
+            from.node
+                    .link()
+                    .send(new ShardAddress(to.incarnation, 7), new ShardMessage.TakeoverResponse("client", i, 0));
         }
 
         to.await(() -> to.received.size() == 1_000);

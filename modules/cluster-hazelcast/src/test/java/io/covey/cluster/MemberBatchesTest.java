@@ -41,7 +41,8 @@ class MemberBatchesTest {
                 .mapToObj(partition -> sender.batch(partition, append("turn/b", partition)))
                 .toList();
         List<GatewayResponse> answers = IntStream.range(0, TestMember.PARTITIONS)
-                .mapToObj(partition -> GatewayResponse.submit(sender.gateway, sender.loop, partition, batches.get(partition)))
+                .mapToObj(partition ->
+                        GatewayResponse.submit(sender.gateway, sender.loop, partition, batches.get(partition)))
                 .toList()
                 .stream()
                 .map(answer -> answer.orTimeout(TestMember.WAIT_SECONDS, TimeUnit.SECONDS)

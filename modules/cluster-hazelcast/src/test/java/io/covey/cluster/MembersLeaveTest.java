@@ -437,8 +437,8 @@ class MembersLeaveTest {
                     .isEmpty();
         }
         sender.confirm(0, append("a/b", 1));
-        Result.SessionOpened opened =
-                (Result.SessionOpened) cut.confirm(0, open(cut, "client")).results().get(0);
+        Result.SessionOpened opened = (Result.SessionOpened)
+                cut.confirm(0, open(cut, "client")).results().get(0);
         assertThat(opened.entries()).hasSize(1);
         cluster.awaitEqualReplicas();
     }

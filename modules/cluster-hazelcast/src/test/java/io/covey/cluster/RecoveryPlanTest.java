@@ -50,9 +50,8 @@ class RecoveryPlanTest {
         disk("restored", "", sound(1, 5), sound(1, 7));
 
         assertThatThrownBy(() -> RecoveryPlan.of(disks, 2, THREE))
-                .hasMessage(
-                        "the restore waits for all members: 2 of 3 are present; start the others with empty"
-                                + " directories");
+                .hasMessage("the restore waits for all members: 2 of 3 are present; start the others with empty"
+                        + " directories");
         disk("same", "", sound(1, 5), sound(1, 7));
         assertThat(RecoveryPlan.of(disks, 2, THREE).sources()).containsExactly("restored", "restored");
     }
@@ -89,7 +88,7 @@ class RecoveryPlanTest {
         assertThatThrownBy(() -> RecoveryPlan.of(disks, 1, THREE))
                 .hasMessage("recovery waits for the members that hold the data: 2 of 3 are present;"
                         + " start the missing members. If they are permanently lost,"
-                                + " cluster.recovery-members=2 continues"
+                        + " cluster.recovery-members=2 continues"
                         + " without them and loses no data, since every partition has a replica here");
         assertThat(RecoveryPlan.of(disks, 1, TWO_ARE_ENOUGH).sources()).containsExactly("b");
     }

@@ -108,7 +108,8 @@ final class TestCluster implements AutoCloseable {
     }
 
     static Command open(TestMember member, String clientId) {
-        return new Command.OpenSession(clientId, member.shard(), false, 3_600, 100, null, Command.OpenSession.IMMEDIATE);
+        return new Command.OpenSession(
+                clientId, member.shard(), false, 3_600, 100, null, Command.OpenSession.IMMEDIATE);
     }
 
     static Command append(String topic, int number) {

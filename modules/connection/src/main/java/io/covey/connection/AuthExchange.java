@@ -67,7 +67,8 @@ final class AuthExchange {
             // [MQTT-4.12.0-5] [MQTT-4.12.1-1]
             throw violation("MQTT-4.12.0-5", "Authentication Method in AUTH differs from CONNECT");
         }
-        NextSender expected = packet.reason() == ReasonCode.REAUTHENTICATE ? NextSender.DONE : NextSender.CLIENT; // [MQTT-4.12.0-3]
+        NextSender expected =
+                packet.reason() == ReasonCode.REAUTHENTICATE ? NextSender.DONE : NextSender.CLIENT; // [MQTT-4.12.0-3]
         if (nextSender != expected) {
             throw violation("4.12", "unexpected AUTH at this stage of the authentication");
         }

@@ -57,7 +57,8 @@ final class ClientOutput {
      */
     void sendAck(ControlPacket packet, int reasons) {
         // One byte of type, up to four of Remaining Length, Packet Identifier, no properties and the reasons.
-        if (1 + 4 + 2 + 1 + reasons > parameters.maximumPacketBytes() && encodedBytes(packet) > parameters.maximumPacketBytes()) {
+        if (1 + 4 + 2 + 1 + reasons > parameters.maximumPacketBytes()
+                && encodedBytes(packet) > parameters.maximumPacketBytes()) {
             throw new ProtocolViolation(
                     ReasonCode.PACKET_TOO_LARGE,
                     "MQTT-3.1.2-24",

@@ -148,7 +148,8 @@ public final class Connection {
             }
             case AUTHENTICATING, OPENING -> {
                 effects.reportViolation(violation);
-                refuseConnect(violation.reason(), parameters().version(), parameters().maximumPacketBytes());
+                refuseConnect(
+                        violation.reason(), parameters().version(), parameters().maximumPacketBytes());
             }
             case CONNECTED -> fail(violation);
             case CLOSED -> {}
@@ -330,7 +331,9 @@ public final class Connection {
 
     private void disconnect(Disconnect packet) {
         long expirySeconds = packet.properties().number(Property.SESSION_EXPIRY_INTERVAL, -1);
-        if (expirySeconds > 0 && parameters().expiryAskedSeconds() == 0 && parameters().expirySeconds() == 0) {
+        if (expirySeconds > 0
+                && parameters().expiryAskedSeconds() == 0
+                && parameters().expirySeconds() == 0) {
             throw new ProtocolViolation(
                     ReasonCode.PROTOCOL_ERROR, "3.14.2.2.2", "Session Expiry Interval was 0 and cannot be raised");
         }

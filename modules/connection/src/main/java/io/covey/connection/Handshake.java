@@ -170,7 +170,11 @@ final class Handshake {
 
     /** Builds the request that opens the client's session. */
     static OpenRequest openRequest(
-            Connect connect, ConnectionParameters parameters, SessionSettings settings, boolean withWill, long nowMillis) {
+            Connect connect,
+            ConnectionParameters parameters,
+            SessionSettings settings,
+            boolean withWill,
+            long nowMillis) {
         Connect.Will will = withWill ? keptWill(connect, settings) : null;
         return new OpenRequest(
                 connect,
@@ -194,7 +198,8 @@ final class Handshake {
         return new Will(
                 MessageConverter.message(will, nowMillis),
                 will.properties().number(Property.WILL_DELAY_INTERVAL, 0),
-                MessageConverter.expirySeconds(will.properties(), settings.expiry().messageSecondsMax()));
+                MessageConverter.expirySeconds(
+                        will.properties(), settings.expiry().messageSecondsMax()));
     }
 
     /**

@@ -85,7 +85,8 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
                 settings.topicAliases().charactersMax());
         this.checks = new PublishChecks(settings, permissions);
         this.quota = parameters.isV5() && !settings.publishRateLimit().isUnlimited()
-                ? new PublishRateLimiter(settings.publishRateLimit(), settings.inFlight().receiveMaximum(), nowMillis)
+                ? new PublishRateLimiter(
+                        settings.publishRateLimit(), settings.inFlight().receiveMaximum(), nowMillis)
                 : null;
     }
 
@@ -133,7 +134,8 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
      * message is dropped, as in other brokers, and any other rejection closes the connection.
      */
     private void reject(Publish packet, String topic, ReasonCode reason) {
-        boolean acknowledged = packet.qos() != QoS.AT_MOST_ONCE && (parameters.isV5() || isAcknowledgedBeforeV5(reason));
+        boolean acknowledged =
+                packet.qos() != QoS.AT_MOST_ONCE && (parameters.isV5() || isAcknowledgedBeforeV5(reason));
         if (!acknowledged && reason != ReasonCode.NOT_AUTHORIZED) {
             throw new ProtocolViolation(reason, "3.3", "PUBLISH rejected: " + checks.describe(reason, topic));
         }

@@ -51,8 +51,8 @@ final class LiveSession {
         this.gate = gate;
         this.connectedAtMillis = nowMillis;
         Permissions permissions = admitted.permissions();
-        requests =
-                new SubscriptionRequests(effects, settings, parameters, output, gate, opened.subscriptions(), permissions);
+        requests = new SubscriptionRequests(
+                effects, settings, parameters, output, gate, opened.subscriptions(), permissions);
         inbound = new InboundPublishes(
                 effects, publishes, settings, parameters, output, gate, requests, permissions, nowMillis);
         deliveries = new OutboundDeliveries(effects, settings, parameters, output, permissions);

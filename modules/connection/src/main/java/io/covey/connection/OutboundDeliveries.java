@@ -294,7 +294,8 @@ final class OutboundDeliveries {
     private void reportFull(Message message) {
         effects.reportDropped(ConnectionEvent.DROPPED_QUEUE_FULL, ReasonCode.QUOTA_EXCEEDED, message);
         if (waiting() >= settings.queue().messagesMax()) {
-            reportLoss(DropReport.Cause.TRANSIENT_QUEUE_MESSAGES, settings.queue().messagesMax(), message);
+            reportLoss(
+                    DropReport.Cause.TRANSIENT_QUEUE_MESSAGES, settings.queue().messagesMax(), message);
         } else {
             reportLoss(DropReport.Cause.TRANSIENT_QUEUE_BYTES, settings.queue().bytesMax(), message);
         }
@@ -439,7 +440,8 @@ final class OutboundDeliveries {
         switch (window.state(sequence)) {
             case OutboundWindow.FREE -> {
                 if (!refused) { // reply anyway, so that the client can release the Packet Identifier
-                    sendPubRel(packetId, parameters.isV5() ? ReasonCode.PACKET_IDENTIFIER_NOT_FOUND : ReasonCode.SUCCESS);
+                    sendPubRel(
+                            packetId, parameters.isV5() ? ReasonCode.PACKET_IDENTIFIER_NOT_FOUND : ReasonCode.SUCCESS);
                 }
             }
             case OutboundWindow.UNSENT, OutboundWindow.RECORDING -> {}

@@ -30,7 +30,9 @@ class LargeTransientMessagesTest {
         deliverLarge(2);
         client.deliver(1, "small");
 
-        assertThat(client.effects.losses).extracting(DropReport::cause).containsExactly(DropReport.Cause.NODE_UNREAD_BYTES);
+        assertThat(client.effects.losses)
+                .extracting(DropReport::cause)
+                .containsExactly(DropReport.Cause.NODE_UNREAD_BYTES);
         assertThat(client.effects.held).hasSize(1);
         client.writable(true);
         assertThat(client.effects.held).isEmpty();

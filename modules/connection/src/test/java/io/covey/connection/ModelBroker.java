@@ -206,7 +206,8 @@ final class ModelBroker {
         handOut();
         List<Result.PendingPubrel> received = new ArrayList<>();
         receipts.forEach((packetId, number) -> received.add(new Result.PendingPubrel(packetId, number)));
-        return new Result.SessionOpened(1, 1, present, List.of(), entries(0), nextSequence, received, List.<Subscription>of());
+        return new Result.SessionOpened(
+                1, 1, present, List.of(), entries(0), nextSequence, received, List.<Subscription>of());
     }
 
     /**

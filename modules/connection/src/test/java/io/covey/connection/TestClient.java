@@ -115,7 +115,8 @@ final class TestClient {
     }
 
     static Result.SessionOpened opened(boolean sessionPresent, long nextSequence, QueueEntry... entries) {
-        return new Result.SessionOpened(7, 1, sessionPresent, List.of(), List.of(entries), nextSequence, List.of(), List.of());
+        return new Result.SessionOpened(
+                7, 1, sessionPresent, List.of(), List.of(entries), nextSequence, List.of(), List.of());
     }
 
     // What else it sends.

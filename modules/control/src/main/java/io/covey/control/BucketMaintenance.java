@@ -155,7 +155,8 @@ final class BucketMaintenance {
     private boolean isIdleTickDue(long nowMillis) {
         return isSettled(nowMillis)
                 && Arrays.stream(partitions)
-                        .anyMatch(each -> each.owned && !each.ticking && nowMillis - each.tickedMillis >= IDLE_TICK_MILLIS);
+                        .anyMatch(each ->
+                                each.owned && !each.ticking && nowMillis - each.tickedMillis >= IDLE_TICK_MILLIS);
     }
 
     private boolean isSettled(long nowMillis) {

@@ -47,7 +47,8 @@ public sealed interface ControlMessage extends NodeMessage {
      * @param witness whether {@code backed} is complete, including grants made by the sender's earlier incarnations
      * @param leaseHolders the nodes whose lease from the sender may still be valid or has only just expired
      */
-    record RouteConfirm(long from, long number, boolean witness, List<LeaseHolder> leaseHolders) implements ControlMessage {
+    record RouteConfirm(long from, long number, boolean witness, List<LeaseHolder> leaseHolders)
+            implements ControlMessage {
         /**
          * A node to which the sender has granted a lease.
          *

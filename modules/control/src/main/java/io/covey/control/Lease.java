@@ -327,7 +327,8 @@ final class Lease {
     List<LeaseHolder> leaseHolders(long nowMillis) {
         grantedUntilMillis.values().removeIf(until -> until + HOLDER_LINGER_MILLIS <= nowMillis);
         List<LeaseHolder> leaseHolders = new ArrayList<>();
-        grantedUntilMillis.forEach((node, until) -> leaseHolders.add(new LeaseHolder(node, (int) Math.max(0, nowMillis - until))));
+        grantedUntilMillis.forEach(
+                (node, until) -> leaseHolders.add(new LeaseHolder(node, (int) Math.max(0, nowMillis - until))));
         return leaseHolders;
     }
 }

@@ -190,7 +190,9 @@ public final class NodeControl implements ControlPlane {
         boolean held = lease.isHeld(now);
         int askAgainMillis = lease.isAgreed()
                 ? LEASE_RETRY_MILLIS
-                : Math.max(TERM_RETRY_MILLIS, 2 * BACKOFF_SLOT_MILLIS * view.nodes().size());
+                : Math.max(
+                        TERM_RETRY_MILLIS,
+                        2 * BACKOFF_SLOT_MILLIS * view.nodes().size());
         if (now - requestedMillis >= (isGranted() ? ports.membership().leaseRenewMillis() : askAgainMillis)) {
             requestLease(now);
         }

@@ -399,7 +399,9 @@ final class RouteBroadcast {
         }
         boolean fresh = nowMillis - LIST_FRESH_MILLIS <= earliestMillis;
         Set<Long> leaseHoldersSince = leaseHoldersSince(fresh ? earliestMillis : Long.MIN_VALUE, nowMillis);
-        peers.values().removeIf(peer -> peer.node != self && !view.contains(peer.node) && !leaseHoldersSince.contains(peer.node));
+        peers.values()
+                .removeIf(peer ->
+                        peer.node != self && !view.contains(peer.node) && !leaseHoldersSince.contains(peer.node));
         for (long node : leaseHoldersSince) {
             peer(node, nowMillis);
         }
@@ -434,9 +436,11 @@ final class RouteBroadcast {
      * Adds the listed nodes whose lease may have been valid at or after {@code sinceMillis}. Ages in a list are
      * relative to its creation, which precedes its arrival, so using the arrival time errs on the safe side.
      */
-    private static void addLeaseHolders(Set<Long> leaseHoldersSince, List<LeaseHolder> list, long receivedMillis, long sinceMillis) {
+    private static void addLeaseHolders(
+            Set<Long> leaseHoldersSince, List<LeaseHolder> list, long receivedMillis, long sinceMillis) {
         for (LeaseHolder leaseHolders : list) {
-            if (leaseHolders.endedMillisAgo() == 0 || receivedMillis - leaseHolders.endedMillisAgo() + CLOCK_DRIFT_MILLIS >= sinceMillis) {
+            if (leaseHolders.endedMillisAgo() == 0
+                    || receivedMillis - leaseHolders.endedMillisAgo() + CLOCK_DRIFT_MILLIS >= sinceMillis) {
                 leaseHoldersSince.add(leaseHolders.node());
             }
         }

@@ -384,7 +384,8 @@ final class RouteUpdateReceiver {
             return;
         }
         changed = false;
-        Iterator<Map.Entry<BatchId, RequiredVersions>> waiting = unconfirmed.entrySet().iterator();
+        Iterator<Map.Entry<BatchId, RequiredVersions>> waiting =
+                unconfirmed.entrySet().iterator();
         while (waiting.hasNext()) {
             Map.Entry<BatchId, RequiredVersions> entry = waiting.next();
             if (isMet(entry.getValue())) {

@@ -316,7 +316,8 @@ class LeaseTest {
 
         assertThat(lease.leaseHolders(2 * LEASE + 300))
                 .containsExactly(
-                        new ControlMessage.RouteConfirm.LeaseHolder(2, 300), new ControlMessage.RouteConfirm.LeaseHolder(3, 0));
+                        new ControlMessage.RouteConfirm.LeaseHolder(2, 300),
+                        new ControlMessage.RouteConfirm.LeaseHolder(3, 0));
         int linger = Lease.HOLDER_LINGER_MILLIS;
         assertThat(names(lease, 2 * LEASE + linger - 1)).containsExactly(2L, 3L);
         assertThat(names(lease, 2 * LEASE + linger)).containsExactly(3L);

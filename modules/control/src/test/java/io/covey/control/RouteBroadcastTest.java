@@ -65,8 +65,9 @@ class RouteBroadcastTest {
     }
 
     private void confirm(long from, long number, Long... backed) {
-        List<RouteConfirm.LeaseHolder> all =
-                Stream.of(backed).map(node -> new RouteConfirm.LeaseHolder(node, 0)).toList();
+        List<RouteConfirm.LeaseHolder> all = Stream.of(backed)
+                .map(node -> new RouteConfirm.LeaseHolder(node, 0))
+                .toList();
         broadcast.confirmed(new RouteConfirm(from, number, true, all), now);
     }
 
@@ -124,7 +125,8 @@ class RouteBroadcastTest {
     void aLeaseThatEndedBeforeTheChangeIsOfNoAccount() {
         long number = announce(1);
         now += 1_000;
-        broadcast.confirmed(new RouteConfirm(B, number, true, List.of(new RouteConfirm.LeaseHolder(OUTSIDER, 900))), now);
+        broadcast.confirmed(
+                new RouteConfirm(B, number, true, List.of(new RouteConfirm.LeaseHolder(OUTSIDER, 900))), now);
         broadcast.confirmed(new RouteConfirm(C, number, true, List.of()), now);
         assertThat(live).isZero();
 
@@ -132,7 +134,8 @@ class RouteBroadcastTest {
         later(RouteBroadcast.RESEND_MILLIS);
         broadcast.confirmedBySelf(newest(SELF), now);
         broadcast.confirmed(
-                new RouteConfirm(B, newest(B), true, List.of(new RouteConfirm.LeaseHolder(OUTSIDER, 1_900))), now + 1_000);
+                new RouteConfirm(B, newest(B), true, List.of(new RouteConfirm.LeaseHolder(OUTSIDER, 1_900))),
+                now + 1_000);
         broadcast.confirmed(new RouteConfirm(C, newest(C), true, List.of()), now + 1_000);
         assertThat(live).isEqualTo(1);
     }
@@ -235,7 +238,8 @@ class RouteBroadcastTest {
     @Test
     void whatANodeNamesThatIsNoWitnessIsWaitedForAllTheSame() {
         long number = announce(1);
-        broadcast.confirmed(new RouteConfirm(B, number, false, List.of(new RouteConfirm.LeaseHolder(OUTSIDER, 0))), now);
+        broadcast.confirmed(
+                new RouteConfirm(B, number, false, List.of(new RouteConfirm.LeaseHolder(OUTSIDER, 0))), now);
         confirm(C, number);
         assertThat(live).isZero();
 

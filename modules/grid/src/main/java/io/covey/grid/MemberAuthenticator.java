@@ -162,7 +162,8 @@ final class MemberAuthenticator extends PacketDecoder {
         } else if (message.kind() == Kind.RESPONSE && hasChallenged && peerNonce == null) {
             peerNonce = message.nonce();
             ClusterSecret newer = secret.verify(message.newerProof(), OF_CONNECTING, ownNonce, peerNonce);
-            ClusterSecret proved = newer != null ? newer : secret.verify(message.proof(), OF_CONNECTING, ownNonce, peerNonce);
+            ClusterSecret proved =
+                    newer != null ? newer : secret.verify(message.proof(), OF_CONNECTING, ownNonce, peerNonce);
             if (proved == null) {
                 rejectWrongSecret();
             } else {

@@ -13,15 +13,15 @@
  * partition's thread, and may respond later from another thread</td></tr>
  * <tr><td>{@link MemberQuery}</td><td>a member still runs it during shutdown; a partition thread may wait for one, even
  * while deserializing a migrating entry, and an exception there fails the migration</td></tr>
- * <tr><td>{@link GridMember#giveUpMissed}</td><td>a master candidate first queries all members, including suspected
+ * <tr><td>{@link GridMember#cancelClaimsToSuspects}</td><td>a master candidate first queries all members, including suspected
  * ones; the list of suspects is private</td></tr>
  * <tr><td>{@link GridMember#lastReadMillis}, {@link GridMember#suspect}</td><td>a connection records its last read
  * time, and a suspected member is removed as after a heartbeat timeout</td></tr>
- * <tr><td>{@link GridMember#tellPartitions}, {@link GridMember#resumeMoves}</td><td>migrations are published in batches
+ * <tr><td>{@link GridMember#publishPartitionTable}, {@link GridMember#resumeMigrations}</td><td>migrations are published in batches
  * of ten, and pause after a failed one</td></tr>
- * <tr><td>{@link GridMember#copyAnew}</td><td>a backup may request a resync at any time; only one is in flight at a
+ * <tr><td>{@link GridMember#resyncBackup}</td><td>a backup may request a resync at any time; only one is in flight at a
  * time, and the owner does not modify the partition while it takes the copy</td></tr>
- * <tr><td>{@link GridMember#watchMoves}</td><td>one thread on the oldest member coordinates migrations and calls the
+ * <tr><td>{@link GridMember#setMigrationListener}</td><td>one thread on the oldest member coordinates migrations and calls the
  * interceptor before each</td></tr>
  * <tr><td>{@link FastLeaderFailover}</td><td>a new master pauses migrations until the member list is agreed, and before
  * resuming notifies the hot restart service of each departed member; the thread that assigns partitions sleeps for 250
@@ -33,9 +33,9 @@
  * is sent before its response; a second handshake and any trailing bytes are ignored</td></tr>
  * <tr><td>{@link MemberEncoder}</td><td>an input thread that writes does not wake the connection's output thread for
  * the remainder: queued packets, or bytes waiting for the socket to become writable</td></tr>
- * <tr><td>{@link GridMember#endPolling}</td><td>{@code CompletableFutureTask} only completes futures of management
+ * <tr><td>{@link GridMember#cancelManagementPolling}</td><td>{@code CompletableFutureTask} only completes futures of management
  * operations</td></tr>
- * <tr><td>{@link GridTime}</td><td>all timestamps come from one clock, whose class is set by a system
+ * <tr><td>{@link HazelcastClock}</td><td>all timestamps come from one clock, whose class is set by a system
  * property</td></tr></table>
  *
  * <p>{@code ClusterSecretTest}, {@code DeserializationTest}, {@code HazelcastBucketsTest}, {@code FormationTest},

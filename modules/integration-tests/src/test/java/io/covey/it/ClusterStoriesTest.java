@@ -130,6 +130,7 @@ class ClusterStoriesTest {
                 watcher.accept(will);
             }
             assertThat(wills).containsExactlyInAnyOrder("now", "delayed");
+            assertThat(cluster.node(1).log()).contains("node left the cluster; node=node1 ");
             for (Map.Entry<Library, Subscriber> each : subscribers.entrySet()) {
                 verify(each.getKey(), each.getValue(), expected);
             }

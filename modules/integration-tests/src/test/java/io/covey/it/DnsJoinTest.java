@@ -121,8 +121,7 @@ class DnsJoinTest {
     /** Of how many nodes the cluster is made, as the node was told last. */
     private static int agreedSize(NodeProcess node) {
         try {
-            Matcher told =
-                    Pattern.compile("cluster size agreed; nodes=(\\d+)").matcher(node.log());
+            Matcher told = Pattern.compile("cluster size agreed; nodes=(\\d+)").matcher(node.log());
             return told.results().map(line -> Integer.parseInt(line.group(1))).reduce(0, (earlier, later) -> later);
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);

@@ -101,9 +101,9 @@ class ReleasedDataTest {
                     "cluster.members=" + members);
             nodes.add(NodeProcess.start("n" + i, ports[i][0], ports[i][1], data.resolve("data" + i), cluster));
             if (i == 0) {
-                Waiting.until(
-                        "the first node waits for the others",
-                        () -> nodes.get(0).get("/health/ready").contains("1 of 2 nodes required for a quorum have joined"));
+                Waiting.until("the first node waits for the others", () -> nodes.get(0)
+                        .get("/health/ready")
+                        .contains("1 of 2 nodes required for a quorum have joined"));
             }
         }
     }

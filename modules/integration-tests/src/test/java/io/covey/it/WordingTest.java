@@ -22,7 +22,7 @@ class WordingTest {
 
     /** Each paraphrase, and the term to use instead. */
     private static final Map<String, String> TERMS = Map.ofEntries(
-            entry("log-ins?(?![.\\w-])", "authentication"),
+            entry("(?<!failed-)log-ins?(?![.\\w-])", "authentication"),
             entry("(is|are|was|were) away", "offline"),
             entry("(gives?|gave) way", "is evicted"),
             entry("(goes|go|went) on(?! (a|an|the) )", "continues"),

@@ -73,7 +73,8 @@ public final class BucketMemoryTracker {
     public record EvictionPolicy(
             boolean evicts, Consumer<OfflineDropCounts> evicted, long bucketBytesMax, long expirySecondsMax) {
         /** Never evicts messages of offline sessions. */
-        public static final EvictionPolicy NONE = new EvictionPolicy(false, losses -> {}, Long.MAX_VALUE, Long.MAX_VALUE);
+        public static final EvictionPolicy NONE =
+                new EvictionPolicy(false, losses -> {}, Long.MAX_VALUE, Long.MAX_VALUE);
     }
 
     /**
@@ -117,7 +118,11 @@ public final class BucketMemoryTracker {
      * @param expired receives the number of expired sessions in owned buckets, on partition threads
      */
     public BucketMemoryTracker(
-            int partitions, long bytesMax, ObjIntConsumer<DropReason> dropped, LongConsumer expired, EvictionPolicy eviction) {
+            int partitions,
+            long bytesMax,
+            ObjIntConsumer<DropReason> dropped,
+            LongConsumer expired,
+            EvictionPolicy eviction) {
         this.eviction = eviction;
         this.expired = expired;
         this.bytesMax = bytesMax;

@@ -63,7 +63,8 @@ public final class LocalBuckets implements AutoCloseable {
     sealed interface Task {}
 
     /** A batch to apply, with the callback for its result. */
-    record ApplyTask(LocalBucketGateway gateway, int partition, Batch batch, BucketGateway.BatchCallback answer) implements Task {}
+    record ApplyTask(LocalBucketGateway gateway, int partition, Batch batch, BucketGateway.BatchCallback answer)
+            implements Task {}
 
     /** A read-only access to a bucket. */
     private record ReadTask(int partition, Consumer<Bucket> reader) implements Task {}

@@ -106,7 +106,13 @@ class LocalBucketsOnDiskTest {
                         gateway,
                         partition,
                         List.of(new Command.OpenSession(
-                                "c", new ShardAddress(1, 0), false, 3_600, BACKLOG, null, Command.OpenSession.IMMEDIATE)))
+                                "c",
+                                new ShardAddress(1, 0),
+                                false,
+                                3_600,
+                                BACKLOG,
+                                null,
+                                Command.OpenSession.IMMEDIATE)))
                 .get(0);
         Subscription subscription = new Subscription("t", QoS.AT_LEAST_ONCE, false, false, 0, 0);
         confirm(gateway, partition, List.of(new Command.Subscribe("c", opened.epoch(), List.of(subscription))));
@@ -229,7 +235,8 @@ class LocalBucketsOnDiskTest {
     void aDiskThatDoesNotAnswerHoldsUpAnswersAndNotTheLoop() {
         Stuck stuck = new Stuck();
         BucketGateway gateway = gateway(stuck);
-        CompletableFuture<GatewayResponse> first = GatewayResponse.submit(gateway, loop, 0, batch(0, List.of(new Command.Tick())));
+        CompletableFuture<GatewayResponse> first =
+                GatewayResponse.submit(gateway, loop, 0, batch(0, List.of(new Command.Tick())));
         List<CompletableFuture<GatewayResponse>> more = new ArrayList<>();
         for (int i = 0; i < LocalBuckets.WAITING_MAX + 600; i++) {
             more.add(GatewayResponse.submit(gateway, loop, 1, batch(1, List.of(new Command.Tick()))));

@@ -92,8 +92,12 @@ class LocalBucketsTest {
         List<QuotaReason> refusals = new ArrayList<>();
         for (int partition = 0; partition < 4; partition++) {
             Batch batch = new Batch(
-                    new ShardAddress(1, 0), 1, System.currentTimeMillis(), List.of(new Command.StoreRetained(message, null)));
-            GatewayResponse.Confirmed confirmed = (GatewayResponse.Confirmed) GatewayResponse.of(gateway, loop, partition, batch);
+                    new ShardAddress(1, 0),
+                    1,
+                    System.currentTimeMillis(),
+                    List.of(new Command.StoreRetained(message, null)));
+            GatewayResponse.Confirmed confirmed =
+                    (GatewayResponse.Confirmed) GatewayResponse.of(gateway, loop, partition, batch);
             refusals.add(((Result.RetainedStored) confirmed.result().results().get(0)).refused());
         }
 

@@ -189,7 +189,8 @@ final class AccessGuard {
                         answer -> own.runOnContext(back -> authenticated(context, given, who, answer)));
     }
 
-    private void authenticated(RoutingContext context, AuthorizationHeader given, String who, ManagementAuthenticator.Result answer) {
+    private void authenticated(
+            RoutingContext context, AuthorizationHeader given, String who, ManagementAuthenticator.Result answer) {
         switch (answer) {
             case OPERATE, READ -> {
                 failures.succeeded(who);

@@ -40,7 +40,8 @@ record ChangeResult(List<JsonObject> applied, List<JsonObject> failed, List<Stri
 
     /** Responds with {@code json} and the skipped nodes. The status is an error if no node has applied the change. */
     void send(RoutingContext context, JsonObject json) {
-        json.put("failed", new JsonArray(failed)).put("missing", Responses.missing(new RpcResult(List.of(), missing), 0));
+        json.put("failed", new JsonArray(failed))
+                .put("missing", Responses.missing(new RpcResult(List.of(), missing), 0));
         if (applied.isEmpty()) {
             Responses.json(context, failed.isEmpty() ? RunningBroker.UNAVAILABLE : CONFLICT, json.put(ERROR, error()));
             return;

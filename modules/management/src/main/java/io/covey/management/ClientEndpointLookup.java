@@ -96,7 +96,9 @@ final class ClientEndpointLookup {
                         .put("user", seen.endpoint().user())
                         .put("address", seen.endpoint().address())
                         .put("listener", seen.endpoint().listener())
-                        .put("protocol", ClientHistories.protocol(seen.endpoint().version()))));
+                        .put(
+                                "protocol",
+                                ClientHistories.protocol(seen.endpoint().version()))));
         JsonObject response = new JsonObject().put(CLIENTS, all);
         List<String> counted = strings(asked.getJsonArray(COUNTED, new JsonArray()));
         Node node = broker.serving();

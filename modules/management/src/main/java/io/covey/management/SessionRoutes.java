@@ -110,7 +110,11 @@ final class SessionRoutes {
 
     private static void end(RoutingContext context, SessionSelection selection, Sessions sessions, Health health) {
         if (ParameterCheck.isDryRun(context)) {
-            sessions.list(selection, MaintenanceCommand.SortOrder.ABSENT, LISTED, new SessionsResponder(context, health, "selected"));
+            sessions.list(
+                    selection,
+                    MaintenanceCommand.SortOrder.ABSENT,
+                    LISTED,
+                    new SessionsResponder(context, health, "selected"));
         } else {
             sessions.end(selection, new SessionsResponder(context, health, "ended"));
         }

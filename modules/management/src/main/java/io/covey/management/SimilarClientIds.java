@@ -92,7 +92,8 @@ final class SimilarClientIds {
     private void answer(JsonObject asked, Consumer<JsonObject> answer) {
         String clientId = asked.getString("client");
         vertx.executeBlocking(() -> {
-            List<ClientHistory.LastConnection> near = own.search(seen -> isNear(clientId, seen.clientId()), "", FOUND_MAX);
+            List<ClientHistory.LastConnection> near =
+                    own.search(seen -> isNear(clientId, seen.clientId()), "", FOUND_MAX);
             answer.accept(new JsonObject()
                     .put(
                             "near",

@@ -80,7 +80,8 @@ final class SubscriptionActions {
         ShardAddress owner = report.session().owner();
         if (owner == null) {
             SubscriptionChange change = Objects.requireNonNull(action.change());
-            node.changeOfflineSubscription(clientId, report.session().epoch(), change, reason -> changed.accept(reason));
+            node.changeOfflineSubscription(
+                    clientId, report.session().epoch(), change, reason -> changed.accept(reason));
             return;
         }
         JsonObject asked = action.toJson().put("clientId", clientId).put("shard", owner.shard());

@@ -128,7 +128,8 @@ final class TraceRecorder {
     JsonObject take(JsonObject newKeys) {
         newKeys.getJsonArray("received", new JsonArray())
                 .forEach(message -> followed.putIfAbsent(((Number) message).longValue(), false));
-        newKeys.getJsonArray("published", new JsonArray()).forEach(message -> note(((Number) message).longValue(), true));
+        newKeys.getJsonArray("published", new JsonArray())
+                .forEach(message -> note(((Number) message).longValue(), true));
         if (filter.isOfClients()) {
             for (TraceRingBuffer ring : others) {
                 List<TraceStep> found = new ArrayList<>();

@@ -156,7 +156,8 @@ final class TraceStream {
             if (silent.add(from)) {
                 sendStatus(
                         "missing",
-                        "node " + from + " has reached its limit of " + ActiveTraces.MAX + " traces; its steps are missing");
+                        "node " + from + " has reached its limit of " + ActiveTraces.MAX
+                                + " traces; its steps are missing");
             }
             return;
         }

@@ -45,7 +45,8 @@ class SessionRoutesTest {
         }
 
         @Override
-        public void list(SessionSelection selection, MaintenanceCommand.SortOrder order, int max, SessionsCallback answer) {
+        public void list(
+                SessionSelection selection, MaintenanceCommand.SortOrder order, int max, SessionsCallback answer) {
             asked.add(new MaintenanceCommand.ListSessions(selection, order, max));
             if (unavailable.isEmpty()) {
                 answer.found(7, List.of(new Result.SessionSummary("c", false, 0, 0xFFFF_FFFFL, 1, 2, 300, 4)), 1);
@@ -111,8 +112,8 @@ class SessionRoutesTest {
         JsonObject answer = ask(200, "GET", "");
 
         assertThat(asked)
-                .containsExactly(
-                        new MaintenanceCommand.ListSessions(SessionSelection.ALL, MaintenanceCommand.SortOrder.ABSENT, 50));
+                .containsExactly(new MaintenanceCommand.ListSessions(
+                        SessionSelection.ALL, MaintenanceCommand.SortOrder.ABSENT, 50));
         Object disconnectedAt = answer.getJsonArray("sessions").getJsonObject(0).remove("disconnectedAt");
         assertThat(Instant.parse((CharSequence) disconnectedAt))
                 .isBetween(Instant.EPOCH, Instant.EPOCH.plusSeconds(60));

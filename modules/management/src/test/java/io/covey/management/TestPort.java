@@ -60,7 +60,8 @@ final class TestPort {
         }
 
         @Override
-        public void list(SessionSelection selection, MaintenanceCommand.SortOrder order, int max, SessionsCallback answer) {
+        public void list(
+                SessionSelection selection, MaintenanceCommand.SortOrder order, int max, SessionsCallback answer) {
             answer.unavailable("not asked for");
         }
 

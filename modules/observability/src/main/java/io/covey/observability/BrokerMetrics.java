@@ -329,7 +329,8 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
             case RATE_REFUSED ->
                 meters.counter(Metric.PUBLISHES_REFUSED, "publish_rate").increment();
             case RATE_DROPPED -> countDropped(DropReason.PUBLISH_RATE, 1);
-            case VIOLATION, SUBSCRIPTION_REFUSED, SESSION_WITHOUT_EXPIRY -> recordEvent(listener, clientId, event, reason);
+            case VIOLATION, SUBSCRIPTION_REFUSED, SESSION_WITHOUT_EXPIRY ->
+                recordEvent(listener, clientId, event, reason);
         }
     }
 
@@ -414,7 +415,8 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
      * @param why the cause, including what the client sent
      * @param remedy the suggested fix
      */
-    public void reportRefusedBeforeMqtt(String listener, String remoteAddress, String reason, String why, String remedy) {
+    public void reportRefusedBeforeMqtt(
+            String listener, String remoteAddress, String reason, String why, String remedy) {
         countRefusedConnection(listener, reason);
         Refusal refusal = new Refusal(why, remedy);
         clientLog.refusedBeforeMqtt(listener, remoteAddress, refusal);

@@ -263,7 +263,9 @@ public final class ClientHistory {
      * duplicate client id).
      */
     static boolean needsAttention(Kind kind, int times) {
-        return kind == Kind.REFUSED || kind == Kind.VIOLATION || kind == Kind.TAKEN_OVER && times >= DUPLICATE_ID_TAKEOVERS;
+        return kind == Kind.REFUSED
+                || kind == Kind.VIOLATION
+                || kind == Kind.TAKEN_OVER && times >= DUPLICATE_ID_TAKEOVERS;
     }
 
     /**

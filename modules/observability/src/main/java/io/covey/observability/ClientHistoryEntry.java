@@ -72,7 +72,8 @@ final class ClientHistoryEntry {
             return;
         }
         boolean isShort = words.why().length() <= WORDS_MAX && words.remedy().length() <= WORDS_MAX;
-        Refusal kept = isShort ? words : new Refusal(truncate(words.why(), WORDS_MAX), truncate(words.remedy(), WORDS_MAX));
+        Refusal kept =
+                isShort ? words : new Refusal(truncate(words.why(), WORDS_MAX), truncate(words.remedy(), WORDS_MAX));
         StoredEvent event = null;
         for (int i = events.size() - 1; i >= 0 && event == null; i--) {
             event = events.get(i).is(kind, reason, kept) ? events.remove(i) : null;

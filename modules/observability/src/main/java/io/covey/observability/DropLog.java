@@ -46,7 +46,8 @@ final class DropLog {
         /** The hashes of the sessions in a summary; null for a single session. */
         private final @Nullable BitSet sessions;
 
-        private PendingDrops(DropReport example, DropExplanation explanation, long dueNanos, @Nullable BitSet sessions) {
+        private PendingDrops(
+                DropReport example, DropExplanation explanation, long dueNanos, @Nullable BitSet sessions) {
             this.example = example;
             this.explanation = explanation;
             this.dueNanos = dueNanos;

@@ -60,7 +60,8 @@ public final class StorageMetrics implements StorageEvents {
     public void watch(Supplier<StorageStatistics> statistics) {
         meters.register(Metric.STORAGE_LOG_BYTES, () -> statistics.get().logBytes());
         meters.register(Metric.STORAGE_SNAPSHOT_BYTES, () -> statistics.get().snapshotBytes());
-        meters.register(Metric.STORAGE_SNAPSHOT_AGE_SECONDS, () -> statistics.get().oldestSnapshotMillis() / 1000.0);
+        meters.register(
+                Metric.STORAGE_SNAPSHOT_AGE_SECONDS, () -> statistics.get().oldestSnapshotMillis() / 1000.0);
         meters.register(Metric.STORAGE_USABLE_BYTES, () -> statistics.get().usableBytes());
         meters.register(Metric.STORAGE_RESERVE_BYTES, () -> statistics.get().reserveBytes());
     }

@@ -97,7 +97,8 @@ public final class SystemStatus {
         return sum;
     }
 
-    private static void addMessage(TopicTree tree, long[] values, long uptimeMillis, long clusterMillis, List<Message> to) {
+    private static void addMessage(
+            TopicTree tree, long[] values, long uptimeMillis, long clusterMillis, List<Message> to) {
         long elapsedMillis = uptimeMillis - tree.lastMillis;
         tree.lastMillis = uptimeMillis;
         tree.connectedMax = Math.max(tree.connectedMax, values[ClusterStatistic.CLIENTS_CONNECTED.ordinal()]);

@@ -58,7 +58,8 @@ final class TakeoverLog {
                 String address = report.live() == null ? "" : report.live().remoteAddress();
                 if (address.isEmpty()) {
                     unknown();
-                } else if (count >= DUPLICATE_ID_TAKEOVERS || !ClientLog.host(address).equals(ClientLog.host(formerAddress))) {
+                } else if (count >= DUPLICATE_ID_TAKEOVERS
+                        || !ClientLog.host(address).equals(ClientLog.host(formerAddress))) {
                     log.log(who, REASON, text(clientId, formerAddress, address), nowNanos);
                 }
             }

@@ -58,7 +58,8 @@ class ClientHistoryTest {
     void ofRefusedSubscriptionsTheNewestIsRemembered() {
         history.connected(lamp(1));
         for (int i = 1; i <= ClientHistoryEntry.EVENTS_MAX; i++) {
-            history.recordEvent(lamp(1), ConnectionEvent.SUBSCRIPTION_REFUSED, ReasonCode.NOT_AUTHORIZED, "secret/" + i);
+            history.recordEvent(
+                    lamp(1), ConnectionEvent.SUBSCRIPTION_REFUSED, ReasonCode.NOT_AUTHORIZED, "secret/" + i);
         }
 
         List<Event> events = history.events("lamp");
@@ -75,7 +76,9 @@ class ClientHistoryTest {
         history.recordEvent(lamp(1), ConnectionEvent.DISCONNECTED, ReasonCode.PROTOCOL_ERROR, "");
 
         assertThat(history.events("lamp")).extracting(Event::kind).containsExactly(Kind.VIOLATION, Kind.CONNECTED);
-        assertThat(history.find(List.of("lamp"))).extracting(LastConnection::connected).containsExactly(false);
+        assertThat(history.find(List.of("lamp")))
+                .extracting(LastConnection::connected)
+                .containsExactly(false);
     }
 
     @Test

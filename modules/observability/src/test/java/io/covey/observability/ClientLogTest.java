@@ -96,8 +96,10 @@ class ClientLogTest {
     void whoAsksForAWrongPathIsToldOnceAndThenCounted() {
         BrokerMetrics metrics = new BrokerMetrics();
         for (int port = 1; port <= 3; port++) {
-            log.refusedBeforeMqtt("web", "[::1]:" + port, new Refusal("it asked for the path '/a\u001b'", "/mqtt is served"));
-            metrics.reportRefusedBeforeMqtt("web", "[::1]:" + port, "websocket_path", "it asked for another path", "none");
+            log.refusedBeforeMqtt(
+                    "web", "[::1]:" + port, new Refusal("it asked for the path '/a\u001b'", "/mqtt is served"));
+            metrics.reportRefusedBeforeMqtt(
+                    "web", "[::1]:" + port, "websocket_path", "it asked for another path", "none");
         }
 
         assertThat(lines)

@@ -68,11 +68,13 @@ public final class PacketDecoder {
         if (negotiated == null && isTls(in)) {
             throw ProtocolViolation.protocolError("MQTT-3.1.0-1", ProtocolViolation.TLS);
         }
-        if (!reader.open(in, negotiated == null ? maximumConnectSizeBytes : maximumPacketSizeBytes)) { // [MQTT-3.2.2-15]
+        if (!reader.open(
+                in, negotiated == null ? maximumConnectSizeBytes : maximumPacketSizeBytes)) { // [MQTT-3.2.2-15]
             return null;
         }
-        ControlPacket packet =
-                negotiated == null || type == PacketType.CONNECT ? connect(firstByte) : body(type, firstByte, negotiated);
+        ControlPacket packet = negotiated == null || type == PacketType.CONNECT
+                ? connect(firstByte)
+                : body(type, firstByte, negotiated);
         reader.close();
         return packet;
     }

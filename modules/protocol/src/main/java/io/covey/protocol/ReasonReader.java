@@ -37,8 +37,7 @@ final class ReasonReader {
     }
 
     static Disconnect disconnect(PacketReader in, ProtocolVersion version, boolean fromClient) {
-        PacketRules contents =
-                fromClient ? PacketRules.DISCONNECT_FROM_CLIENT : PacketRules.DISCONNECT_FROM_SERVER;
+        PacketRules contents = fromClient ? PacketRules.DISCONNECT_FROM_CLIENT : PacketRules.DISCONNECT_FROM_SERVER;
         ReasonCode reason = reason(in, version, contents);
         return new Disconnect(reason, properties(in, version, contents));
     }

@@ -81,8 +81,8 @@ final class RandomPackets {
     Publish publish(boolean fromClient) {
         QoS qos = QoS.of(random.nextInt(3));
         boolean acknowledged = qos != QoS.AT_MOST_ONCE;
-        Properties properties = properties(
-                fromClient ? PacketRules.PUBLISH_FROM_CLIENT : PacketRules.PUBLISH_FROM_SERVER, fromClient);
+        Properties properties =
+                properties(fromClient ? PacketRules.PUBLISH_FROM_CLIENT : PacketRules.PUBLISH_FROM_SERVER, fromClient);
         boolean nameless = properties.contains(Property.TOPIC_ALIAS) && random.nextBoolean();
         return new Publish(
                 acknowledged && random.nextBoolean(),
@@ -120,8 +120,7 @@ final class RandomPackets {
     }
 
     private Disconnect disconnect(boolean fromClient) {
-        PacketRules contents =
-                fromClient ? PacketRules.DISCONNECT_FROM_CLIENT : PacketRules.DISCONNECT_FROM_SERVER;
+        PacketRules contents = fromClient ? PacketRules.DISCONNECT_FROM_CLIENT : PacketRules.DISCONNECT_FROM_SERVER;
         return new Disconnect(code(DISCONNECT_CODES), properties(contents, fromClient));
     }
 

@@ -84,8 +84,7 @@ abstract class CompactTable {
     final @Nullable Object putIfAbsent(Object element, String text, int from, int to, int hash) {
         int index = slot(hash);
         Object slot = slots[index];
-        Object[] chain =
-                slot instanceof Object[] array ? array : slot == null ? new Object[0] : new Object[] {slot};
+        Object[] chain = slot instanceof Object[] array ? array : slot == null ? new Object[0] : new Object[] {slot};
         int at = search(chain, text, from, to, hash);
         if (at >= 0) {
             return chain[at];

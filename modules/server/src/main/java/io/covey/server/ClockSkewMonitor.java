@@ -38,7 +38,8 @@ final class ClockSkewMonitor {
      * @param clusterMillis the cluster clock
      * @param skewListener receives how far the system clock is ahead after each check; may block
      */
-    ClockSkewMonitor(LongSupplier wallMillis, LongSupplier clusterMillis, LongSupplier nanos, LongConsumer skewListener) {
+    ClockSkewMonitor(
+            LongSupplier wallMillis, LongSupplier clusterMillis, LongSupplier nanos, LongConsumer skewListener) {
         this.wallMillis = wallMillis;
         this.clusterMillis = clusterMillis;
         this.nanos = nanos;

@@ -174,7 +174,9 @@ final class ClusterBackend implements Backend {
     @Override
     public void attach(Node node) {
         NodeState state = node.state();
-        member().attach(departure -> state.bucketTerm(System.nanoTime() / 1_000_000, departure), new EventForwarder(node));
+        member().attach(
+                        departure -> state.bucketTerm(System.nanoTime() / 1_000_000, departure),
+                        new EventForwarder(node));
     }
 
     /**

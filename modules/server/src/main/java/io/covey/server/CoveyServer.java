@@ -103,7 +103,9 @@ final class CoveyServer implements Drain, Reload.Reloadable {
         metrics.hideUserNames(settings.configuration().get(NodeKeys.LOG_HIDE_USER_NAMES));
         metrics.lookUpLimitsIn(this::activeLimit);
         this.gate = new ConnectionGate(
-                settings.connections(), settings.clients(), new ConnectionReport(metrics, this::onDescriptorsExhausted));
+                settings.connections(),
+                settings.clients(),
+                new ConnectionReport(metrics, this::onDescriptorsExhausted));
         this.descriptors = FileDescriptors.ofProcess(gate);
         this.running =
                 new RunningNode(settings.node().membership().minimumMembers(), load::setObserver, this::clusterMillis);
@@ -388,7 +390,8 @@ final class CoveyServer implements Drain, Reload.Reloadable {
                 : Math.max(
                         settings.node().membership().minimumMembers(),
                         cluster.buckets().backupCount() + 1);
-        if (gracefulLeave.drain(current, listeners, nodesMin, bridges()::suspend)) { // another node takes over the bridges
+        if (gracefulLeave.drain(
+                current, listeners, nodesMin, bridges()::suspend)) { // another node takes over the bridges
             health.listening(false);
             readinessProbe.probe(null);
             stop(current);

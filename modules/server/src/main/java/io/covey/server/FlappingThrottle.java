@@ -33,7 +33,11 @@ final class FlappingThrottle implements Authenticator {
      * @param onDelayed is notified of each delayed client
      */
     FlappingThrottle(
-            int perMinuteMax, ToIntFunction<String> takeovers, Timer timer, Consumer<Peer> onDelayed, Authenticator next) {
+            int perMinuteMax,
+            ToIntFunction<String> takeovers,
+            Timer timer,
+            Consumer<Peer> onDelayed,
+            Authenticator next) {
         this.perMinuteMax = perMinuteMax;
         this.takeovers = takeovers;
         this.timer = timer;

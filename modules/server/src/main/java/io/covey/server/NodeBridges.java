@@ -7,7 +7,6 @@ import io.covey.bridge.BridgeState;
 import io.covey.bridge.Bridges;
 import io.covey.broker.Authenticator;
 import io.covey.broker.Node;
-import io.covey.bucket.DropReport;
 import io.covey.config.Configuration;
 import io.covey.config.MqttKeys;
 import io.covey.control.EventLoop;

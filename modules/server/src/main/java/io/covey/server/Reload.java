@@ -43,7 +43,7 @@ final class Reload implements Runnable, RunningSettings {
     /** The runtime overrides that were set through the management port. */
     private Map<String, String> changes = Map.of();
 
-    private volatile Configuration inForce;
+    private volatile Configuration effective;
 
     /** The node to which changed settings are applied. */
     interface Reloadable {
@@ -70,7 +70,7 @@ final class Reload implements Runnable, RunningSettings {
     Reload(Function<Map<String, String>, Configuration> source, Reloadable target, Configuration started) {
         this.source = source;
         this.target = target;
-        this.inForce = started;
+        this.effective = started;
         this.passwordFile = started.get(AuthKeys.PASSWORD_FILE);
         started.keys().forEach(key -> this.started.put(key, started.text(key)));
         setLevel(started);
@@ -128,7 +128,7 @@ final class Reload implements Runnable, RunningSettings {
 
     /** Applies a configuration completely, or not at all. */
     private void apply(Configuration now, boolean rereadRules) {
-        Configuration before = inForce;
+        Configuration before = effective;
         target.reconfigureBridges(now);
         try {
             use(now, rereadRules);
@@ -143,7 +143,7 @@ final class Reload implements Runnable, RunningSettings {
     private void use(Configuration now, boolean rereadRules) {
         setLevel(now);
         target.changeLimits(now);
-        inForce = now;
+        effective = now;
         if (rereadRules || RULES.stream().anyMatch(key -> isChanged(now, key.name()))) {
             target.changeRules(now);
             RULES.forEach(key -> started.put(key.name(), now.text(key)));
@@ -157,7 +157,7 @@ final class Reload implements Runnable, RunningSettings {
 
     @Override
     public Configuration effective() {
-        return inForce;
+        return effective;
     }
 
     @Override

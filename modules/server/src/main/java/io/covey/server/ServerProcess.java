@@ -102,7 +102,9 @@ public final class ServerProcess {
     public void stopBecause(String cause) {
         LOG.info("received {}, shutting down", cause);
         int drainSeconds = settings.configuration().seconds(ClusterKeys.DRAIN_ON_STOP);
-        if (!stopRequested.getAndSet(true) && drainSeconds > 0 && server.health().isLeased()) {
+        if (!stopRequested.getAndSet(true)
+                && drainSeconds > 0
+                && server.health().isLeased()) {
             systemd.extendStopTimeout(drainSeconds);
             try {
                 new ShutdownDrain(server).run(drainSeconds);

@@ -167,9 +167,6 @@ record ServerSettings(
         boolean evicts = configuration.get(MqttKeys.MEMORY_OVERFLOW).equals("drop-longest-absent")
                 && buckets.queueOverflow() != QueueOverflow.REFUSE;
         return new BucketMemoryTracker.EvictionPolicy(
-                evicts,
-                lost,
-                buckets.bucketBytesMax(),
-                node.session().expiry().sessionSecondsMax());
+                evicts, lost, buckets.bucketBytesMax(), node.session().expiry().sessionSecondsMax());
     }
 }

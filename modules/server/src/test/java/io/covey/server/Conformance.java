@@ -41,17 +41,17 @@ final class Conformance {
 
             Each numbered statement of MQTT 5.0 (OASIS Standard, 7 March 2019) and MQTT 3.1.1 (OASIS Standard, 29 October 2014), in our own words, with
             the classes that decide it and the tests that prove it. Written by `scripts/conformance` from the tags in the sources: `[MQTT-x.y.z-n]` for
-            MQTT 5.0, `[MQTT311-x.y.z-n]` for MQTT 3.1.1. Classes that end in Cases are questions that a started node is asked from outside. MQTT 3.1 has
+            MQTT 5.0, `[MQTT311-x.y.z-n]` for MQTT 3.1.1. Classes that end in Cases are black-box tests against a running node. MQTT 3.1 has
             no numbered statements; where it differs, tests say so in words.
 
-            ## More lenient than the letter
+            ## Deliberate deviations
 
-            What clients in use do and what does no harm is taken, since these clients would connect, send the same again and be thrown out, for ever.
+            Covey tolerates these harmless violations, because real clients would otherwise reconnect and be disconnected forever.
 
-            | a client | by the letter | here |
+            | A client | Specification | Covey |
             |---|---|---|
             | of MQTT 5.0 answers a PUBLISH with 0x10, No matching subscribers, as Mosquitto's bridge does | 0x10 is for servers only: Protocol Error | counts as success |
-            | subscribes to a filter that is empty or ill-formed | the packet is malformed, and the connection is closed | that filter is refused in SUBACK (0x8F; before MQTT 5.0 0x80); the packet's other filters are subscribed, and the connection goes on |
+            | subscribes to a filter that is empty or ill-formed | the packet is malformed, and the connection is closed | that filter is refused in SUBACK (0x8F; before MQTT 5.0 0x80); the packet's other filters are subscribed, and the connection stays open |
             | subscribes to `$queue/filter` | an ordinary filter | a Shared Subscription, as with EMQX; in reports it is `$share/$queue/filter` |
 
             """;

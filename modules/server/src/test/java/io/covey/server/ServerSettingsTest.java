@@ -273,7 +273,8 @@ class ServerSettingsTest {
         refusing.add("mqtt.client.too-fast=refuse");
 
         assertThat(settings(limits).node().session().publishRateLimit()).isEqualTo(SessionSettings.RateLimit.UNLIMITED);
-        assertThat(settings(refusing).node().session().publishRateLimit()).isEqualTo(new SessionSettings.RateLimit(9, 99));
+        assertThat(settings(refusing).node().session().publishRateLimit())
+                .isEqualTo(new SessionSettings.RateLimit(9, 99));
     }
 
     /** BridgeSettingsTest has the keys of bridges. */

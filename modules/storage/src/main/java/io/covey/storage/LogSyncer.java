@@ -140,7 +140,11 @@ final class LogSyncer {
     }
 
     private boolean isAllSynced() {
-        return !closed && waiting.isEmpty() && files.isEmpty() && !syncRecovery.isActive() && log.written() <= syncedPosition;
+        return !closed
+                && waiting.isEmpty()
+                && files.isEmpty()
+                && !syncRecovery.isActive()
+                && log.written() <= syncedPosition;
     }
 
     /** Syncs the log and these files. Returns whether replicas may acknowledge what was written. */

@@ -38,7 +38,10 @@ class LargeRecordsTest {
     private boolean retain(TestNode node, int partition, String topic, byte[] payload) {
         Message message = new Message(topic, payload, QoS.AT_LEAST_ONCE, true, Properties.EMPTY, 0, Message.NEVER);
         Batch batch = new Batch(
-                new ShardAddress(1, 0), ++sequences[partition], 1_000, List.of(new Command.StoreRetained(message, null)));
+                new ShardAddress(1, 0),
+                ++sequences[partition],
+                1_000,
+                List.of(new Command.StoreRetained(message, null)));
         Bucket bucket = node.buckets[partition];
         ApplyContext standing = new ApplyContext(1, ApplyContext.STANDALONE_TERM, true, member -> true, 1_000);
         ReplicationStep step = ((BatchOutcome.Applied) bucket.apply(batch, standing)).step();

@@ -97,7 +97,8 @@ final class TestNode {
         BatchOutcome.Applied applied = (BatchOutcome.Applied) bucket.apply(batch, standing);
         List<Result> results = applied.result().results();
         for (int i = 0; i < results.size(); i++) {
-            if (results.get(i) instanceof Result.SessionOpened opened && commands.get(i) instanceof Command.OpenSession open) {
+            if (results.get(i) instanceof Result.SessionOpened opened
+                    && commands.get(i) instanceof Command.OpenSession open) {
                 epochs[partition][open.clientId().charAt(1) - '0'] = opened.epoch();
             }
         }

@@ -44,9 +44,7 @@ public final class RemoteTrustManager extends X509ExtendedTrustManager {
             }
         } catch (CertificateException error) {
             LOG.warn(
-                    "reload failed, keeping the previous CA certificates; file={} reason={}",
-                    file,
-                    error.getMessage());
+                    "reload failed, keeping the previous CA certificates; file={} reason={}", file, error.getMessage());
         }
         read = bytes; // also for an invalid file, so that the error is logged only once
     }

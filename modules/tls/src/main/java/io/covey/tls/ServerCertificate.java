@@ -32,7 +32,8 @@ public final class ServerCertificate extends X509ExtendedKeyManager {
      * @param alias identifies this version; a handshake uses it to look up the key and the chain
      * @param before the previous version, kept for handshakes that are still in progress
      */
-    private record LoadedVersion(String alias, KeyWithChain identity, HostNames names, byte[] bytes, @Nullable LoadedVersion before) {
+    private record LoadedVersion(
+            String alias, KeyWithChain identity, HostNames names, byte[] bytes, @Nullable LoadedVersion before) {
         LoadedVersion(String alias, KeyWithChain identity, byte[] bytes, @Nullable LoadedVersion before) {
             this(alias, identity, HostNames.of(identity.chain().get(0)), bytes, before);
         }

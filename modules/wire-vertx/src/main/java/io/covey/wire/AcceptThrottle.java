@@ -123,7 +123,8 @@ final class AcceptThrottle {
 
     /** Removes and returns all waiting connections. */
     List<Channel> close() {
-        List<Channel> given = waiting.stream().map(WaitingConnection::connection).toList();
+        List<Channel> given =
+                waiting.stream().map(WaitingConnection::connection).toList();
         waiting.clear();
         return given;
     }

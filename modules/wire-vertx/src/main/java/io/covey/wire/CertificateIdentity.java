@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param field the display name of the certificate field that holds the identity
  * @param name extracts that field; returns null if the certificate lacks it
  */
-public record CertificateIdentity(boolean isUserName, boolean isClientId, boolean isRequired, String field, FieldReader name) {
+public record CertificateIdentity(
+        boolean isUserName, boolean isClientId, boolean isRequired, String field, FieldReader name) {
 
     /** Extracts a field from a certificate. */
     @FunctionalInterface

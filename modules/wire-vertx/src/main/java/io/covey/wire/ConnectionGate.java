@@ -197,7 +197,8 @@ public final class ConnectionGate {
             public void closed(String listener, SlowConsumerReason reason) {}
 
             @Override
-            public void refusedBeforeMqtt(String listener, String remoteAddress, String reason, String why, String remedy) {}
+            public void refusedBeforeMqtt(
+                    String listener, String remoteAddress, String reason, String why, String remedy) {}
         });
     }
 

@@ -32,7 +32,8 @@ record HandshakeFailure(String why, String remedy) {
         String messageText = messages(cause).toLowerCase(Locale.ROOT);
         // A TLS 1.3 client may send its alert unencrypted. Java and BoringSSL then report the two bytes as an encrypted
         // record that is too short.
-        boolean isPlainAlert = messageText.contains("aead cipher fragment (2)") || messageText.contains("bad_packet_length");
+        boolean isPlainAlert =
+                messageText.contains("aead cipher fragment (2)") || messageText.contains("bad_packet_length");
         if (isPlainAlert
                 || messageText.contains("unknown_ca")
                 || messageText.contains("certificate_unknown")

@@ -217,7 +217,8 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
                     break;
                 }
                 loop.traffic().packetReceived();
-                disconnectReceived = packet.type() == PacketType.DISCONNECT && settings.type() == ListenerSettings.Type.TCP;
+                disconnectReceived =
+                        packet.type() == PacketType.DISCONNECT && settings.type() == ListenerSettings.Type.TCP;
                 ControlPacket named = halfOpen ? first(packet) : packet;
                 if (named != null) {
                     client.packet(named);

@@ -52,13 +52,17 @@ final class RemoteFailure {
             last = cause;
         }
         String messageText = all.toString().toLowerCase(Locale.ROOT);
-        if (messageText.contains("no subject alternative") || messageText.contains("no name matching") || messageText.contains("hostname")) {
+        if (messageText.contains("no subject alternative")
+                || messageText.contains("no name matching")
+                || messageText.contains("hostname")) {
             return "the remote certificate does not match the host name: " + last.getMessage();
         } else if (messageText.contains("pinned certificate has expired")) {
             return "the CA or pinned certificate in the bridge's ca-file has expired";
         } else if (messageText.contains("validity check")) {
             return "the remote certificate is outside its validity period: " + last.getMessage();
-        } else if (messageText.contains("pkix path") || messageText.contains("certification path") || messageText.contains("trust anchor")) {
+        } else if (messageText.contains("pkix path")
+                || messageText.contains("certification path")
+                || messageText.contains("trust anchor")) {
             return "the remote certificate is not signed by a trusted CA";
         } else if (messageText.contains("certificate_required")) {
             return "the remote broker requires a client certificate, but none is configured";

@@ -28,7 +28,8 @@ class ConnectionGateTest {
     private ConnectionGate gate(Limits limits) {
         ConnectionGate.Observer observer = new ConnectionGate.Observer() {
             @Override
-            public void refusedBeforeMqtt(String listener, String remoteAddress, String reason, String why, String remedy) {}
+            public void refusedBeforeMqtt(
+                    String listener, String remoteAddress, String reason, String why, String remedy) {}
 
             @Override
             public void refused(String listener, Refusal reason) {

@@ -140,7 +140,8 @@ class LargePacketsTest {
             }
 
             @Override
-            public void refusedBeforeMqtt(String listener, String remoteAddress, String reason, String why, String remedy) {}
+            public void refusedBeforeMqtt(
+                    String listener, String remoteAddress, String reason, String why, String remedy) {}
 
             @Override
             public void refused(String listener, ConnectionGate.Refusal reason) {}

@@ -61,7 +61,8 @@ class PublishRateTest {
             public void closed(String listener, ConnectionGate.SlowConsumerReason reason) {}
 
             @Override
-            public void refusedBeforeMqtt(String listener, String remoteAddress, String reason, String why, String remedy) {}
+            public void refusedBeforeMqtt(
+                    String listener, String remoteAddress, String reason, String why, String remedy) {}
         };
         return new WireFixture(
                 new FakeBroker(),

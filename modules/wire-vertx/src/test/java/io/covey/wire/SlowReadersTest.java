@@ -43,7 +43,8 @@ class SlowReadersTest {
         Limits limits = new Limits(10_000, 100_000, 10_000, outputBytesMax, Long.MAX_VALUE, 60);
         ConnectionGate.Observer observer = new ConnectionGate.Observer() {
             @Override
-            public void refusedBeforeMqtt(String listener, String remoteAddress, String reason, String why, String remedy) {}
+            public void refusedBeforeMqtt(
+                    String listener, String remoteAddress, String reason, String why, String remedy) {}
 
             @Override
             public void refused(String listener, Refusal reason) {
@@ -189,7 +190,9 @@ class SlowReadersTest {
             stalled.get(0)
                     .runAndWait(
                             () -> { // on the loop, which sweeps: not in the midst of that
-                                assertThat(closed).containsOnly(SlowConsumerReason.MEMORY).hasSizeBetween(1, 29);
+                                assertThat(closed)
+                                        .containsOnly(SlowConsumerReason.MEMORY)
+                                        .hasSizeBetween(1, 29);
                                 long open = stalled.stream()
                                         .filter(client -> pending(client) > 0)
                                         .count();
