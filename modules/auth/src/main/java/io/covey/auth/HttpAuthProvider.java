@@ -147,7 +147,7 @@ final class HttpAuthProvider implements AuthProvider {
     }
 
     private static AuthResult unreachable(ReasonCode code, String why) {
-        return new AuthResult.Refused(code, "the request to the authentication service (auth.http.url) failed: " + why);
+        return new AuthResult.Refused(code, "the authentication service (auth.http.url) is unavailable: " + why);
     }
 
     @Override

@@ -43,7 +43,7 @@ final class SignatureAuthProvider implements AuthProvider {
                     accessKey,
                     () -> secret.equals(keys.content().secretOf(accessKey))
                             ? null
-                            : "the client's signature key was deleted or changed"));
+                            : "the client's access key was deleted or changed"));
         } else {
             answer.accept(AuthResult.refused("the signature does not match the client id and access key;"
                     + " the password is"

@@ -161,7 +161,7 @@ class HttpLogInTest {
             for (int i = 0; i < FAILURES; i++) {
                 AuthenticationStep step = logIn.step("c", "anna", "x");
                 assertThat(step.reason()).isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
-                assertThat(step.why()).startsWith("the request to the authentication service (auth.http.url) failed");
+                assertThat(step.why()).startsWith("the authentication service (auth.http.url) is unavailable");
             }
             assertThat(logIn.step("c", "anna", "x").why())
                     .contains("circuit breaker open; last error: failed connecting");

@@ -111,7 +111,7 @@ class AbandonedSessionsTest {
         assertThat(node.terminate()).isZero();
 
         start("mqtt.session.expiry.max=1");
-        Waiting.until("the session has expired", () -> session("old").contains("nosessionofthisclientid"));
+        Waiting.until("the session has expired", () -> session("old").contains("nosessionforthisclientid"));
     }
 
     private String session(String clientId) {

@@ -25,9 +25,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * A day of ordinary devices, each with another client library: they wake up, send pictures, obey, move to another network and node while the node still
  * takes their old connection for alive, and lose their power at night. Their owner watches at the second node.
+ *
+ * <p>Runs alone: together with another class, its browser and device processes can starve the nodes of CPU for longer than their lease.
  */
 @Timeout(180)
-@BesideOthers
 @Execution(ExecutionMode.CONCURRENT)
 class DeviceDayTest {
     private static final int PICTURE_BYTES = 300_000;

@@ -42,7 +42,7 @@ final class RepositoryFiles {
 
                 @Override
                 public FileVisitResult visitFile(Path path, BasicFileAttributes attributes) {
-                    if (!path.getFileName().toString().startsWith(".")) {
+                    if (attributes.isRegularFile() && !path.getFileName().toString().startsWith(".")) {
                         files.add(path);
                     }
                     return FileVisitResult.CONTINUE;
