@@ -42,7 +42,8 @@ final class RepositoryFiles {
 
                 @Override
                 public FileVisitResult visitFile(Path path, BasicFileAttributes attributes) {
-                    if (attributes.isRegularFile() && !path.getFileName().toString().startsWith(".")) {
+                    if (attributes.isRegularFile()
+                            && !path.getFileName().toString().startsWith(".")) {
                         files.add(path);
                     }
                     return FileVisitResult.CONTINUE;
