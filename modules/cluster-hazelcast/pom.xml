@@ -69,9 +69,9 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- These tests wait for members most of the time: 15 s of processor time in three minutes. -->
-          <forkCount>2</forkCount>
-          <!-- The long ones are in the middle: one for each fork. -->
+          <!-- These tests mostly wait for members, so they can use more JVMs than there are cores. -->
+          <forkCount>3</forkCount>
+          <!-- The two longest classes come early in the alphabet, so each gets its own fork. -->
           <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
             <!-- Hazelcast chooses its clock once per JVM, and some tests use it before a ClusterNode has installed ours. -->

@@ -100,6 +100,7 @@
             <covey.root>${maven.multiModuleProjectDirectory}</covey.root>
             <covey.dist>${project.basedir}/../cli/target/dist/lib</covey.dist>
             <covey.work>${project.build.directory}/nodes</covey.work>
+            <covey.build>${maven.build.timestamp}</covey.build>
           </systemPropertyVariables>
           <!-- The long ones begin. -->
           <runOrder>alphabetical</runOrder>
@@ -118,6 +119,48 @@
   <profiles>
     <profile>
       <id>full</id>
+      <!-- These only order the parallel build: tests that assert timing must not share the CPU with another module. -->
+      <dependencies>
+        <dependency>
+          <groupId>io.covey</groupId>
+          <artifactId>covey-benchmarks</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.covey</groupId>
+          <artifactId>covey-embedded</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.covey</groupId>
+          <artifactId>covey-helm-tests</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
       <build>
         <plugins>
           <plugin>

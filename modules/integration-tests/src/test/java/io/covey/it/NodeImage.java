@@ -1,6 +1,10 @@
 package io.covey.it;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,14 +33,29 @@ final class NodeImage {
         if (built == null) {
             ExternalTools.missing(
                     DockerClientFactory.instance().isDockerAvailable() ? null : "no Docker engine answers");
-            built = build();
+            built = buildOncePerMavenRun();
         }
         return built;
     }
 
-    private static String build() throws IOException, InterruptedException {
+    /** Shares one image between the test JVMs of a Maven run, because building it takes over a minute. */
+    private static String buildOncePerMavenRun() throws IOException, InterruptedException {
         // Several checkouts on one machine do not build each other's image.
         String tag = "covey-it:" + Integer.toHexString(root().hashCode());
+        String run = System.getProperty("covey.build");
+        Path work = Files.createDirectories(Path.of(System.getProperty("covey.work")));
+        Path marker = work.resolveSibling("image.built");
+        try (FileChannel lock = FileChannel.open(work.resolveSibling("image.lock"), CREATE, WRITE)) {
+            lock.lock(); // released when the channel closes
+            if (!Files.exists(marker) || !Files.readString(marker).equals(run)) {
+                build(tag);
+                Files.writeString(marker, run);
+            }
+        }
+        return tag;
+    }
+
+    private static void build(String tag) throws IOException, InterruptedException {
         Path log = Files.createTempFile("covey-image-", ".log");
         try {
             Process process = new ProcessBuilder(List.of(
@@ -57,7 +76,6 @@ final class NodeImage {
             String told = Files.readString(log);
             ExternalTools.missing(inTime && process.exitValue() == 0 ? null : "scripts/image failed: " + told);
             System.out.print(told);
-            return tag;
         } finally {
             Files.delete(log);
         }
