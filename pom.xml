@@ -83,6 +83,7 @@
     <kubernetes-client.version>27.0.1</kubernetes-client.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <jmh.version>1.37</jmh.version>
+    <rocksdb.version>11.8.1</rocksdb.version>
     <palantir.version>2.74.0</palantir.version>
     <!-- A module's tests run for seconds: the optimising compiler would take more time than its code saves. -->
     <test.jvm.args>-XX:TieredStopAtLevel=1</test.jvm.args>
@@ -280,6 +281,11 @@
         <groupId>org.testcontainers</groupId>
         <artifactId>testcontainers</artifactId>
         <version>${testcontainers.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.rocksdb</groupId>
+        <artifactId>rocksdbjni</artifactId>
+        <version>${rocksdb.version}</version>
       </dependency>
       <dependency>
         <groupId>org.openjdk.jmh</groupId>
