@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeMillis the cluster time at which the batch is applied
  * @param pressure the memory pressure level of the node
  * @param observer receives queue events for message tracing; null while no trace is active
+ * @param spill set to move waiting messages to disk after the batch
  */
 public record ApplyContext(
         long self,
@@ -22,7 +23,8 @@ public record ApplyContext(
         LongPredicate isMember,
         long timeMillis,
         MemoryPressure pressure,
-        @Nullable QueueObserver observer) {
+        @Nullable QueueObserver observer,
+        @Nullable Spill spill) {
     /** The term of a node that must not change buckets. */
     public static final long NO_TERM = -1;
 
@@ -43,6 +45,23 @@ public record ApplyContext(
             long timeMillis,
             MemoryPressure pressure) {
         this(self, term, replicasPresent, isMember, timeMillis, pressure, null);
+    }
+
+    /** Creates a context without a spill. */
+    public ApplyContext(
+            long self,
+            long term,
+            boolean replicasPresent,
+            LongPredicate isMember,
+            long timeMillis,
+            MemoryPressure pressure,
+            @Nullable QueueObserver observer) {
+        this(self, term, replicasPresent, isMember, timeMillis, pressure, observer, null);
+    }
+
+    /** Returns a copy with the given spill. */
+    public ApplyContext with(@Nullable Spill decided) {
+        return new ApplyContext(self, term, replicasPresent, isMember, timeMillis, pressure, observer, decided);
     }
 
     /** Returns whether the node holds its lease, and a majority has renewed it since the last member left. */

@@ -55,6 +55,11 @@ public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Co
         return found;
     }
 
+    /** Returns whether the batch has a published message to queue. */
+    public boolean hasAppend() {
+        return commands.stream().anyMatch(Command.Append.class::isInstance);
+    }
+
     /** Returns the large payloads of the messages in one command. */
     public static List<byte[]> largePayloads(Command command) {
         return withLargePayloads(List.of(), command);
@@ -77,6 +82,15 @@ public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Co
                 List<byte[]> found = before;
                 for (Message message : ((SharedCommand.ReturnToGroup) command).messages()) {
                     found = message.addIfLarge(found);
+                }
+                yield found;
+            }
+            case LOAD_SPILLED -> {
+                List<byte[]> found = before;
+                for (QueuePart part : ((MaintenanceCommand.LoadSpilled) command).parts()) {
+                    for (SpilledEntry entry : part.kept()) {
+                        found = entry.message().addIfLarge(found);
+                    }
                 }
                 yield found;
             }
@@ -112,6 +126,7 @@ public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Co
                     FIND_SESSIONS,
                     READ_QUEUE,
                     PURGE_QUEUE,
+                    PIN_QUEUE,
                     FIND_RETAINED -> before;
         };
     }

@@ -31,7 +31,7 @@ public record BatchResult(List<Result> results, RouteDelta routes, List<OutboxEn
     private static Result forRetryCache(Result result) {
         return switch (result.type()) {
             case SESSION_LIST, SUBSCRIPTION_LIST, QUEUE_CONTENTS, RETAINED_PAGES -> NO_SESSION;
-            case MESSAGES_DROPPED, SESSIONS_DELETED -> EmptyResults.DONE;
+            case MESSAGES_DROPPED, SESSIONS_DELETED, QUEUE_ON_DISK -> EmptyResults.DONE;
             case DONE,
                     FENCED,
                     QUOTA_EXCEEDED,
@@ -51,6 +51,7 @@ public record BatchResult(List<Result> results, RouteDelta routes, List<OutboxEn
                     CONNECTED_ELSEWHERE,
                     NODE_LIST,
                     BOUND_TO_OTHER_USER,
+                    QUEUES_LOADED,
                     TRANSFER_RESULT -> result;
         };
     }

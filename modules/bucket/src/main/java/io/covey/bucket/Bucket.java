@@ -27,12 +27,16 @@ public final class Bucket {
     private final BucketLimits limits;
     private final BucketState state;
     private final BatchRetryCache senders;
+    private final SpillPlanner spilled;
     private BucketVersion version = BucketVersion.ZERO;
 
     /** The node that applied the last batch as owner; 0 before the first. */
     private long owner;
 
-    private long timeMillis;
+    /** The chunks that the last batch has written. */
+    private List<Chunk> chunks = List.of();
+
+    private long confirmedNumber;
 
     /** True while a batch is being applied. Stays true if the batch throws, which marks the replica as corrupt. */
     private boolean mutating;
@@ -45,6 +49,7 @@ public final class Bucket {
         this.limits = limits;
         senders = new BatchRetryCache();
         state = new BucketState(limits, senders);
+        spilled = new SpillPlanner(state);
     }
 
     /** Returns the version after the last batch that this replica applied. */
@@ -89,10 +94,17 @@ public final class Bucket {
         }
         BucketVersion after = version.next(applyContext.self() == owner, applyContext.term());
         // Use the owner's time, not the sender's: a sender with a fast clock would expire messages too early.
-        long now = Math.max(timeMillis, applyContext.timeMillis());
+        long now = Math.max(timeMillis(), applyContext.timeMillis());
         now += now == ReplicationStep.TIME_OF_BATCH ? 1 : 0;
         ReplicationStep step = new ReplicationStep(
-                applyContext.self(), owner, version, after, limitsFor(batch), now, applyContext.pressure());
+                applyContext.self(),
+                owner,
+                version,
+                after,
+                limitsFor(batch),
+                now,
+                applyContext.pressure(),
+                applyContext.spill());
         state.memoryAccount().setObserver(applyContext.observer());
         state.memoryAccount().drops().start();
         BatchResult result = mutate(batch, step);
@@ -131,7 +143,7 @@ public final class Bucket {
             Command command = batch.commands().get(i);
             if (Batch.isQuery(command)) {
                 results = results == null ? new ArrayList<>(cached.results()) : results;
-                results.set(i, state.apply(command, timeMillis));
+                results.set(i, state.apply(command, timeMillis()));
             }
         }
         return results == null ? cached : new BatchResult(results, cached.routes(), cached.outbox());
@@ -187,13 +199,19 @@ public final class Bucket {
 
     private BatchResult mutate(Batch batch, ReplicationStep step) {
         mutating = true;
-        timeMillis = Math.max(timeMillis, step.timeOf(batch));
-        state.setLimits(step.limits(), step.pressure());
+        long timeMillis = Math.max(timeMillis(), step.timeOf(batch));
+        state.setTime(timeMillis);
+        state.beginBatch(step);
+        BatchRetryCache.LastBatch previous = senders.last(batch.sender());
+        if (previous != null) { // a sender starts a batch only after its previous one is confirmed
+            confirmedNumber = Math.max(confirmedNumber, previous.step().after().number());
+        }
         List<Command> commands = batch.commands();
         List<Result> results = new ArrayList<>(commands.size());
         for (int i = 0; i < commands.size(); i++) {
             results.add(state.apply(commands.get(i), timeMillis));
         }
+        chunks = state.spiller().finishBatch(timeMillis);
         BatchResult result = state.finishBatch(results);
         owner = step.owner();
         version = step.after();
@@ -211,7 +229,7 @@ public final class Bucket {
      */
     public void write(ByteWriter out) {
         checkNotCorrupt();
-        new SnapshotWriter(out, state.nextSnapshotPass()).write(version, owner, timeMillis, senders, state);
+        new SnapshotWriter(out, state.nextSnapshotPass()).write(version, owner, timeMillis(), senders, state);
     }
 
     /**
@@ -242,7 +260,8 @@ public final class Bucket {
         SplicedBytes bytes = new SplicedBytes((int) Math.max(WRITTEN_BYTES_MIN, estimate), references);
         write(bytes.writer());
         if (references.isUsed()) {
-            bytes.writer().array()[0] = SnapshotWriter.FORMAT;
+            byte[] written = bytes.writer().array();
+            written[0] = (byte) Math.max(written[0], SnapshotWriter.FORMAT_WITH_REFERENCES);
         }
         return bytes;
     }
@@ -282,14 +301,14 @@ public final class Bucket {
         Bucket bucket = new Bucket(limits);
         bucket.version = BucketVersion.read(in);
         bucket.owner = in.i64();
-        bucket.timeMillis = in.i64();
+        bucket.state.setTime(in.i64());
         new SnapshotReader(in, format).read(bucket.senders, bucket.state, bucket.state.memoryAccount());
         return bucket;
     }
 
     /** Returns the cluster time of the last batch, which never decreases. */
     public long timeMillis() {
-        return timeMillis;
+        return state.timeMillis();
     }
 
     /**
@@ -303,6 +322,29 @@ public final class Bucket {
     /** Returns this replica's statistics for metrics. They are maintained incrementally, so the call is cheap. */
     public BucketStatistics statistics() {
         return state.statistics();
+    }
+
+    /** Returns the description of this replica's messages on disk. */
+    public SpillPlanner spilled() {
+        return spilled;
+    }
+
+    /**
+     * Returns the chunks that the last batch has moved out of memory, shared ones first. The caller must store them. A
+     * second call returns nothing.
+     */
+    public List<Chunk> takeChunks() {
+        List<Chunk> taken = chunks;
+        chunks = List.of();
+        return taken;
+    }
+
+    /**
+     * Returns a batch number up to which every replica is known to have this replica's batches. Chunks that a later
+     * batch has released must not be deleted yet, because that batch may still be discarded.
+     */
+    public long confirmedNumber() {
+        return confirmedNumber;
     }
 
     /** Returns the publish time of the oldest queued message, or -1 if all queues are empty. Scans every session. */

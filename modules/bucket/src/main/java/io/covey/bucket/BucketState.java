@@ -30,8 +30,10 @@ final class BucketState {
     private final SessionMaintenance maintenance;
     private final OperatorQueries queries;
     private final SubscriptionSearch receivers;
+    private final QueueSpiller spiller;
     private boolean routesRequested;
     private long snapshotPasses;
+    private long timeMillis;
 
     BucketState(BucketLimits limits, BatchRetryCache senders) {
         this.senders = senders;
@@ -52,11 +54,22 @@ final class BucketState {
         maintenance = new SessionMaintenance(memoryAccount, sessions, eviction);
         queries = new OperatorQueries(sessions);
         receivers = new SubscriptionSearch(index, groups);
+        spiller = new QueueSpiller(memoryAccount, sessions, groups, eviction);
     }
 
-    /** Sets the owner's limits for the next batch, so that all replicas make the same decisions. */
-    void setLimits(BucketLimits limits, MemoryPressure pressure) {
-        memoryAccount.setLimits(limits, pressure);
+    /** Adopts the owner's limits and decisions for the next batch, so that all replicas apply it identically. */
+    void beginBatch(ReplicationStep step) {
+        memoryAccount.setLimits(step.limits(), step.pressure());
+        spiller.beginBatch(step);
+    }
+
+    /** Returns the cluster time of the last batch. */
+    long timeMillis() {
+        return timeMillis;
+    }
+
+    void setTime(long millis) {
+        timeMillis = millis;
     }
 
     /** Applies one command and returns its result. */
@@ -107,6 +120,8 @@ final class BucketState {
             case READ_QUEUE -> queries.read((MaintenanceCommand.ReadQueue) command);
             case PURGE_QUEUE -> queries.remove((MaintenanceCommand.PurgeQueue) command);
             case FIND_RETAINED -> retained.read((MaintenanceCommand.FindRetained) command, nowMillis);
+            case LOAD_SPILLED -> spiller.load((MaintenanceCommand.LoadSpilled) command, nowMillis);
+            case PIN_QUEUE -> spiller.pin((MaintenanceCommand.PinQueue) command, nowMillis);
         };
     }
 
@@ -213,6 +228,10 @@ final class BucketState {
      */
     long nextSnapshotPass() {
         return ++snapshotPasses;
+    }
+
+    QueueSpiller spiller() {
+        return spiller;
     }
 
     MemoryAccount memoryAccount() {

@@ -71,6 +71,9 @@ final class CommandCodec {
             case PURGE_QUEUE -> MaintenanceCommandCodec.writePurgeQueue(out, (MaintenanceCommand.PurgeQueue) command);
             case FIND_RETAINED ->
                 MaintenanceCommandCodec.writeFindRetained(out, (MaintenanceCommand.FindRetained) command);
+            case LOAD_SPILLED ->
+                MaintenanceCommandCodec.writeLoadSpilled(out, (MaintenanceCommand.LoadSpilled) command);
+            case PIN_QUEUE -> out.string(((MaintenanceCommand.PinQueue) command).clientId());
         };
     }
 
@@ -121,6 +124,8 @@ final class CommandCodec {
             case READ_QUEUE -> MaintenanceCommandCodec.readReadQueue(in);
             case PURGE_QUEUE -> MaintenanceCommandCodec.readPurgeQueue(in);
             case FIND_RETAINED -> MaintenanceCommandCodec.readFindRetained(in);
+            case LOAD_SPILLED -> new MaintenanceCommand.LoadSpilled(ListCodec.read(in, QueuePart::read));
+            case PIN_QUEUE -> new MaintenanceCommand.PinQueue(in.string());
         };
     }
 

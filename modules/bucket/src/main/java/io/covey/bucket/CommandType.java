@@ -48,7 +48,9 @@ public enum CommandType {
     FIND_SESSIONS(101),
     READ_QUEUE(102),
     PURGE_QUEUE(103),
-    FIND_RETAINED(104);
+    FIND_RETAINED(104),
+    LOAD_SPILLED(105),
+    PIN_QUEUE(106);
 
     /** The tag of an {@link #OPEN_SESSION} command that also carries queue limits. */
     static final int OPEN_WITH_QUEUE_LIMITS_TAG = 22;

@@ -3,15 +3,17 @@ package io.covey.bucket;
 import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The message queue of a persistent session. It has two parts: entries dispatched to the connection, and entries
- * waiting for space in the connection's window.
+ * waiting for space in the connection's window, which may be on disk ({@link Backlog}).
  *
  * <p>An entry gets its sequence number when it is dispatched. Sequences have no gaps, so a connection can detect a
  * missed message. An entry is released (removed) when the client has fully acknowledged it
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * or by the session's own {@link QueueLimits}. Dispatched entries are also bounded by the session's window,
  * {@link #DISPATCHED_BYTES_MAX} and the number of Packet Identifiers.
  */
-final class DeliveryQueue {
+final class DeliveryQueue implements SpillableQueue {
     /** The maximum total size of dispatched entries. A larger message is dispatched only when no other is in flight. */
     static final long DISPATCHED_BYTES_MAX = 4L << 20;
 
@@ -36,7 +38,7 @@ final class DeliveryQueue {
      */
     private final EntryRing dispatched = new EntryRing();
 
-    private final EntryRing waiting = new EntryRing();
+    private final Backlog waiting;
 
     /** Per-session overrides of the bucket's queue limits. */
     private QueueLimits sessionLimits = QueueLimits.BUCKET_DEFAULTS;
@@ -62,9 +64,16 @@ final class DeliveryQueue {
     DeliveryQueue(MemoryAccount memoryAccount, String clientId) {
         this.memoryAccount = memoryAccount;
         this.clientId = clientId;
+        this.waiting = new Backlog(memoryAccount);
     }
 
-    QueueLimits sessionLimits() {
+    @Override
+    public Backlog backlog() {
+        return waiting;
+    }
+
+    @Override
+    public QueueLimits ownLimits() {
         return sessionLimits;
     }
 
@@ -93,11 +102,13 @@ final class DeliveryQueue {
         return waiting.size();
     }
 
-    int messages() {
+    @Override
+    public int messages() {
         return inFlight + waiting.size();
     }
 
-    long bytes() {
+    @Override
+    public long bytes() {
         return bytes;
     }
 
@@ -155,8 +166,9 @@ final class DeliveryQueue {
 
     /** Returns the publish time of the oldest message, or -1 if the queue is empty. */
     long oldestPublishedAtMillis() {
-        QueuedMessage oldest = !dispatched.isEmpty() ? dispatched.at(0) : !waiting.isEmpty() ? waiting.at(0) : null;
-        return oldest == null ? -1 : oldest.held().message().publishedAtMillis();
+        return dispatched.isEmpty()
+                ? waiting.oldestPublishedAtMillis()
+                : Objects.requireNonNull(dispatched.at(0)).held().message().publishedAtMillis();
     }
 
     /** Returns whether the limits allow one more entry of this size. */
@@ -170,9 +182,9 @@ final class DeliveryQueue {
 
     /**
      * Drops the oldest waiting entries until one more entry of this size fits, if the policy is
-     * {@link QueueOverflow#DROP_OLDEST}.
+     * {@link QueueOverflow#DROP_OLDEST}. If those are on disk, the queue exceeds its limits until they have been read.
      *
-     * @return whether the entry now fits
+     * @return whether the entry may be added
      */
     boolean dropOldestToFit(long entryBytes, BucketLimits limits) {
         if (admits(entryBytes, limits)) {
@@ -183,11 +195,16 @@ final class DeliveryQueue {
             return false; // dispatched entries must stay: the client may have received them
         }
         while (!admits(entryBytes, limits)) {
-            if (waiting.isEmpty() || Objects.requireNonNull(waiting.at(0)).share() != null) {
+            QueuedMessage oldest = waiting.first();
+            if (oldest == null) {
+                waiting.requestRead();
+                return !waiting.isEmpty();
+            }
+            if (oldest.share() != null) {
                 return false; // a Shared Subscription message must stay: another member could receive it
             }
-            reportFull(Objects.requireNonNull(waiting.at(0)).held().message(), limits);
-            drop(Objects.requireNonNull(waiting.removeFirst()));
+            reportFull(oldest.held().message(), limits);
+            discard(waiting.removeFirst());
         }
         return true;
     }
@@ -199,26 +216,36 @@ final class DeliveryQueue {
      * @return whether an entry was dropped
      */
     boolean dropOldestWaiting(DropReport.Cause cause, long limit) {
-        if (waiting.isEmpty() || Objects.requireNonNull(waiting.at(0)).share() != null) {
+        QueuedMessage oldest = waiting.first();
+        if (oldest == null || oldest.share() != null) {
             return false;
         }
-        QueuedMessage oldest = Objects.requireNonNull(waiting.removeFirst());
+        waiting.removeFirst();
         Message message = oldest.held().message();
         report(DropReport.of(clientId, cause, limit, message), message, QueueObserver.DropKind.ROOM_NEEDED);
-        drop(oldest);
+        discard(oldest);
         droppedByLimit++;
         return true;
     }
 
-    /** Returns whether the queue exceeds the limits and has a waiting entry that can be dropped. */
+    /** Returns whether the queue exceeds the limits and has a waiting entry in memory that can be dropped. */
     boolean exceedsLimits(BucketLimits limits) {
-        return !waiting.isEmpty()
-                && (messages() > sessionLimits.messagesMax(limits) || bytes > sessionLimits.bytesMax(limits))
-                && Objects.requireNonNull(endToDropFrom(limits)).share() == null;
+        QueuedMessage next = limits.queueOverflow() == QueueOverflow.DROP_OLDEST ? waiting.first() : waiting.last();
+        return next != null
+                && next.share() == null
+                && (messages() > sessionLimits.messagesMax(limits) || bytes > sessionLimits.bytesMax(limits));
     }
 
-    private @Nullable QueuedMessage endToDropFrom(BucketLimits limits) {
-        return waiting.at(limits.queueOverflow() == QueueOverflow.DROP_OLDEST ? 0 : waiting.size() - 1);
+    @Override
+    public void dropOldestExcess(BucketLimits limits) {
+        while (exceedsLimits(limits)) {
+            boolean byCount = messages() > sessionLimits.messagesMax(limits);
+            QueuedMessage oldest = waiting.removeFirst();
+            report(
+                    overflow(oldest.held().message(), byCount, limits),
+                    oldest.held().message());
+            discard(oldest);
+        }
     }
 
     /**
@@ -233,10 +260,10 @@ final class DeliveryQueue {
         while (dropped < max && exceedsLimits(limits)) {
             boolean oldest = limits.queueOverflow() == QueueOverflow.DROP_OLDEST;
             boolean byCount = messages() > sessionLimits.messagesMax(limits);
-            QueuedMessage gone = Objects.requireNonNull(oldest ? waiting.removeFirst() : waiting.removeLast());
+            QueuedMessage gone = oldest ? waiting.removeFirst() : waiting.removeLast();
             Message message = gone.held().message();
             report(overflow(message, byCount, limits), message, QueueObserver.DropKind.ROOM_NEEDED);
-            drop(gone);
+            discard(gone);
             droppedByLimit++;
             dropped++;
         }
@@ -251,7 +278,7 @@ final class DeliveryQueue {
      */
     long add(QueuedMessage entry, int window) {
         charge(entry);
-        if (waiting.isEmpty() && windowAdmits(entry, window)) {
+        if (waiting.isEmpty() && windowAdmits(entry.queueBytes(), window)) {
             return dispatch(entry);
         }
         waiting.addLast(entry);
@@ -261,18 +288,27 @@ final class DeliveryQueue {
 
     /** Returns whether a waiting entry could be dispatched now. */
     boolean canDispatch(int window) {
-        return !waiting.isEmpty() && windowAdmits(Objects.requireNonNull(waiting.at(0)), window);
+        QueuedMessage next = waiting.first();
+        return next != null && windowAdmits(next.queueBytes(), window);
+    }
+
+    /**
+     * Returns how many messages to load from disk for the window: none until it is half empty, so that one read loads
+     * many.
+     */
+    int refillCount(int window, long nextBytes) {
+        return inFlight <= window / 2 && windowAdmits(nextBytes, window) ? window - inFlight : 0;
     }
 
     /** Dispatches waiting entries until the window is full, dropping expired ones. */
     void dispatchWaiting(int window, long nowMillis, List<QueueEntry> out) {
-        while (window > 0 && !waiting.isEmpty()) {
-            QueuedMessage next = Objects.requireNonNull(waiting.at(0));
+        waiting.requestRead();
+        for (QueuedMessage next = waiting.first(); window > 0 && next != null; next = waiting.first()) {
             if (isExpired(next, nowMillis)) { // [MQTT-3.3.2-5]
                 waiting.removeFirst();
                 reportExpired(next.held().message());
-                drop(next);
-            } else if (windowAdmits(next, window)) {
+                discard(next);
+            } else if (windowAdmits(next.queueBytes(), window)) {
                 waiting.removeFirst();
                 out.add(next.entry(dispatch(next), false));
             } else {
@@ -294,16 +330,16 @@ final class DeliveryQueue {
 
     /**
      * Lists entries from the head of the queue, up to {@code max} entries or about {@code bytesMax} bytes. Waiting
-     * entries are listed with the sequences that they would get next.
+     * entries are listed with the sequences that they would get next, up to the first that is on disk.
      */
     void list(boolean onlyWaiting, int max, long bytesMax, List<QueueEntry> out) {
         long bytesLeft = bytesMax;
         long sequence = onlyWaiting ? nextSequence() : lowestSequence;
-        long end = nextSequence() + waiting.size();
+        long end = nextSequence() + waiting.head().size();
         for (; sequence < end && out.size() < max && bytesLeft > 0; sequence++) {
             QueuedMessage entry = sequence < nextSequence()
                     ? dispatched.at((int) (sequence - lowestSequence))
-                    : waiting.at((int) (sequence - nextSequence()));
+                    : waiting.head().at((int) (sequence - nextSequence()));
             if (entry != null && !(onlyWaiting && entry.share() != null)) {
                 out.add(entry.entry(sequence, false));
                 bytesLeft -= entry.queueBytes();
@@ -312,23 +348,11 @@ final class DeliveryQueue {
     }
 
     /**
-     * Removes the waiting entries that match the predicate, except Shared Subscription messages, and returns their
-     * count.
+     * Removes the matching entries that wait in memory, except Shared Subscription messages, and returns their count.
      */
     int removeWaiting(Predicate<Message> unwanted) {
-        int removed = 0;
-        for (int i = 0; i < waiting.size(); i++) {
-            QueuedMessage entry = Objects.requireNonNull(waiting.at(i));
-            if (entry.share() == null && unwanted.test(entry.held().message())) {
-                waiting.replace(i, null);
-                drop(entry);
-                removed++;
-            }
-        }
-        if (removed > 0) {
-            waiting.compact();
-        }
-        return removed;
+        return waiting.removeIf(
+                entry -> entry.share() == null && unwanted.test(entry.held().message()), this::discard);
     }
 
     /**
@@ -342,7 +366,7 @@ final class DeliveryQueue {
         dispatched.replace((int) (sequence - lowestSequence), null);
         inFlight--;
         inFlightBytes -= entry.queueBytes();
-        drop(entry);
+        discard(entry);
         while (!dispatched.isEmpty() && dispatched.at(0) == null) {
             dispatched.removeFirst();
             lowestSequence++;
@@ -384,29 +408,19 @@ final class DeliveryQueue {
     }
 
     /**
-     * Drops waiting entries that have expired [MQTT-3.3.2-5]. Dispatched entries stay, since they may have been sent
+     * Drops expired entries that wait in memory [MQTT-3.3.2-5]. Dispatched entries stay, since they may have been sent
      * [MQTT-4.3.3-7].
      *
      * @return the number of entries scanned
      */
     int expire(long nowMillis) {
-        int scanned = waiting.size();
-        boolean dropped = false;
+        int scanned = waiting.sizeInMemory();
+        waiting.removeIf(entry -> isExpired(entry, nowMillis), entry -> {
+            reportExpired(entry.held().message());
+            discard(entry);
+        });
         earliestExpiryMillis = Message.NEVER;
-        for (int i = 0; i < scanned; i++) {
-            QueuedMessage entry = Objects.requireNonNull(waiting.at(i));
-            if (isExpired(entry, nowMillis)) {
-                waiting.replace(i, null);
-                reportExpired(entry.held().message());
-                drop(entry);
-                dropped = true;
-            } else {
-                trackExpiry(entry);
-            }
-        }
-        if (dropped) {
-            waiting.compact();
-        }
+        waiting.forEachInMemory(this::trackExpiry);
         return scanned;
     }
 
@@ -416,18 +430,34 @@ final class DeliveryQueue {
      * to their group.
      */
     void reportEnd(DropReport.Cause cause, long limit) {
-        long count = 0;
-        String topic = "";
-        for (EntryRing ring : List.of(dispatched, waiting)) {
-            for (int i = 0; i < ring.size(); i++) {
-                QueuedMessage entry = ring.at(i);
-                if (entry != null && !entry.received() && (entry.share() == null || entry.qos() == QoS.EXACTLY_ONCE)) {
-                    topic = count == 0 ? entry.held().message().topic() : topic;
-                    count++;
-                }
+        List<String> topics = new ArrayList<>();
+        forEachInMemory(entry -> {
+            if (!entry.received() && (entry.share() == null || entry.qos() == QoS.EXACTLY_ONCE)) {
+                topics.add(entry.held().message().topic());
             }
-        }
-        memoryAccount.drops().record(new DropReport(clientId, cause, limit, topic, count));
+        });
+        long count = (long) topics.size() + waiting.size() - waiting.sizeInMemory();
+        memoryAccount
+                .drops()
+                .record(new DropReport(clientId, cause, limit, topics.isEmpty() ? "" : topics.get(0), count));
+    }
+
+    private void forEachInMemory(Consumer<QueuedMessage> action) {
+        dispatched.forEach(action);
+        waiting.forEachInMemory(action);
+    }
+
+    @Override
+    public void reportDropped(DropReport drop) {
+        droppedByExpiry += drop.isExpiry() ? drop.count() : 0;
+        droppedByLimit += drop.isExpiry() ? 0 : drop.count();
+        memoryAccount.countDropped(drop);
+    }
+
+    @Override
+    public void removedFromDisk(long messages, long removedBytes) {
+        bytes -= removedBytes;
+        memoryAccount.countQueued(-messages, -removedBytes);
     }
 
     /** Reports that an operator has purged this many messages. */
@@ -440,12 +470,11 @@ final class DeliveryQueue {
         while (!dispatched.isEmpty()) {
             QueuedMessage entry = dispatched.removeLast();
             if (entry != null) {
-                drop(entry);
+                discard(entry);
             }
         }
-        while (!waiting.isEmpty()) {
-            drop(Objects.requireNonNull(waiting.removeLast()));
-        }
+        clearSpilled();
+        waiting.removeIf(entry -> true, this::discard);
     }
 
     void write(SnapshotWriter snapshot) {
@@ -459,10 +488,7 @@ final class DeliveryQueue {
         for (int i = 0; i < dispatched.size(); i++) {
             snapshot.entry(dispatched.at(i));
         }
-        snapshot.out().varInt(waiting.size());
-        for (int i = 0; i < waiting.size(); i++) {
-            snapshot.entry(waiting.at(i));
-        }
+        waiting.write(snapshot);
     }
 
     /** Fills this empty queue with what {@link #write} wrote. */
@@ -481,44 +507,30 @@ final class DeliveryQueue {
                 inFlightBytes += entry.queueBytes();
             }
         }
-        for (int i = ListCodec.count(snapshot.in()); i > 0; i--) {
-            QueuedMessage entry = Objects.requireNonNull(snapshot.entry());
-            charge(entry);
-            waiting.addLast(entry);
-        }
+        long bytesOnDisk = waiting.read(new QueueName(clientId, false), snapshot, this::charge);
+        bytes += bytesOnDisk;
     }
 
     /**
      * Raises each topic's timestamp in the map to the publish time of the newest retained message for that topic in
-     * this queue.
+     * this queue's memory.
      */
     void raiseToNewestRetained(Map<String, Long> publishedAtMillis) {
-        for (EntryRing ring : List.of(dispatched, waiting)) {
-            for (int i = 0; i < ring.size(); i++) {
-                QueuedMessage entry = ring.at(i);
-                Message message = entry == null ? null : entry.held().message();
-                if (message != null && message.retain()) {
-                    publishedAtMillis.computeIfPresent(
-                            message.topic(), (topic, known) -> Math.max(known, message.publishedAtMillis()));
-                }
+        forEachInMemory(entry -> {
+            Message message = entry.held().message();
+            if (message.retain()) {
+                publishedAtMillis.computeIfPresent(
+                        message.topic(), (topic, known) -> Math.max(known, message.publishedAtMillis()));
             }
-        }
+        });
     }
 
     /** Removes the waiting entries of a Shared Subscription, and adds their messages to {@code out}, oldest first. */
     void takeWaiting(SharedSubscriptionState share, List<Message> out) {
-        int before = out.size();
-        for (int i = 0; i < waiting.size(); i++) {
-            QueuedMessage entry = Objects.requireNonNull(waiting.at(i));
-            if (entry.share() == share) {
-                out.add(entry.held().message());
-                waiting.replace(i, null);
-                drop(entry);
-            }
-        }
-        if (out.size() > before) {
-            waiting.compact();
-        }
+        waiting.removeIf(entry -> entry.share() == share, entry -> {
+            out.add(entry.held().message());
+            discard(entry);
+        });
     }
 
     /** Appends the dispatched QoS 1 messages of a Shared Subscription to {@code out}, oldest first. */
@@ -536,9 +548,8 @@ final class DeliveryQueue {
         if (share != null) {
             share.countEntryAdded();
         }
-        entry.held().retain(memoryAccount);
-        memoryAccount.add(entry.ownBytes());
-        memoryAccount.countQueued(entry.queueBytes());
+        entry.retain(memoryAccount);
+        memoryAccount.countQueued(1, entry.queueBytes());
         bytes += entry.queueBytes();
     }
 
@@ -548,10 +559,10 @@ final class DeliveryQueue {
                 : dispatched.at((int) (sequence - lowestSequence));
     }
 
-    private boolean windowAdmits(QueuedMessage entry, int window) {
+    private boolean windowAdmits(long entryBytes, int window) {
         return inFlight < window
                 && dispatched.size() < PACKET_IDS
-                && (inFlight == 0 || inFlightBytes + entry.queueBytes() <= DISPATCHED_BYTES_MAX);
+                && (inFlight == 0 || inFlightBytes + entryBytes <= DISPATCHED_BYTES_MAX);
     }
 
     private long dispatch(QueuedMessage entry) {
@@ -578,22 +589,23 @@ final class DeliveryQueue {
         }
     }
 
-    private void drop(QueuedMessage entry) {
+    @Override
+    public void discard(QueuedMessage entry) {
         SharedSubscriptionState share = entry.share();
         if (share != null) {
             share.countEntryRemoved();
         }
         bytes -= entry.queueBytes();
-        memoryAccount.add(-entry.ownBytes());
-        memoryAccount.countUnqueued(entry.queueBytes());
-        entry.held().release(memoryAccount);
+        memoryAccount.countQueued(-1, -entry.queueBytes());
+        entry.release(memoryAccount);
     }
 
     private boolean isExpired(QueuedMessage entry, long nowMillis) {
         return nowMillis >= sessionLimits.expiresAtMillis(entry.held().message());
     }
 
-    private void trackExpiry(QueuedMessage entry) {
+    @Override
+    public void trackExpiry(QueuedMessage entry) {
         earliestExpiryMillis = Math.min(
                 earliestExpiryMillis, sessionLimits.expiresAtMillis(entry.held().message()));
     }

@@ -35,6 +35,10 @@ public record DropReport(String receiver, Cause cause, long limit, String topic,
         EVICTED_FOR_BUCKET,
         /** The message was evicted from an offline session because the node was near its memory limit. */
         EVICTED_FOR_NODE,
+        /** The message was evicted because the queues on a node's disk had reached their limit of bytes. */
+        EVICTED_FOR_DISK,
+        /** No node could read the message from its disk, and the operator has accepted the loss. */
+        UNREADABLE,
         /** A retained message for a new subscription did not fit into the bucket's limit of bytes. */
         BUCKET_FULL,
         /** A retained message for a new subscription did not fit into the node's memory limit. */
@@ -55,16 +59,20 @@ public record DropReport(String receiver, Cause cause, long limit, String topic,
         GROUP_FULL,
         /** A Shared Subscription had no member left that could receive the message. */
         GROUP_ENDED,
-        /**
-         * Returns the node of a member of a Shared Subscription failed, and QoS 2 forbids delivery to another member.
-         */
+        /** The node of a member of a Shared Subscription failed, and QoS 2 forbids delivery to another member. */
         MEMBER_LOST,
-        /** Returns the bucket's outbox was at its limit of entries, so messages could not return to their group. */
+        /** The bucket's outbox was at its limit of entries, so messages could not return to their group. */
         OUTBOX_FULL,
-        /**
-         * Returns the message returned over bridges to the cluster that it came from. The receiver is its publisher.
-         */
+        /** The message returned over bridges to the cluster that it came from. The receiver is its publisher. */
         BRIDGE_LOOP
+    }
+
+    boolean isExpiry() {
+        return cause == Cause.MESSAGE_EXPIRED || cause == Cause.QUEUE_EXPIRED;
+    }
+
+    boolean isOverflow() {
+        return cause == Cause.QUEUE_MESSAGES || cause == Cause.QUEUE_BYTES;
     }
 
     /** Returns the report for one message. */

@@ -207,6 +207,10 @@ final class DurableState {
         return list;
     }
 
+    List<String> filters() {
+        return subscriptions().stream().map(Subscription::filter).toList();
+    }
+
     /** Removes all subscriptions and messages when the session is deleted. */
     void clear(SubscriptionIndex index) {
         subscribers.forEach(subscriber -> {

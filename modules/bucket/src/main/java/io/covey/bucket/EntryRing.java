@@ -1,6 +1,7 @@
 package io.covey.bucket;
 
 import java.util.Arrays;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +65,16 @@ final class EntryRing {
         size--;
         trim();
         return entry;
+    }
+
+    /** Visits the entries in order, skipping null slots. */
+    void forEach(Consumer<QueuedMessage> action) {
+        for (int i = 0; i < size; i++) {
+            QueuedMessage entry = at(i);
+            if (entry != null) {
+                action.accept(entry);
+            }
+        }
     }
 
     /** Removes the null slots. */

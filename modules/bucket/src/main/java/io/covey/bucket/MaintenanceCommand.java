@@ -151,7 +151,7 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         }
     }
 
-    /** Reads the first messages of a session's queue. Returns {@link Result.QueueContents}. */
+    /** Reads the first messages of a session's queue. Returns {@link Result.QueueContents} or {@link Result.QueueOnDisk}. */
     record ReadQueue(String clientId, boolean onlyWaiting, int max) implements MaintenanceCommand {
         /** The listing stops once it reaches this many bytes. */
         public static final int BYTES_MAX = 1 << 20;
@@ -169,7 +169,7 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
 
     /**
      * Removes unsent messages from a session's queue. Shared Subscription messages stay, since another member could
-     * receive them. Returns {@link Result.MessagesDropped}.
+     * receive them. Returns {@link Result.MessagesDropped} or {@link Result.QueueOnDisk}.
      *
      * @param fingerprints one {@link #fingerprint} per message to remove, or an empty list to remove all waiting
      *     messages
@@ -187,6 +187,44 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         @Override
         public CommandType type() {
             return CommandType.PURGE_QUEUE;
+        }
+
+        @Override
+        public boolean isQuery() {
+            return false;
+        }
+    }
+
+    /**
+     * Applies what a node has read from disk. Stale parts are ignored, so any node may send it at any time. Returns
+     * {@link Result.QueuesLoaded}.
+     */
+    record LoadSpilled(List<QueuePart> parts) implements MaintenanceCommand {
+        public LoadSpilled {
+            parts = List.copyOf(parts);
+        }
+
+        @Override
+        public long sizeBytes() {
+            return parts.stream().mapToLong(part -> BYTES + part.keptBytes()).sum();
+        }
+
+        @Override
+        public CommandType type() {
+            return CommandType.LOAD_SPILLED;
+        }
+
+        @Override
+        public boolean isQuery() {
+            return false;
+        }
+    }
+
+    /** Has the head of a session's queue loaded from disk, and keeps it in memory for some seconds. */
+    record PinQueue(String clientId) implements MaintenanceCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.PIN_QUEUE;
         }
 
         @Override

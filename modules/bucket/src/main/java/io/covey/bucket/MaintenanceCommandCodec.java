@@ -88,4 +88,9 @@ final class MaintenanceCommandCodec {
         return new MaintenanceCommand.FindRetained(
                 ListCodec.read(in, from -> new Command.ReadRetained(from.string(), from.string())));
     }
+
+    static ByteWriter writeLoadSpilled(ByteWriter out, MaintenanceCommand.LoadSpilled load) {
+        ListCodec.write(load.parts(), QueuePart::write, out);
+        return out;
+    }
 }

@@ -16,6 +16,7 @@ final class MemoryAccount {
     private static final int FREED_PIECES = 32;
 
     private final DropRecorder drops = new DropRecorder();
+    private final SpillIndex spilled = new SpillIndex();
     private @Nullable OfflineQueueEviction eviction;
     private @Nullable QueueObserver observer;
     private final PayloadCounts payloads = new PayloadCounts();
@@ -23,6 +24,7 @@ final class MemoryAccount {
     private BucketLimits limits;
     private MemoryPressure pressure = MemoryPressure.ALL;
     private long bytes;
+    private long spillableBytes;
     private long queuedMessages;
     private long queuedBytes;
     private long droppedByQueueLimit;
@@ -136,14 +138,23 @@ final class MemoryAccount {
         return account == other;
     }
 
-    void countQueued(long entryBytes) {
-        queuedMessages++;
-        queuedBytes += entryBytes;
+    SpillIndex spilled() {
+        return spilled;
     }
 
-    void countUnqueued(long entryBytes) {
-        queuedMessages--;
-        queuedBytes -= entryBytes;
+    /** Adjusts the part of {@link #bytes} that a spill can move to disk. */
+    void addSpillable(long added) {
+        spillableBytes += added;
+    }
+
+    long spillableBytes() {
+        return spillableBytes;
+    }
+
+    /** Adjusts the totals of all queues, in memory and on disk, by positive or negative amounts. */
+    void countQueued(long addedMessages, long addedBytes) {
+        queuedMessages += addedMessages;
+        queuedBytes += addedBytes;
     }
 
     long queuedMessages() {
@@ -157,6 +168,13 @@ final class MemoryAccount {
 
     void countDroppedByQueueLimit() {
         droppedByQueueLimit++;
+    }
+
+    /** Counts and reports messages that were dropped from disk. */
+    void countDropped(DropReport drop) {
+        droppedByExpiry += drop.isExpiry() ? drop.count() : 0;
+        droppedByQueueLimit += drop.isOverflow() ? drop.count() : 0;
+        drops.record(drop);
     }
 
     long droppedByQueueLimit() {

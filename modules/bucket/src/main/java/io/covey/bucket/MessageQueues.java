@@ -152,6 +152,10 @@ final class MessageQueues {
                 queue.reportFull(message, memoryAccount.limits());
             } else {
                 queue.traceQueued(message, false);
+                SpilledQueue spilled = queue.backlog().spilled();
+                if (spilled != null && item.unlessOutdated()) {
+                    spilled.retained().watch(entry);
+                }
                 // A window of 0 makes the entry wait, so that it is dispatched below in order with the others.
                 queue.add(entry, 0);
             }

@@ -35,13 +35,9 @@ final class OfflineQueueEviction {
         return taken;
     }
 
-    /** Counts messages that were dropped from this session's queue. */
-    void countEvicted(DurableState durable, int messages) {
-        losses.count(
-                durable.subscriptions().stream()
-                        .map(subscription -> subscription.filter())
-                        .toList(),
-                messages);
+    /** Counts messages that were dropped from the queue of a session or group with these filters. */
+    void countEvicted(List<String> filters, int messages) {
+        losses.count(filters, messages);
     }
 
     /**
@@ -66,7 +62,7 @@ final class OfflineQueueEviction {
                 dropped++;
             }
             if (durable != null && dropped > 0) {
-                countEvicted(durable, dropped);
+                countEvicted(durable.filters(), dropped);
                 all += dropped;
             }
         }
@@ -76,7 +72,7 @@ final class OfflineQueueEviction {
                 dropped++;
             }
             if (dropped > 0) {
-                losses.count(List.of(group.filter()), dropped);
+                countEvicted(List.of(group.filter()), dropped);
                 all += dropped;
             }
         }
@@ -91,7 +87,9 @@ final class OfflineQueueEviction {
         List<SessionState> offlineSessions = new ArrayList<>();
         for (SessionState session : sessions.sessions()) {
             DurableState durable = session.durable();
-            if (session.owner() == null && durable != null && durable.queue().waiting() > 0) {
+            if (session.owner() == null
+                    && durable != null
+                    && durable.queue().backlog().first() != null) {
                 offlineSessions.add(session);
             }
         }

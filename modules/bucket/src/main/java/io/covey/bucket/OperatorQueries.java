@@ -14,6 +14,9 @@ final class OperatorQueries {
     private static final long FNV_START = 0xCBF2_9CE4_8422_2325L;
     private static final long FNV_FACTOR = 0x100_0000_01B3L;
 
+    /** The most messages that are loaded from disk for an operator. */
+    private static final int HEAD_MESSAGES = 1_000;
+
     private final SessionTable sessions;
 
     OperatorQueries(SessionTable sessions) {
@@ -75,7 +78,25 @@ final class OperatorQueries {
         DeliveryQueue queue = durable.queue();
         List<QueueEntry> entries = new ArrayList<>();
         queue.list(read.onlyWaiting(), read.max(), MaintenanceCommand.ReadQueue.BYTES_MAX, entries);
-        return new Result.QueueContents(true, queue.messages(), queue.nextSequence(), entries);
+        // A connected client may consume the head as fast as it is loaded, so any entries are good enough.
+        boolean isComplete = entries.size() == read.max() || durable.session().owner() != null && !entries.isEmpty();
+        return !isComplete && isHeadShort(queue.backlog())
+                ? new Result.QueueOnDisk()
+                : new Result.QueueContents(true, queue.messages(), queue.nextSequence(), entries);
+    }
+
+    /** Returns whether messages that an operator may read or move at a time are on disk. */
+    static boolean isHeadShort(Backlog backlog) {
+        return backlog.spilled() != null
+                && backlog.head().size() < HEAD_MESSAGES
+                && backlog.headBytes() < MaintenanceCommand.ReadQueue.BYTES_MAX;
+    }
+
+    /** Returns whether the head has a message for each fingerprint. */
+    private static boolean isInHead(Map<Long, Integer> wanted, Backlog backlog) {
+        Map<Long, Integer> left = new HashMap<>(wanted);
+        backlog.head().forEach(entry -> take(left, fingerprint(entry.held().message())));
+        return left.values().stream().allMatch(count -> count == 0);
     }
 
     Result remove(MaintenanceCommand.PurgeQueue remove) {
@@ -87,7 +108,12 @@ final class OperatorQueries {
         Map<Long, Integer> wanted = new HashMap<>();
         remove.fingerprints().forEach(each -> wanted.merge(each, 1, Integer::sum));
         boolean all = remove.fingerprints().isEmpty();
-        int removed = durable.queue().removeWaiting(message -> all || take(wanted, fingerprint(message)));
+        Backlog backlog = durable.queue().backlog();
+        if (session.owner() == null && isHeadShort(backlog) && !isInHead(wanted, backlog)) {
+            return new Result.QueueOnDisk(); // the head was spilled after the operator had read it
+        }
+        int removed = all ? durable.queue().clearSpilled() : 0;
+        removed += durable.queue().removeWaiting(message -> all || take(wanted, fingerprint(message)));
         if (all) { // with fingerprints, the messages were moved to another queue
             durable.queue().reportPurged(removed);
         }

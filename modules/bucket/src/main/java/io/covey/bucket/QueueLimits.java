@@ -34,9 +34,13 @@ public record QueueLimits(int messagesMax, long bytesMax, long secondsMax) {
 
     /** Returns the time at which a queued message expires. */
     long expiresAtMillis(Message message) {
+        return expiresAtMillis(message.publishedAtMillis(), message.expiresAtMillis());
+    }
+
+    long expiresAtMillis(long publishedAtMillis, long ownExpiryMillis) {
         return secondsMax == 0
-                ? message.expiresAtMillis()
-                : Math.min(message.expiresAtMillis(), message.publishedAtMillis() + secondsMax * MILLIS_PER_SECOND);
+                ? ownExpiryMillis
+                : Math.min(ownExpiryMillis, publishedAtMillis + secondsMax * MILLIS_PER_SECOND);
     }
 
     void write(ByteWriter out) {

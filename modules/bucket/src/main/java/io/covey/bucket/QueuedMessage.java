@@ -18,6 +18,7 @@ final class QueuedMessage {
     private final int[] subscriptionIds;
     private final @Nullable SharedSubscriptionState share;
     private boolean received;
+    private boolean unlessOutdated;
 
     QueuedMessage(RefCountedMessage held, QoS qos, boolean retain, int[] subscriptionIds) {
         this(held, qos, retain, subscriptionIds, null);
@@ -70,6 +71,27 @@ final class QueuedMessage {
     /** Records the PUBREC for a QoS 2 entry. Has no effect on other entries. */
     void markReceived() {
         received = qos == QoS.EXACTLY_ONCE;
+    }
+
+    /** Returns whether the entry still has to pass the {@link OutdatedRetainedFilter}. */
+    boolean unlessOutdated() {
+        return unlessOutdated;
+    }
+
+    void setUnlessOutdated(boolean unchecked) {
+        unlessOutdated = unchecked;
+    }
+
+    /** Charges the entry's memory, including its message unless another entry already holds that. */
+    void retain(MemoryAccount memoryAccount) {
+        held.retain(memoryAccount);
+        memoryAccount.add(ownBytes());
+    }
+
+    /** Reverts {@link #retain(MemoryAccount)}. */
+    void release(MemoryAccount memoryAccount) {
+        memoryAccount.add(-ownBytes());
+        held.release(memoryAccount);
     }
 
     boolean isExpired(long nowMillis) {

@@ -10,6 +10,9 @@ final class RefCountedMessage {
     private final int sizeBytes;
     private int references;
 
+    /** How many of the references are entries that a spill can move to disk. */
+    private int waiting;
+
     /** The message's index within the snapshot numbered {@link #snapshotPass}. */
     private int snapshotIndex = -1;
 
@@ -26,6 +29,20 @@ final class RefCountedMessage {
 
     int sizeBytes() {
         return sizeBytes;
+    }
+
+    int references() {
+        return references;
+    }
+
+    /** Counts an entry that can be spilled. Returns the message's size for the first such entry, and otherwise 0. */
+    int startWaiting() {
+        return waiting++ == 0 ? sizeBytes : 0;
+    }
+
+    /** Reverts {@link #startWaiting}. Returns the message's size for the last entry, and otherwise 0. */
+    int stopWaiting() {
+        return --waiting == 0 ? sizeBytes : 0;
     }
 
     /** Adds a reference. The first reference charges the message's size to the memory account. */

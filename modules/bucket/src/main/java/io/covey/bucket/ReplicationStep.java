@@ -2,6 +2,7 @@ package io.covey.bucket;
 
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes how the owner applied a batch, so that a backup can apply it identically. The backup must be at version
@@ -15,6 +16,7 @@ import io.covey.protocol.ByteWriter;
  * @param limits the owner's limits
  * @param timeMillis the time at which the owner applied the batch, or {@link #TIME_OF_BATCH}
  * @param pressure the memory pressure level of the owner node
+ * @param spill set if waiting messages are moved to disk after the batch
  */
 public record ReplicationStep(
         long owner,
@@ -23,12 +25,28 @@ public record ReplicationStep(
         BucketVersion after,
         BucketLimits limits,
         long timeMillis,
-        MemoryPressure pressure) {
+        MemoryPressure pressure,
+        @Nullable Spill spill) {
     /**
      * Means that the owner applied the batch at {@link Batch#timeMillis}. The first release writes this constant
      * instead of a time, so {@link Bucket} applies no batch at exactly this time.
      */
     static final long TIME_OF_BATCH = 10_000;
+
+    /** The bit beside the pressure level that announces a {@link Spill}. */
+    private static final int WITH_SPILL = 0x80;
+
+    /** Creates a step without a spill. */
+    public ReplicationStep(
+            long owner,
+            long ownerBefore,
+            BucketVersion before,
+            BucketVersion after,
+            BucketLimits limits,
+            long timeMillis,
+            MemoryPressure pressure) {
+        this(owner, ownerBefore, before, after, limits, timeMillis, pressure, null);
+    }
 
     /** Returns the time at which the owner applied the batch. Backups and log replay must use the same time. */
     public long timeOf(Batch batch) {
@@ -40,17 +58,22 @@ public record ReplicationStep(
         before.write(out);
         after.write(out);
         limits.write(out);
-        out.varLong(timeMillis).u8(pressure.ordinal());
+        out.varLong(timeMillis).u8(pressure.ordinal() | (spill == null ? 0 : WITH_SPILL));
+        if (spill != null) {
+            spill.write(out);
+        }
     }
 
     public static ReplicationStep read(ByteReader in) {
+        long owner = in.i64();
+        long ownerBefore = in.i64();
+        BucketVersion before = BucketVersion.read(in);
+        BucketVersion after = BucketVersion.read(in);
+        BucketLimits limits = BucketLimits.read(in);
+        long timeMillis = in.varLong();
+        int flags = in.u8();
+        Spill spill = (flags & WITH_SPILL) == 0 ? null : Spill.read(in);
         return new ReplicationStep(
-                in.i64(),
-                in.i64(),
-                BucketVersion.read(in),
-                BucketVersion.read(in),
-                BucketLimits.read(in),
-                in.varLong(),
-                MemoryPressure.of(in.u8()));
+                owner, ownerBefore, before, after, limits, timeMillis, MemoryPressure.of(flags & ~WITH_SPILL), spill);
     }
 }

@@ -426,6 +426,28 @@ public sealed interface Result {
         }
     }
 
+    /**
+     * The result of an operator's command that needs messages which are on disk. Nothing has changed. The sender
+     * submits a {@link MaintenanceCommand.PinQueue}, and retries.
+     */
+    record QueueOnDisk() implements MaintenanceResult {
+        @Override
+        public ResultType type() {
+            return ResultType.QUEUE_ON_DISK;
+        }
+    }
+
+    /** The result of {@link MaintenanceCommand.LoadSpilled}: the connections that should fetch their messages. */
+    record QueuesLoaded(List<Consumer> consumers) implements Result {
+        /** A connection and its shard. */
+        public record Consumer(ShardAddress shard, String clientId, long epoch) {}
+
+        @Override
+        public ResultType type() {
+            return ResultType.QUEUES_LOADED;
+        }
+    }
+
     /** The result of {@link Command.DescribeSession}. The session is null if the client id has none. */
     record SessionDescribed(@Nullable SessionDescription session) implements Result {
         @Override

@@ -54,6 +54,8 @@ final class ResultCodec {
             case SUBSCRIPTION_LIST -> writeSubscriptionList(out, (Result.SubscriptionList) result);
             case QUEUE_CONTENTS -> writeQueueContents(out, (Result.QueueContents) result);
             case RETAINED_PAGES -> writeRetainedPages(out, (Result.RetainedPages) result);
+            case QUEUES_LOADED -> writeQueuesLoaded(out, (Result.QueuesLoaded) result);
+            case QUEUE_ON_DISK -> out;
         };
     }
 
@@ -91,7 +93,23 @@ final class ResultCodec {
             case SUBSCRIPTION_LIST -> readSubscriptionList(in);
             case QUEUE_CONTENTS -> readQueueContents(in);
             case RETAINED_PAGES -> new Result.RetainedPages(ListCodec.read(in, ResultCodec::readPage));
+            case QUEUES_LOADED -> new Result.QueuesLoaded(ListCodec.read(in, ResultCodec::readConsumer));
+            case QUEUE_ON_DISK -> new Result.QueueOnDisk();
         };
+    }
+
+    private static ByteWriter writeQueuesLoaded(ByteWriter out, Result.QueuesLoaded loaded) {
+        ListCodec.write(loaded.consumers(), ResultCodec::writeConsumer, out);
+        return out;
+    }
+
+    private static void writeConsumer(ByteWriter out, Result.QueuesLoaded.Consumer consumer) {
+        consumer.shard().write(out);
+        out.string(consumer.clientId()).varLong(consumer.epoch());
+    }
+
+    private static Result.QueuesLoaded.Consumer readConsumer(ByteReader in) {
+        return new Result.QueuesLoaded.Consumer(ShardAddress.read(in), in.string(), in.varLong());
     }
 
     private static ByteWriter writeQuotaExceeded(ByteWriter out, Result.QuotaExceeded refused) {

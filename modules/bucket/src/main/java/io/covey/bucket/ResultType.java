@@ -36,7 +36,9 @@ public enum ResultType {
     SESSIONS_DELETED(98),
     SUBSCRIPTION_LIST(99),
     QUEUE_CONTENTS(100),
-    RETAINED_PAGES(101);
+    RETAINED_PAGES(101),
+    QUEUES_LOADED(102),
+    QUEUE_ON_DISK(103);
 
     private static final @Nullable ResultType[] BY_TAG = new ResultType[256];
 

@@ -50,7 +50,7 @@ final class SessionMaintenance {
             if (durable != null && all < ENTRIES_MAX) {
                 int dropped = durable.queue().trimTo(memoryAccount.limits(), ENTRIES_MAX - all);
                 if (dropped > 0) {
-                    eviction.countEvicted(durable, dropped);
+                    eviction.countEvicted(durable.filters(), dropped);
                     all += dropped;
                 }
             }

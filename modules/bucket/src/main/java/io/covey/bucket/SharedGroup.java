@@ -23,14 +23,18 @@ import org.jspecify.annotations.Nullable;
  * assigned messages by each member's window. Messages that a member returns are requeued even if the queue is full,
  * since their publisher has already been acknowledged.
  */
-final class SharedGroup {
+final class SharedGroup implements SpillableQueue {
     private static final int GROUP_BYTES = 512;
+
+    /** How many messages to load from disk at a time when a member is ready. */
+    private static final int REFILL_COUNT = 256;
+
     private static final int[] NO_IDS = {};
 
     private final String filter;
     private final MemoryAccount memoryAccount;
     private final Outbox outbox;
-    private final EntryRing waiting = new EntryRing();
+    private final Backlog waiting;
     private final Map<String, SharedMember> members = new LinkedHashMap<>();
 
     /** Members with window space, in round-robin order. */
@@ -55,6 +59,7 @@ final class SharedGroup {
         this.filter = filter;
         this.memoryAccount = memoryAccount;
         this.outbox = outbox;
+        this.waiting = new Backlog(memoryAccount);
         memoryAccount.add(baseBytes(filter));
     }
 
@@ -78,8 +83,29 @@ final class SharedGroup {
         return offered;
     }
 
-    EntryRing waiting() {
+    @Override
+    public Backlog backlog() {
         return waiting;
+    }
+
+    @Override
+    public QueueLimits ownLimits() {
+        return QueueLimits.BUCKET_DEFAULTS;
+    }
+
+    @Override
+    public int messages() {
+        return waiting.size();
+    }
+
+    @Override
+    public long bytes() {
+        return bytes;
+    }
+
+    /** Returns how many messages to load from disk for the members. */
+    int refillCount() {
+        return ready.isEmpty() || !outbox.admitsShared() ? 0 : REFILL_COUNT;
     }
 
     long earliestExpiryMillis() {
@@ -106,7 +132,7 @@ final class SharedGroup {
 
     /** Returns whether messages are waiting although a member has window space, which only a full outbox can cause. */
     boolean isBlockedByOutbox() {
-        return !waiting.isEmpty() && !ready.isEmpty();
+        return waiting.first() != null && !ready.isEmpty();
     }
 
     // Adds or updates a member. A join with a stale epoch is ignored.
@@ -216,17 +242,45 @@ final class SharedGroup {
 
     /**
      * Drops the oldest entries until one more entry of this size fits, if the policy is
-     * {@link QueueOverflow#DROP_OLDEST}.
+     * {@link QueueOverflow#DROP_OLDEST}. If those are on disk, the queue exceeds its limits until they have been read.
      *
-     * @return whether the entry now fits; if not, nothing was dropped
+     * @return whether the entry may be added; if not, nothing was dropped
      */
     boolean dropOldestToFit(long entryBytes, BucketLimits limits) {
         boolean mayDrop = limits.queueOverflow() == QueueOverflow.DROP_OLDEST && limits.queueAdmits(0, 0, entryBytes);
-        while (mayDrop && !admits(entryBytes, limits)) {
-            reportFull(Objects.requireNonNull(waiting.at(0)).held().message(), limits);
-            drop(takeFirst());
+        while (mayDrop && !admits(entryBytes, limits) && waiting.first() != null) {
+            dropOldestAsFull(limits);
         }
-        return admits(entryBytes, limits);
+        return mayDrop || admits(entryBytes, limits);
+    }
+
+    @Override
+    public void dropOldestExcess(BucketLimits limits) {
+        while (waiting.first() != null && !limits.queueAdmits(waiting.size() - 1, bytes, 0)) {
+            dropOldestAsFull(limits);
+        }
+    }
+
+    private void dropOldestAsFull(BucketLimits limits) {
+        reportFull(Objects.requireNonNull(waiting.first()).held().message(), limits);
+        drop(takeFirst());
+    }
+
+    @Override
+    public void reportDropped(DropReport drop) {
+        memoryAccount.countDropped(drop);
+    }
+
+    @Override
+    public void removedFromDisk(long messages, long removedBytes) {
+        bytes -= removedBytes;
+        memoryAccount.countQueued(-messages, -removedBytes);
+    }
+
+    @Override
+    public void discard(QueuedMessage entry) {
+        bytes -= entry.queueBytes();
+        drop(entry);
     }
 
     /** Counts and reports a message that is dropped because the queue is full. */
@@ -249,9 +303,9 @@ final class SharedGroup {
         return members.values().stream().allMatch(member -> member.shard == null);
     }
 
-    /** Drops the oldest waiting message. Returns false if there is none. */
+    /** Drops the oldest waiting message. Returns false if there is none, or it is on disk. */
     boolean dropOldest(DropReport.Cause cause, long limit) {
-        if (waiting.isEmpty()) {
+        if (waiting.first() == null) {
             return false;
         }
         lose(takeFirst(), cause, limit);
@@ -280,22 +334,21 @@ final class SharedGroup {
         trackExpiry(offeredEntry);
     }
 
-    private void trackExpiry(QueuedMessage entry) {
+    @Override
+    public void trackExpiry(QueuedMessage entry) {
         earliestExpiryMillis =
                 Math.min(earliestExpiryMillis, entry.held().message().expiresAtMillis());
     }
 
     private void charge(QueuedMessage entry) {
-        entry.held().retain(memoryAccount);
-        memoryAccount.add(entry.ownBytes());
-        memoryAccount.countQueued(entry.queueBytes());
+        entry.retain(memoryAccount);
+        memoryAccount.countQueued(1, entry.queueBytes());
         bytes += entry.queueBytes();
     }
 
     private void drop(QueuedMessage entry) {
-        memoryAccount.add(-entry.ownBytes());
-        memoryAccount.countUnqueued(entry.queueBytes());
-        entry.held().release(memoryAccount);
+        memoryAccount.countQueued(-1, -entry.queueBytes());
+        entry.release(memoryAccount);
     }
 
     private void lose(QueuedMessage entry, DropReport.Cause cause, long limit) {
@@ -306,12 +359,13 @@ final class SharedGroup {
     }
 
     private QueuedMessage takeFirst() {
-        QueuedMessage entry = Objects.requireNonNull(waiting.removeFirst());
+        QueuedMessage entry = waiting.removeFirst();
         bytes -= entry.queueBytes();
         return entry;
     }
 
     private void clearWaiting() {
+        memoryAccount.drops().record(new DropReport(filter, DropReport.Cause.GROUP_ENDED, 0, "", clearSpilled()));
         while (!waiting.isEmpty()) {
             lose(takeFirst(), DropReport.Cause.GROUP_ENDED, 0);
         }
@@ -324,8 +378,8 @@ final class SharedGroup {
      * @return false if messages remain because the outbox is full
      */
     boolean assign(long nowMillis) {
-        while (!waiting.isEmpty()) {
-            QueuedMessage next = Objects.requireNonNull(waiting.at(0));
+        waiting.requestRead();
+        for (QueuedMessage next = waiting.first(); next != null; next = waiting.first()) {
             if (next.isExpired(nowMillis)) { // [MQTT-3.3.2-5]
                 reportExpired(next.held().message());
                 drop(takeFirst());
@@ -391,32 +445,27 @@ final class SharedGroup {
         }
     }
 
-    /** Drops waiting entries that have expired [MQTT-3.3.2-5]. */
+    /** Drops expired entries that wait in memory [MQTT-3.3.2-5]. */
     void expire(long nowMillis) {
-        boolean dropped = false;
+        waiting.removeIf(entry -> entry.isExpired(nowMillis), entry -> {
+            reportExpired(entry.held().message());
+            discard(entry);
+        });
         earliestExpiryMillis = Message.NEVER;
-        for (int i = 0; i < waiting.size(); i++) {
-            QueuedMessage entry = Objects.requireNonNull(waiting.at(i));
-            if (entry.isExpired(nowMillis)) {
-                waiting.replace(i, null);
-                bytes -= entry.queueBytes();
-                reportExpired(entry.held().message());
-                drop(entry);
-                dropped = true;
-            } else {
-                trackExpiry(entry);
-            }
-        }
-        if (dropped) {
-            waiting.compact();
-        }
+        waiting.forEachInMemory(this::trackExpiry);
+    }
+
+    /** Restores the waiting entries from a snapshot. */
+    void readWaiting(SnapshotReader snapshot) {
+        long bytesOnDisk = waiting.read(new QueueName(filter, true), snapshot, this::charge);
+        bytes += bytesOnDisk;
+        waiting.forEachInMemory(this::trackExpiry);
     }
 
     /** Restores an unsettled offer from a snapshot. */
     void add(long number, PendingOffer offer) {
-        offer.entry.held().retain(memoryAccount);
-        memoryAccount.add(offer.entry.ownBytes());
-        memoryAccount.countQueued(offer.entry.queueBytes());
+        offer.entry.retain(memoryAccount);
+        memoryAccount.countQueued(1, offer.entry.queueBytes());
         offered.put(number, offer);
     }
 

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The Shared Subscription groups of this bucket, oldest first. A group is created when its first member joins and
@@ -185,7 +186,14 @@ final class SharedGroups {
         memoryAccount.drops().record(new DropReport(filter, DropReport.Cause.GROUP_ENDED, 0, "", count));
     }
 
-    private void assign(SharedGroup group, long nowMillis) {
+    /** Returns the group with this filter, or null. */
+    @Nullable
+    SharedGroup find(String filter) {
+        return groups.get(filter);
+    }
+
+    /** Assigns the group's waiting messages to members that have window space. */
+    void assign(SharedGroup group, long nowMillis) {
         blockedByOutbox |= !group.assign(nowMillis);
     }
 

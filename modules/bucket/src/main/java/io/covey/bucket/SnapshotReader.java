@@ -26,8 +26,8 @@ final class SnapshotReader {
     /**
      * Creates a reader.
      *
-     * @param format the snapshot's format version: predecessors exist from version 2, tickets from version 3, and
-     *     per-session queue limits from version 4
+     * @param format the snapshot's format version: predecessors exist from version 2, tickets from version 3,
+     *     per-session queue limits from version 4, and messages on disk from version 6
      */
     SnapshotReader(ByteReader in, int format) {
         this.in = in;
@@ -36,6 +36,11 @@ final class SnapshotReader {
 
     ByteReader in() {
         return in;
+    }
+
+    /** Returns whether each queue states if it has messages on disk. */
+    boolean hasSpilledQueues() {
+        return format >= 6;
     }
 
     /** Reads the part of a snapshot that follows the bucket's version, owner and time. */
@@ -104,9 +109,7 @@ final class SnapshotReader {
             for (int k = ListCodec.count(in); k > 0; k--) {
                 group.add(in.varLong(), loan());
             }
-            for (int k = ListCodec.count(in); k > 0; k--) {
-                group.add(Objects.requireNonNull(entry()));
-            }
+            group.readWaiting(this);
             groups.finishRestore(group);
         }
     }
@@ -155,6 +158,7 @@ final class SnapshotReader {
         if ((flags & 16) != 0) {
             entry.markReceived();
         }
+        entry.setUnlessOutdated((flags & 64) != 0);
         return entry;
     }
 

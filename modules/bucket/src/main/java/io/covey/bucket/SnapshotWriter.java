@@ -13,10 +13,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotWriter {
     /**
-     * The newest format version, used only if the snapshot has back-references to payloads or a session that is bound
-     * to a user. Older versions remain readable.
+     * The newest format version, used only while messages are on disk or the retry cache refers to them. Older versions
+     * remain readable.
      */
-    static final int FORMAT = 5;
+    static final int FORMAT = 6;
+
+    /** The format version of a snapshot with back-references to payloads, or a session that is bound to a user. */
+    static final int FORMAT_WITH_REFERENCES = 5;
 
     private static final int FORMAT_WITH_QUEUE_LIMITS = 4;
 
@@ -26,6 +29,7 @@ final class SnapshotWriter {
     private final ByteWriter out;
     private final long pass;
     private int messages;
+    private int format;
 
     SnapshotWriter(ByteWriter out, long pass) {
         this.out = out;
@@ -37,7 +41,8 @@ final class SnapshotWriter {
     }
 
     void write(BucketVersion version, long owner, long timeMillis, BatchRetryCache senders, BucketState state) {
-        out.u8(oldestSufficientFormat(state));
+        format = usesSpill(senders, state) ? FORMAT : oldestSufficientFormat(state);
+        out.u8(format);
         version.write(out);
         out.i64(owner).i64(timeMillis);
         out.varLong(state.sessions().lastEpoch())
@@ -60,11 +65,23 @@ final class SnapshotWriter {
         state.memoryAccount().write(out);
     }
 
+    /** Returns whether each queue states if it has messages on disk. */
+    boolean hasSpilledQueues() {
+        return format >= FORMAT;
+    }
+
+    private static boolean usesSpill(BatchRetryCache senders, BucketState state) {
+        return !state.memoryAccount().spilled().all().isEmpty()
+                || senders.senders().values().stream()
+                        .anyMatch(last -> last.step().spill() != null
+                                || last.result().results().stream().anyMatch(Result.QueuesLoaded.class::isInstance));
+    }
+
     private static int oldestSufficientFormat(BucketState state) {
         int format = FORMAT_WITHOUT_QUEUE_LIMITS;
         for (SessionState session : state.sessions().sessions()) {
             if (session.user() != null) {
-                return FORMAT;
+                return FORMAT_WITH_REFERENCES;
             }
             format = hasQueueLimits(session) ? FORMAT_WITH_QUEUE_LIMITS : format;
         }
@@ -73,7 +90,7 @@ final class SnapshotWriter {
 
     private static boolean hasQueueLimits(SessionState session) {
         DurableState durable = session.durable();
-        return durable != null && !durable.queue().sessionLimits().equals(QueueLimits.BUCKET_DEFAULTS);
+        return durable != null && !durable.queue().ownLimits().equals(QueueLimits.BUCKET_DEFAULTS);
     }
 
     private void session(SessionState session) {
@@ -104,7 +121,7 @@ final class SnapshotWriter {
                 .i64(session.disconnectedAtMillis());
         if (durable != null) {
             if (limited) {
-                durable.queue().sessionLimits().write(out);
+                durable.queue().ownLimits().write(out);
             }
             durable(durable);
         }
@@ -140,11 +157,7 @@ final class SnapshotWriter {
             group.ready().forEach(member -> out.string(member.clientId));
             out.varInt(group.offered().size());
             group.offered().forEach(this::loan);
-            EntryRing waiting = group.waiting();
-            out.varInt(waiting.size());
-            for (int i = 0; i < waiting.size(); i++) {
-                entry(waiting.at(i));
-            }
+            group.backlog().write(this);
         }
     }
 
@@ -176,7 +189,8 @@ final class SnapshotWriter {
                 | entry.qos().value() << 1
                 | (entry.retain() ? 8 : 0)
                 | (entry.received() ? 16 : 0)
-                | (share != null ? 32 : 0));
+                | (share != null ? 32 : 0)
+                | (entry.unlessOutdated() ? 64 : 0));
         if (share != null) {
             out.varInt(share.snapshotIndex());
         }

@@ -5,7 +5,7 @@ package io.covey.bucket;
  * versions.
  */
 public final class UnknownFormatException extends RuntimeException {
-    UnknownFormatException(String what, int found, int known) {
+    public UnknownFormatException(String what, int found, int known) {
         super(what + " has format " + found + ", this release reads up to " + known);
     }
 }

@@ -43,6 +43,9 @@ record DropExplanation(String reason, String limit, long value, String remedy) {
                 ofExpiry("session_expired", value, limits, SESSION_EXPIRY, "SessionExpiryInterval", "client");
             case EVICTED_FOR_BUCKET -> new DropExplanation(EVICTED, BUCKET, value, OFFLINE);
             case EVICTED_FOR_NODE -> new DropExplanation(EVICTED, MEMORY, limits.applyAsLong(MEMORY), OFFLINE);
+            case EVICTED_FOR_DISK -> new DropExplanation(EVICTED, "storage.max-size", value, OFFLINE);
+            case UNREADABLE ->
+                withoutLimit("unreadable", "No replica had them, and storage.recovery=salvage is set; check the disks");
             case BUCKET_FULL -> new DropExplanation("bucket_full", BUCKET, value, RAISE);
             case NODE_FULL -> new DropExplanation("node_full", MEMORY, limits.applyAsLong(MEMORY), RAISE);
             case TOO_LARGE ->

@@ -1,0 +1,255 @@
+package io.covey.bucket;
+
+import io.covey.protocol.ListCodec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entries that wait in the queue of a session or group, in three parts: a head in memory, runs on disk, and a tail
+ * in memory. Without runs, all entries are in the head.
+ *
+ * <p>The queue charges and releases the entries that it adds and removes. The backlog accounts only for moving them
+ * between memory and disk. A session's Shared Subscription messages always stay in the head, because they must be able
+ * to return to their group; they may therefore overtake messages of other subscriptions.
+ */
+final class Backlog {
+    private final MemoryAccount memoryAccount;
+    private final EntryRing head = new EntryRing();
+    private long headBytes;
+    private @Nullable SpilledQueue spilled;
+
+    Backlog(MemoryAccount memoryAccount) {
+        this.memoryAccount = memoryAccount;
+    }
+
+    /** Returns the number of entries, including those on disk. */
+    int size() {
+        return spilled == null
+                ? head.size()
+                : head.size() + (int) spilled.messages() + spilled.tail().size();
+    }
+
+    boolean isEmpty() {
+        return spilled == null && head.isEmpty();
+    }
+
+    /** Returns the head, which must not be modified. */
+    EntryRing head() {
+        return head;
+    }
+
+    long headBytes() {
+        return headBytes;
+    }
+
+    /** Returns the runs and the tail, or null if no message is on disk. */
+    @Nullable
+    SpilledQueue spilled() {
+        return spilled;
+    }
+
+    /** Returns the oldest entry, or null if there is none or it is on disk. */
+    @Nullable
+    QueuedMessage first() {
+        return head.isEmpty() ? null : head.at(0);
+    }
+
+    /** Returns the newest entry, or null if there is none or it is on disk. */
+    @Nullable
+    QueuedMessage last() {
+        EntryRing ring = spilled == null ? head : spilled.tail();
+        return ring.isEmpty() ? null : ring.at(ring.size() - 1);
+    }
+
+    /** Returns the publish time of the oldest entry, or -1 if there is none. */
+    long oldestPublishedAtMillis() {
+        QueuedMessage first = first();
+        if (first != null) {
+            return first.held().message().publishedAtMillis();
+        }
+        return spilled == null ? -1 : spilled.runs().get(0).front().publishedAtMillis();
+    }
+
+    void addFirst(QueuedMessage entry) {
+        head.addFirst(entry);
+        entered(head, entry);
+    }
+
+    void addLast(QueuedMessage entry) {
+        addTo(spilled == null || entry.share() != null ? head : spilled.tail(), entry);
+    }
+
+    /** Removes the entry that {@link #first} returns, which must not be null. */
+    QueuedMessage removeFirst() {
+        return left(head, head.removeFirst());
+    }
+
+    /** Removes the entry that {@link #last} returns, which must not be null. */
+    QueuedMessage removeLast() {
+        EntryRing ring = spilled == null ? head : spilled.tail();
+        return left(ring, ring.removeLast());
+    }
+
+    /** Removes the entries in memory that match, oldest first, and passes each to {@code removed}. Returns their count. */
+    int removeIf(Predicate<QueuedMessage> unwanted, Consumer<QueuedMessage> removed) {
+        int count = removeIf(head, 0, unwanted, removed);
+        return spilled == null ? count : count + removeIf(spilled.tail(), 0, unwanted, removed);
+    }
+
+    private int removeIf(EntryRing ring, int from, Predicate<QueuedMessage> unwanted, Consumer<QueuedMessage> removed) {
+        int count = 0;
+        for (int i = from; i < ring.size(); i++) {
+            QueuedMessage entry = Objects.requireNonNull(ring.at(i));
+            if (unwanted.test(entry)) {
+                ring.replace(i, null);
+                removed.accept(left(ring, entry));
+                count++;
+            }
+        }
+        if (count > 0) {
+            ring.compact();
+        }
+        return count;
+    }
+
+    /** Visits the entries in memory, oldest first. */
+    void forEachInMemory(Consumer<QueuedMessage> action) {
+        head.forEach(action);
+        if (spilled != null) {
+            spilled.tail().forEach(action);
+        }
+    }
+
+    int sizeInMemory() {
+        return spilled == null ? head.size() : head.size() + spilled.tail().size();
+    }
+
+    /** Requests a check of whether messages must be read from disk. */
+    void requestRead() {
+        if (spilled != null) {
+            memoryAccount.spilled().urgent().add(spilled);
+        }
+    }
+
+    /** The entries that a spill has taken out of a backlog's head and tail. */
+    record Outgoing(List<QueuedMessage> fromHead, List<QueuedMessage> fromTail) {}
+
+    /** Removes the tail, and the head beyond {@code keepBytes}. The caller must pass the result to {@link #spill}. */
+    Outgoing takeForSpill(long keepBytes) {
+        int kept = 0;
+        for (long bytes = 0; kept < head.size(); kept++) {
+            bytes += Objects.requireNonNull(head.at(kept)).queueBytes();
+            if (bytes > keepBytes) {
+                break;
+            }
+        }
+        Outgoing outgoing = new Outgoing(new ArrayList<>(head.size() - kept), new ArrayList<>());
+        removeIf(head, kept, entry -> entry.share() == null, outgoing.fromHead::add);
+        if (spilled != null) {
+            removeIf(spilled.tail(), 0, entry -> true, outgoing.fromTail::add);
+        }
+        return outgoing;
+    }
+
+    /** Writes the entries to disk, and releases their memory. */
+    void spill(QueueName name, Outgoing outgoing, ChunkWriter writer, int chunkBytes) {
+        SpilledQueue queue = spilled == null ? new SpilledQueue(name, memoryAccount) : spilled;
+        spilled = queue;
+        queue.insert(0, outgoing.fromHead, writer, chunkBytes);
+        queue.insert(queue.runs().size(), outgoing.fromTail, writer, chunkBytes);
+        outgoing.fromHead.forEach(entry -> entry.release(memoryAccount));
+        outgoing.fromTail.forEach(entry -> entry.release(memoryAccount));
+    }
+
+    /**
+     * Adds an entry that was read from the first run to the head.
+     *
+     * @return false if the entry is an outdated retained message, and was not added
+     */
+    boolean load(QueuedMessage entry) {
+        if (!Objects.requireNonNull(spilled).retained().admits(entry)) {
+            return false;
+        }
+        entry.retain(memoryAccount);
+        addTo(head, entry);
+        return true;
+    }
+
+    /**
+     * Drops all runs, and appends the tail to the head.
+     *
+     * @param outdated receives the outdated retained messages of the tail, which are removed
+     */
+    void closeSpilled(Consumer<QueuedMessage> outdated) {
+        SpilledQueue queue = spilled;
+        if (queue == null) {
+            return;
+        }
+        removeIf(queue.tail(), 0, entry -> true, entry -> {
+            if (queue.retained().admits(entry)) {
+                addTo(head, entry);
+            } else {
+                outdated.accept(entry);
+            }
+        });
+        queue.close();
+        spilled = null;
+    }
+
+    void write(SnapshotWriter snapshot) {
+        snapshot.out().varInt(head.size());
+        head.forEach(snapshot::entry);
+        if (snapshot.hasSpilledQueues()) {
+            snapshot.out().bool(spilled != null);
+        }
+        if (spilled != null) {
+            spilled.write(snapshot);
+        }
+    }
+
+    /**
+     * Fills this empty backlog with what {@link #write} wrote.
+     *
+     * @param charge called for each entry in memory
+     * @return the size of the entries on disk, for the queue's limit
+     */
+    long read(QueueName name, SnapshotReader snapshot, Consumer<QueuedMessage> charge) {
+        Consumer<QueuedMessage> add = charge.andThen(this::addLast);
+        for (int i = ListCodec.count(snapshot.in()); i > 0; i--) {
+            add.accept(Objects.requireNonNull(snapshot.entry()));
+        }
+        if (!snapshot.hasSpilledQueues() || !snapshot.in().bool()) {
+            return 0;
+        }
+        SpilledQueue queue = new SpilledQueue(name, memoryAccount);
+        spilled = queue;
+        queue.read(snapshot).forEach(add);
+        memoryAccount.countQueued(queue.messages(), queue.queueBytes());
+        return queue.queueBytes();
+    }
+
+    private void addTo(EntryRing ring, QueuedMessage entry) {
+        ring.addLast(entry);
+        entered(ring, entry);
+    }
+
+    private void entered(EntryRing ring, QueuedMessage entry) {
+        headBytes += ring == head ? entry.queueBytes() : 0;
+        if (entry.share() == null) {
+            memoryAccount.addSpillable(entry.ownBytes() + entry.held().startWaiting());
+        }
+    }
+
+    private QueuedMessage left(EntryRing ring, @Nullable QueuedMessage removed) {
+        QueuedMessage entry = Objects.requireNonNull(removed);
+        headBytes -= ring == head ? entry.queueBytes() : 0;
+        if (entry.share() == null) {
+            memoryAccount.addSpillable(-entry.ownBytes() - entry.held().stopWaiting());
+        }
+        return entry;
+    }
+}

@@ -1,0 +1,20 @@
+package io.covey.bucket;
+
+import io.covey.protocol.ByteReader;
+import io.covey.protocol.ByteWriter;
+
+/**
+ * Names a queue in a bucket.
+ *
+ * @param name the client id of a session, or the filter of a Shared Subscription
+ * @param group whether the queue belongs to a Shared Subscription
+ */
+public record QueueName(String name, boolean group) {
+    void write(ByteWriter out) {
+        out.string(name).bool(group);
+    }
+
+    static QueueName read(ByteReader in) {
+        return new QueueName(in.string(), in.bool());
+    }
+}
