@@ -28,6 +28,9 @@ final class ClientSearch {
      */
     private static final int SLICE_MIN = 4;
 
+    /** The pause before a command is retried while the head of its queue is loaded from disk. */
+    private static final int LOAD_POLL_MICROS = 10_000;
+
     private static final String NOT_SERVING = "this node is not serving clients";
 
     private final Shard shard;
@@ -98,9 +101,25 @@ final class ClientSearch {
         }
         shard.loop.schedule(1_000L * MILLIS_MAX, () -> order.report(null));
         if (command instanceof MaintenanceCommand asked) {
-            shard.lanes.ask(partition, asked, order::report);
+            ask(partition, clientId, asked, order);
         } else {
             lane.submit(command, true, order::report);
         }
+    }
+
+    private void ask(int partition, String clientId, MaintenanceCommand command, Order order) {
+        shard.lanes.ask(partition, command, result -> {
+            if (!(result instanceof Result.QueueOnDisk)) {
+                order.report(result);
+            } else if (!order.answered) {
+                Runnable retry = () -> ask(partition, clientId, command, order);
+                shard.lanes
+                        .lane(partition)
+                        .submit(
+                                new MaintenanceCommand.PinQueue(clientId),
+                                true,
+                                pinned -> shard.loop.schedule(LOAD_POLL_MICROS, retry));
+            }
+        });
     }
 }

@@ -305,6 +305,17 @@ public final class Node {
     }
 
     /**
+     * Submits messages that this node has read from disk. Thread-safe.
+     *
+     * @param confirmed runs on one of the node's event loops, unless this incarnation ends first
+     */
+    public void load(int partition, MaintenanceCommand.LoadSpilled load, Runnable confirmed) {
+        Shard shard = shards.get(partition % shards.size());
+        shard.loop.submit(() -> shard.load(partition, load, confirmed));
+        shard.loop.wakeUp();
+    }
+
+    /**
      * Changes a subscription of a client on this shard at an operator's request. Thread-safe.
      *
      * @param done runs on one of the node's event loops; receives null if the client is not connected there. Never runs

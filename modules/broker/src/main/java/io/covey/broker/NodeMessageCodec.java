@@ -44,7 +44,8 @@ public final class NodeMessageCodec {
         FIGURES,
         LEASE_RETURNED,
         QUESTION,
-        REPLY;
+        REPLY,
+        QUEUE_LOADED;
 
         private static final Kind[] VALUES = values();
 
@@ -77,6 +78,8 @@ public final class NodeMessageCodec {
             publishes.from().write(kind(Kind.PUBLISHES, out));
             out.varLong(publishes.sequence());
             ListCodec.write(publishes.items(), NodeMessageCodec::writeItem, out);
+        } else if (message instanceof ShardMessage.QueueLoaded loaded) {
+            kind(Kind.QUEUE_LOADED, out).string(loaded.clientId()).varLong(loaded.epoch());
         } else if (message instanceof ShardMessage.PublishesReceived received) {
             received.from().write(kind(Kind.PUBLISHES_RECEIVED, out));
             out.varLong(received.sequence());
@@ -220,6 +223,7 @@ public final class NodeMessageCodec {
                         ListCodec.read(in, NodeMessageCodec::readShardDigest),
                         ListCodec.read(in, ByteReader::i64));
             case HINTS -> new ShardMessage.Hints(ListCodec.read(in, from -> readHint(from, target)));
+            case QUEUE_LOADED -> new ShardMessage.QueueLoaded(in.string(), in.varLong());
             case PUBLISHES ->
                 new ShardMessage.Publishes(
                         ShardAddress.read(in), in.varLong(), ListCodec.read(in, NodeMessageCodec::readItem));

@@ -60,7 +60,14 @@ public record NodeSettings(
      * @param messagesMax the maximum number of messages
      * @param bytesMax the maximum number of bytes
      */
-    public record QueueSettings(int messagesMax, long bytesMax) {}
+    public record QueueSettings(int messagesMax, long bytesMax) {
+        /** Returns the limits by which retained messages are paced, so that a wildcard does not spill all of them. */
+        QueueSettings forRetained() {
+            return new QueueSettings(
+                    Math.min(messagesMax, BucketLimits.DEFAULT.queueMessagesMax()),
+                    Math.min(bytesMax, BucketLimits.DEFAULT.queueBytesMax()));
+        }
+    }
 
     /** The defaults of a standalone node. */
     public static final NodeSettings SINGLE = new NodeSettings(

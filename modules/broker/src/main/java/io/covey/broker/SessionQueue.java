@@ -92,6 +92,13 @@ final class SessionQueue {
         });
     }
 
+    /** Fetches the messages that the bucket has dispatched after loading them from disk. */
+    void fetchLoaded() {
+        flushAcknowledgements();
+        Command fetch = new Command.Fetch(client.clientId(), client.epoch(), connection.nextSequence());
+        client.lane().submit(fetch, true, this::handed);
+    }
+
     private void fetched(List<QueueEntry> entries) {
         if (entries.isEmpty()) {
             handed(entries); // the connection also needs an empty response

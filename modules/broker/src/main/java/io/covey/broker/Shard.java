@@ -1,6 +1,7 @@
 package io.covey.broker;
 
 import io.covey.bucket.Command;
+import io.covey.bucket.MaintenanceCommand;
 import io.covey.bucket.OutboxEntry;
 import io.covey.bucket.Result;
 import io.covey.connection.SessionSettings;
@@ -230,6 +231,8 @@ final class Shard implements BucketCommands {
         }
         if (message instanceof ShardMessage.Hints arrived) {
             hinted(arrived);
+        } else if (message instanceof ShardMessage.QueueLoaded loaded) {
+            queueLoaded(loaded);
         } else if (message instanceof ShardMessage.Publishes publishes) {
             nowMillis();
             channels.arrived(publishes);
@@ -290,6 +293,25 @@ final class Shard implements BucketCommands {
             connection.hinted(recipient.sequence(), recipient.delivery(message));
         } else {
             registry.unsettled(recipient.clientId()).forEach(ShardConnection::hintMissed);
+        }
+    }
+
+    /** Submits messages that were read from disk, and notifies their consumers once the bucket has confirmed them. */
+    void load(int partition, MaintenanceCommand.LoadSpilled load, Runnable confirmed) {
+        lanes.lane(partition).submit(load, true, result -> {
+            for (Result.QueuesLoaded.Consumer consumer : ((Result.QueuesLoaded) result).consumers()) {
+                link.send(consumer.shard(), new ShardMessage.QueueLoaded(consumer.clientId(), consumer.epoch()));
+            }
+            confirmed.run();
+        });
+    }
+
+    private void queueLoaded(ShardMessage.QueueLoaded loaded) {
+        ShardConnection connection = registry.current(loaded.clientId());
+        if (connection != null && connection.epoch() == loaded.epoch() && connection.isOpen()) {
+            connection.queue().fetchLoaded();
+        } else {
+            registry.unsettled(loaded.clientId()).forEach(ShardConnection::hintMissed);
         }
     }
 

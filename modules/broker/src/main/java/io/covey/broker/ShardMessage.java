@@ -16,6 +16,9 @@ public sealed interface ShardMessage extends NodeMessage {
         public record Hint(Message message, List<Result.Recipient> recipients) {}
     }
 
+    /** Notifies a connection that messages of its queue were loaded from disk, so that it fetches them. */
+    record QueueLoaded(String clientId, long epoch) implements ShardMessage {}
+
     /**
      * Publishes for the receiving shard's transient sessions, and QoS 0 publishes for all its sessions. Numbered per
      * pair of shards.

@@ -388,7 +388,7 @@ final class SubscribeFlow {
      * whole queue.
      */
     private boolean fitsQueue(int others, long bytes) {
-        NodeSettings.QueueSettings queue = shard.settings.queue();
+        NodeSettings.QueueSettings queue = shard.settings.queue().forRetained();
         return others == 0 || others < queue.messagesMax() / 4 && bytes <= queue.bytesMax() / 4;
     }
 
@@ -459,7 +459,7 @@ final class SubscribeFlow {
      * live messages.
      */
     private boolean queueHasCapacity() {
-        NodeSettings.QueueSettings queue = shard.settings.queue();
+        NodeSettings.QueueSettings queue = shard.settings.queue().forRetained();
         return queued == 0
                 || queued <= queue.messagesMax() / 4
                         && queued * (enqueuedBytes / Math.max(1, enqueuedMessages)) <= queue.bytesMax() / 4;

@@ -9,7 +9,10 @@ package io.covey.control;
  */
 public final class FeatureLevel {
     /** The level that this node announces. */
-    public static final int CURRENT = 1;
+    public static final int CURRENT = 2;
+
+    /** Buckets may spill queues to disk, and nodes serve each other's reads of them. */
+    public static final int SPILL = 2;
 
     private FeatureLevel() {}
 }
