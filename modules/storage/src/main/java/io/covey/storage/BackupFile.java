@@ -1,6 +1,7 @@
 package io.covey.storage;
 
 import io.covey.bucket.Bucket;
+import io.covey.bucket.Chunk;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.SplicedBytes;
 import java.io.ByteArrayOutputStream;
@@ -12,13 +13,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * A backup of all sessions and retained messages in one file. It has the newest intact replica of each bucket from the
  * data directories of stopped nodes.
  *
  * <p>The file starts with {@code COVEYBAK}, the format version, the number of partitions and the number of buckets.
- * Each bucket follows with its partition, length, CRC32C and bytes. All numbers are four bytes long.
+ * Each bucket follows with its partition, length, CRC32C and bytes. All numbers are four bytes long. A bucket with
+ * messages on disk is followed by their chunks, in {@linkplain ChunkCodec lists} of which the last is empty.
  */
 public final class BackupFile {
     static final long MAGIC = 0x434F_5645_5942_414BL; // "COVEYBAK"
@@ -35,7 +38,19 @@ public final class BackupFile {
         if (Files.exists(file)) {
             throw new StorageException("cannot write " + file + ": the file already exists");
         }
-        List<RecoveredReplica> newest = newest(directories);
+        List<OfflineDirectory> opened = new ArrayList<>();
+        try {
+            List<RecoveredReplica> newest = newest(directories, opened);
+            return write(
+                    newest,
+                    opened.stream().<ChunkSupplier>map(OfflineDirectory::chunks).toList(),
+                    file);
+        } finally {
+            opened.forEach(OfflineDirectory::close);
+        }
+    }
+
+    private static BackupContents write(List<RecoveredReplica> newest, List<ChunkSupplier> chunks, Path file) {
         try (PendingFile pending = new PendingFile(file)) {
             int present =
                     (int) newest.stream().filter(copy -> copy.bucket() != null).count();
@@ -45,7 +60,10 @@ public final class BackupFile {
                 Bucket bucket = copy.bucket();
                 if (bucket != null) {
                     contents = contents.plus(bucket);
-                    pending.out().write(part(copy.partition(), bucket));
+                    BackupSection section = new BackupSection(copy.partition(), bucket);
+                    for (byte[] piece = section.next(chunks); piece != null; piece = section.next(chunks)) {
+                        pending.out().write(piece);
+                    }
                 }
             }
             pending.commit();
@@ -78,6 +96,11 @@ public final class BackupFile {
                 public void bucket(int partition, Bucket bucket, byte[] bytes) throws IOException {
                     write(partition, bytes, bytes.length, pending.out());
                 }
+
+                @Override
+                public void chunks(int partition, List<Chunk> chunks) throws IOException {
+                    pending.out().write(ChunkCodec.encode(chunks));
+                }
             });
             pending.commit();
             return contents;
@@ -94,13 +117,13 @@ public final class BackupFile {
     }
 
     /**
-     * Returns the header of a backup that has every partition. It must be followed by one {@link #part} per partition.
+     * Returns the header of a backup that has every partition. It must be followed by one {@link BackupSection} per partition.
      */
     public static byte[] head(int partitions) {
         return bytes(out -> writeHead(LogFormat.VERSION, partitions, partitions, out));
     }
 
-    /** Serializes one bucket as a section of a backup file. */
+    /** Serializes one bucket as the start of its {@link BackupSection}. */
     public static byte[] part(int partition, Bucket bucket) {
         SplicedBytes snapshot = bucket.snapshot();
         ByteWriter part = new ByteWriter(3 * Integer.BYTES + snapshot.length());
@@ -130,17 +153,22 @@ public final class BackupFile {
         out.write(bucket, 0, length);
     }
 
-    private static List<RecoveredReplica> newest(List<Path> directories) {
+    /** @param opened receives the directories, which the caller must close */
+    private static List<RecoveredReplica> newest(List<Path> directories, List<OfflineDirectory> opened) {
         List<RecoveredReplica> newest = new ArrayList<>();
         String formation = "";
-        for (Path directory : directories) {
-            StorageCheck doctor = StorageCheck.examine(directory);
-            if (!formation.isEmpty() && !doctor.formation().isEmpty() && !formation.equals(doctor.formation())) {
+        for (Path directory : directories.stream().distinct().toList()) {
+            OfflineDirectory source = OfflineDirectory.open(directory);
+            opened.add(source);
+            NodeIdentity identity = source.identity();
+            if (!formation.isEmpty() && !identity.formation().isEmpty() && !formation.equals(identity.formation())) {
                 throw new StorageException(directory + " belongs to a different cluster formation than the preceding"
                         + " directories; back up each formation to a separate file");
             }
-            formation = formation.isEmpty() ? doctor.formation() : formation;
-            List<RecoveredReplica> copies = doctor.copies();
+            formation = formation.isEmpty() ? identity.formation() : formation;
+            List<RecoveredReplica> copies = IntStream.range(0, identity.partitions())
+                    .mapToObj(source.recover()::copy)
+                    .toList();
             if (!newest.isEmpty() && newest.size() != copies.size()) {
                 throw new StorageException(directory + " was created with " + copies.size()
                         + " partitions, but the preceding directory with " + newest.size());

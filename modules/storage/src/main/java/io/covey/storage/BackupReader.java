@@ -2,6 +2,8 @@ package io.covey.storage;
 
 import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketLimits;
+import io.covey.bucket.Chunk;
+import io.covey.bucket.ChunkRanges;
 import io.covey.bucket.UnknownFormatException;
 import io.covey.protocol.ByteReader;
 import java.io.DataInputStream;
@@ -11,6 +13,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
 
 /** Reads and verifies a {@link BackupFile} in one pass, with one bucket in memory at a time. */
 final class BackupReader {
@@ -29,6 +32,9 @@ final class BackupReader {
         void head(int format, int partitions, int buckets) throws IOException;
 
         void bucket(int partition, Bucket bucket, byte[] bytes) throws IOException;
+
+        /** Receives chunks of the last bucket. If it has any, the last call has none. */
+        void chunks(int partition, List<Chunk> chunks) throws IOException;
     }
 
     /**
@@ -90,6 +96,34 @@ final class BackupReader {
     }
 
     private Bucket readBucket(int partition, Sink sink) throws IOException {
+        byte[] bytes = readChecked(partition);
+        Bucket bucket = decode(partition, bytes);
+        sink.bucket(partition, bucket, bytes);
+        ChunkRanges referenced = bucket.spilled().referenced();
+        if (!referenced.isEmpty()
+                && !referenced.minus(readChunks(partition, sink)).isEmpty()) {
+            throw new StorageException(name + " lacks queued messages of partition " + partition);
+        }
+        return bucket;
+    }
+
+    /** Returns the positions for which the backup has a chunk and its shared chunks. */
+    private ChunkRanges readChunks(int partition, Sink sink) throws IOException {
+        ChunkRanges found = new ChunkRanges();
+        List<Chunk> chunks;
+        do {
+            chunks = ChunkCodec.decodeBody(new ByteReader(readChecked(partition)));
+            for (Chunk chunk : chunks) {
+                if (chunk.dependencies().stream().allMatch(found::covers)) {
+                    found.add(chunk.range());
+                }
+            }
+            sink.chunks(partition, chunks);
+        } while (!chunks.isEmpty());
+        return found;
+    }
+
+    private byte[] readChecked(int partition) throws IOException {
         int length = in.readInt();
         int crc = in.readInt();
         if (length < 0) {
@@ -102,9 +136,7 @@ final class BackupReader {
         if (crc != LogFormat.crc(bytes, 0, length)) {
             throw new StorageException(name + " fails its checksum at partition " + partition);
         }
-        Bucket bucket = decode(partition, bytes);
-        sink.bucket(partition, bucket, bytes);
-        return bucket;
+        return bytes;
     }
 
     private Bucket decode(int partition, byte[] bytes) {

@@ -1,6 +1,7 @@
 package io.covey.storage;
 
 import io.covey.bucket.Bucket;
+import io.covey.bucket.Chunk;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -53,28 +54,58 @@ public final class BackupRestore {
 
     private static BackupContents restore(BackupReader reader, Disk disk, String node, String cluster)
             throws IOException {
-        if (!disk.list().isEmpty()) {
+        ChunkDatabases databases = disk.chunkDatabases();
+        if (!disk.list().isEmpty() || !databases.list().isEmpty()) {
             throw new StorageException(disk + " is not empty; move it away, or restore to another directory");
         }
         try {
-            BackupContents contents = reader.readTo(new BackupReader.Sink() {
-                @Override
-                public void head(int format, int partitions, int buckets) {
-                    // The identity is written last, so that no node starts from an interrupted restore.
-                }
-
-                @Override
-                public void bucket(int partition, Bucket bucket, byte[] bytes) throws IOException {
-                    new SnapshotFile(partition, 0, true).write(disk, bucket.version(), bytes, bytes.length);
-                }
-            });
+            BackupContents contents;
+            try (DirectorySink sink = new DirectorySink(disk)) {
+                contents = reader.readTo(sink);
+            }
             new NodeIdentity(node, cluster, contents.partitions()).write(disk);
             return contents;
         } catch (IOException | RuntimeException | OutOfMemoryError failure) {
             for (String name : disk.list()) { // the directory was empty and is locked, so all files are ours
                 disk.delete(name);
             }
+            for (String name : databases.list()) {
+                databases.delete(name);
+            }
+            disk.delete(RocksDatabases.DIRECTORY);
             throw failure;
+        }
+    }
+
+    /** Writes everything but the identity, without which no node starts from an interrupted restore. */
+    private static final class DirectorySink implements BackupReader.Sink, AutoCloseable {
+        private final Disk disk;
+        private ChunkStore store = ChunkStore.none(0);
+
+        DirectorySink(Disk disk) {
+            this.disk = disk;
+        }
+
+        @Override
+        public void head(int format, int partitions, int buckets) throws IOException {
+            store = ChunkStore.open(disk.chunkDatabases(), partitions, false, StorageEvents.NONE);
+        }
+
+        @Override
+        public void bucket(int partition, Bucket bucket, byte[] bytes) throws IOException {
+            new SnapshotFile(partition, 0, true).write(disk, bucket.version(), bytes, bytes.length);
+        }
+
+        @Override
+        public void chunks(int partition, List<Chunk> chunks) throws IOException {
+            if (!(chunks.isEmpty() ? store.awaitWritten(partition) : store.addAndThrottle(partition, chunks))) {
+                throw new IOException("cannot write queued messages: " + store.lastFailure());
+            }
+        }
+
+        @Override
+        public void close() {
+            store.close();
         }
     }
 }

@@ -4,6 +4,7 @@ import io.covey.bucket.Bucket;
 import io.covey.bucket.ReplicationStep;
 import io.covey.protocol.SplicedBytes;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The write-ahead log of the batches that replicas apply, from which the buckets are recovered at startup. Calls for
@@ -68,7 +69,8 @@ public interface BucketJournal {
     boolean isWritable(int partition, Bucket bucket);
 
     /**
-     * Appends a batch that this replica has applied, to be written by the next {@link #flush}. Idempotent.
+     * Appends a batch that this replica has applied, to be written by the next {@link #flush}, and takes over the
+     * chunks that it has spilled. Idempotent.
      *
      * @param bucket the bucket after the batch
      * @param step how the owner applied the batch
@@ -112,4 +114,14 @@ public interface BucketJournal {
      * @param listener receives false if the fsync failed: nothing may be acknowledged, and the replica must retry
      */
     void whenDurable(Consumer<Boolean> listener);
+
+    /** Like {@link #whenDurable}, but waits for an fsync with any durability. Thread-safe. */
+    default void whenSynced(Consumer<Boolean> listener) {
+        whenDurable(listener);
+    }
+
+    /** Returns the store for spilled messages, or null without persistence. Thread-safe. */
+    default @Nullable ChunkStore chunks() {
+        return null;
+    }
 }

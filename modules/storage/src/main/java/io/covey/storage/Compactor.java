@@ -38,6 +38,7 @@ final class Compactor {
 
     private final Disk disk;
     private final SegmentLog log;
+    private final ChunkStore chunks;
     private final DiskReserve reserve;
     private final StorageSettings settings;
     private final StorageEvents events;
@@ -65,12 +66,14 @@ final class Compactor {
     Compactor(
             Disk disk,
             SegmentLog log,
+            ChunkStore chunks,
             DiskReserve reserve,
             StorageSettings settings,
             StorageEvents events,
             PartitionFiles[] filesOf) {
         this.disk = disk;
         this.log = log;
+        this.chunks = chunks;
         this.reserve = reserve;
         this.settings = settings;
         this.events = events;
@@ -222,7 +225,10 @@ final class Compactor {
         synchronized (this) {
             // Check and report under one lock, or this could report free space just after a write has failed on a full
             // disk.
-            boolean fullNow = log.isBroken() || reserve.isDepleted() || usableBytes < settings.reserveBytes();
+            boolean fullNow = log.isBroken()
+                    || chunks.isBlocked()
+                    || reserve.isDepleted()
+                    || usableBytes < settings.reserveBytes();
             full = fullNow;
             report(fullNow);
         }
@@ -240,7 +246,10 @@ final class Compactor {
             return;
         }
         if (fullNow && !reserve.isDepleted() && usableBytes >= settings.reserveBytes()) {
-            LOG.error("cannot write the log, rejecting messages until it is writable; directory={}", disk);
+            LOG.error(
+                    "cannot write the {}, rejecting messages until it is writable; directory={}",
+                    chunks.isBlocked() ? "queue directory" : "log",
+                    disk);
         } else if (fullNow) {
             LOG.error(
                     "the disk is full, rejecting QoS 1 and 2 messages until space is freed; directory={} usable={}"
@@ -317,6 +326,9 @@ final class Compactor {
         DiskJournal.Snapshot written = wanted.snapshot();
         if (written == null) {
             return;
+        }
+        if (!chunks.of(partition).isSpillWritten() && !chunks.awaitWritten(partition)) {
+            throw new IOException("the log is still needed for queued messages that could not be written");
         }
         long before = System.nanoTime();
         SnapshotFile file = new SnapshotFile(partition, written.position(), true);

@@ -59,4 +59,14 @@ interface Disk extends Closeable {
 
     /** Returns how many bytes this process can still write. */
     long usableBytes() throws IOException;
+
+    /** Returns the size of the device. */
+    default long deviceBytes() throws IOException {
+        return usableBytes();
+    }
+
+    /** Returns the databases for queued messages that buckets have spilled. */
+    default ChunkDatabases chunkDatabases() {
+        return ChunkDatabases.NONE;
+    }
 }

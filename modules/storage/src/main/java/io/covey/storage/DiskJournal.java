@@ -2,10 +2,12 @@ package io.covey.storage;
 
 import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketVersion;
+import io.covey.bucket.Chunk;
 import io.covey.bucket.ReplicationStep;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.SplicedBytes;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskJournal.class);
 
     private final Disk disk;
+    private final ChunkStore chunks;
     private final StorageSettings settings;
     private final StorageEvents events;
     private final SegmentLog log;
@@ -62,24 +65,25 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
 
     DiskJournal(
             Disk disk,
-            int partitions,
+            ChunkStore chunks,
             StorageSettings settings,
             StorageEvents events,
             SegmentLog log,
             DiskReserve reserve,
             Runnable release) {
         this.disk = disk;
+        this.chunks = chunks;
         this.settings = settings;
         this.events = events;
         this.log = log;
         this.flushLog = log::flush;
         this.reserve = reserve;
         this.release = release;
-        this.filesOf = new PartitionFiles[partitions];
-        for (int i = 0; i < partitions; i++) {
+        this.filesOf = new PartitionFiles[chunks.partitionCount()];
+        for (int i = 0; i < filesOf.length; i++) {
             filesOf[i] = new PartitionFiles();
         }
-        this.compactor = new Compactor(disk, log, reserve, settings, events, filesOf);
+        this.compactor = new Compactor(disk, log, chunks, reserve, settings, events, filesOf);
         this.syncRecovery = new SyncFailureRecovery(disk, log, settings, events, filesOf);
         this.synchronizer = new LogSyncer(log, disk, events, syncRecovery, compactor::compactSoon);
     }
@@ -126,6 +130,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
 
     @Override
     public boolean appendBatch(int partition, Bucket bucket, ReplicationStep step, byte[] batch, int length) {
+        storeChunks(partition, bucket);
         PartitionFiles files = filesOf[partition];
         if (!files.endAt(bucket.version(), bucket.owner())) {
             if (continues(files, bucket, step)) {
@@ -141,6 +146,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
 
     @Override
     public boolean appendLargeBatch(int partition, Bucket bucket, ReplicationStep step, SplicedBytes batch) {
+        storeChunks(partition, bucket);
         PartitionFiles files = filesOf[partition];
         boolean written;
         if (files.endAt(bucket.version(), bucket.owner())) {
@@ -157,6 +163,13 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
         return written;
     }
 
+    private void storeChunks(int partition, Bucket bucket) {
+        List<Chunk> spilled = bucket.takeChunks();
+        if (!spilled.isEmpty()) {
+            chunks.of(partition).add(spilled);
+        }
+    }
+
     private static boolean continues(PartitionFiles files, Bucket bucket, ReplicationStep step) {
         return files.endAt(step.before(), step.ownerBefore())
                 && step.after().equals(bucket.version())
@@ -171,6 +184,9 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
 
     @Override
     public boolean writeSnapshot(int partition, Bucket bucket) {
+        if (!chunks.of(partition).isSpillWritten()) {
+            return false; // recovery would skip the earlier records, from which it rebuilds unwritten chunks
+        }
         PartitionFiles files = filesOf[partition];
         files.trust(); // clear the flag before writing, since another fsync may fail meanwhile
         Snapshot snapshot = snapshot(bucket);
@@ -202,6 +218,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
         files.drop();
         files.recordSnapshot(log.end(), 0);
         compactor.forget(partition, log.end());
+        chunks.of(partition).releaseAll();
         syncRecovery.markWritten(partition);
         flush();
     }
@@ -213,7 +230,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
 
     /** Returns whether files of this partition may exist. Thread-safe. */
     public boolean mayHold(int partition) {
-        return filesOf[partition].mayExist();
+        return filesOf[partition].mayExist() || !chunks.of(partition).isEmpty();
     }
 
     @Override
@@ -252,6 +269,16 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
         } else {
             listener.accept(true); // safe: the caller acknowledges nothing after a failed flush
         }
+    }
+
+    @Override
+    public void whenSynced(Consumer<Boolean> listener) {
+        synchronizer.whenSynced(listener);
+    }
+
+    @Override
+    public ChunkStore chunks() {
+        return chunks;
     }
 
     /** Returns whether new messages must be rejected because the disk is nearly full. Thread-safe. */

@@ -230,6 +230,16 @@ final class NioDisk implements Disk {
         return store.getUsableSpace();
     }
 
+    @Override
+    public long deviceBytes() throws IOException {
+        return store.getTotalSpace();
+    }
+
+    @Override
+    public ChunkDatabases chunkDatabases() {
+        return new RocksDatabases(directory);
+    }
+
     /** Unlocks the directory. */
     @Override
     public void close() throws IOException {

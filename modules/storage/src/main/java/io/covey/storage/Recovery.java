@@ -4,6 +4,7 @@ import io.covey.bucket.Batch;
 import io.covey.bucket.BatchCodec;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketLimits;
+import io.covey.bucket.Chunk;
 import io.covey.bucket.ReplicationStep;
 import io.covey.bucket.UnknownFormatException;
 import io.covey.protocol.ByteReader;
@@ -19,8 +20,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rebuilds the buckets from their newest intact snapshots and the log, without modifying the directory. The startup
- * thread reads the files, and {@link RecoveryThreads} apply the records to the buckets.
+ * Rebuilds the buckets from their newest intact snapshots and the log, without modifying those. The startup
+ * thread reads the files, and {@link RecoveryThreads} apply the records to the buckets. Chunks that the
+ * records spill again are added to the {@link ChunkStore}, which may have lost them in a crash.
  *
  * <p>If records of a partition are missing, its bucket stops before the gap and is marked as damaged, since an
  * acknowledged message may be lost.
@@ -33,6 +35,7 @@ final class Recovery implements LogReader.Visitor {
     private static final int LOADED_EARLY_BYTES_MAX = 1 << 20;
 
     private final Disk disk;
+    private final ChunkStore chunks;
     private final BucketLimits limits;
     private final LogReader log;
     private final PartitionState[] partitions;
@@ -66,7 +69,9 @@ final class Recovery implements LogReader.Visitor {
         private @Nullable String suspectedDamage;
     }
 
-    Recovery(Disk disk, int partitionCount, BucketLimits limits, StorageEvents events) throws IOException {
+    Recovery(Disk disk, ChunkStore chunks, BucketLimits limits, StorageEvents events) throws IOException {
+        int partitionCount = chunks.partitionCount();
+        this.chunks = chunks;
         this.disk = disk;
         this.limits = limits;
         this.partitions = new PartitionState[partitionCount];
@@ -110,9 +115,7 @@ final class Recovery implements LogReader.Visitor {
         } catch (UncheckedIOException failure) {
             throw failure.getCause();
         } catch (UnknownFormatException newer) {
-            throw new StorageException(
-                    "storage.directory: " + disk + ": " + newer.getMessage() + "; this data requires a newer release",
-                    newer);
+            throw StorageException.newerRelease(disk, newer);
         } finally {
             threads = null;
         }
@@ -223,13 +226,13 @@ final class Recovery implements LogReader.Visitor {
         if (kind == LogFormat.DROPPED) {
             partitions[number] = new PartitionState();
         } else if (position < partition.lostAt) {
-            apply(partition, body);
+            apply(number, partition, body);
         } else if (position < log.synced()) {
             partition.damage = "its snapshot is corrupt";
         }
     }
 
-    private static void apply(PartitionState partition, ByteReader body) {
+    private void apply(int number, PartitionState partition, ByteReader body) {
         Bucket bucket = partition.bucket;
         ReplicationStep step = ReplicationStep.read(body);
         if (bucket == null) {
@@ -245,6 +248,10 @@ final class Recovery implements LogReader.Visitor {
                 partition.damage = "records between " + bucket.version() + " and " + step.before() + " are missing";
             }
             return;
+        }
+        List<Chunk> spilled = bucket.takeChunks();
+        if (!spilled.isEmpty()) {
+            chunks.addReplayed(number, spilled);
         }
         if (partition.damage == null) {
             partition.suspectedDamage = null;

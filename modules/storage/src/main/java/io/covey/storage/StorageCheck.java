@@ -1,9 +1,7 @@
 package io.covey.storage;
 
 import io.covey.bucket.Bucket;
-import io.covey.bucket.BucketLimits;
 import io.covey.bucket.BucketStatistics;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,26 +17,22 @@ import java.util.List;
  */
 public record StorageCheck(
         List<String> lines, List<StorageDamage> faults, List<RecoveredReplica> copies, String node, String formation) {
+    private static final int VERIFIED_BYTES = 1 << 20;
+
     /**
      * Reads all files of a directory.
      *
      * @throws StorageException if a running node uses the directory, it belongs to no node, or a newer release wrote it
      */
     public static StorageCheck examine(Path directory) {
-        if (!directory.resolve(NodeIdentity.FILE).toFile().isFile()) {
-            throw new StorageException(directory + " is not a node's directory: it has no " + NodeIdentity.FILE);
-        }
-        try (NioDisk disk = NioDisk.open(directory)) {
-            return examine(disk);
-        } catch (IOException failure) {
-            throw new StorageException("cannot read " + directory + ": " + NioDisk.reason(failure), failure);
+        try (OfflineDirectory opened = OfflineDirectory.open(directory)) {
+            return examine(opened);
         }
     }
 
-    static StorageCheck examine(Disk disk) throws IOException {
-        NodeIdentity identity = NodeIdentity.read(disk);
-        Recovery recovery = new Recovery(disk, identity.partitions(), BucketLimits.DEFAULT, StorageEvents.NONE);
-        recovery.run();
+    private static StorageCheck examine(OfflineDirectory directory) {
+        NodeIdentity identity = directory.identity();
+        Recovery recovery = directory.recover();
         List<String> lines = new ArrayList<>();
         lines.add("node        " + identity.node());
         lines.add("cluster     " + (identity.cluster().isEmpty() ? "none (standalone node)" : identity.cluster()));
@@ -50,18 +44,42 @@ public record StorageCheck(
         lines.add("log         " + recovery.log().segments().size() + " segments, "
                 + recovery.log().bytes() + " bytes, " + recovery.log().records() + " records");
         lines.add("snapshots   " + recovery.snapshotBytes() + " bytes");
+        int queuesLine = lines.size();
+        long spilled = 0;
         lines.add("");
         lines.add("partition  version  sessions  connected  queued  retained  bytes  state");
         List<RecoveredReplica> copies = new ArrayList<>();
         for (int partition = 0; partition < identity.partitions(); partition++) {
-            RecoveredReplica copy = recovery.copy(partition);
+            RecoveredReplica copy = withChunksVerified(recovery.copy(partition), directory.chunks());
+            spilled += copy.bucket() == null ? 0 : copy.bucket().spilled().messages();
             copies.add(copy);
             lines.add(line(copy));
         }
+        lines.add(queuesLine, "queues      " + spilled + " messages on disk");
+        List<StorageDamage> faults = new ArrayList<>(recovery.faults());
+        faults.addAll(directory.chunks().damage());
         lines.add("");
-        lines.add(recovery.faults().isEmpty() ? "no faults" : recovery.faults().size() + " faults:");
-        recovery.faults().forEach(fault -> lines.add((fault.harmless() ? "harmless  " : "damage    ") + fault));
-        return new StorageCheck(lines, List.copyOf(recovery.faults()), copies, identity.node(), identity.formation());
+        lines.add(faults.isEmpty() ? "no faults" : faults.size() + " faults:");
+        faults.forEach(fault -> lines.add((fault.harmless() ? "harmless  " : "damage    ") + fault));
+        return new StorageCheck(lines, List.copyOf(faults), copies, identity.node(), identity.formation());
+    }
+
+    /** Reads every spilled message of a replica, and marks the replica as damaged if any is unreadable. */
+    private static RecoveredReplica withChunksVerified(RecoveredReplica copy, ChunkStore chunks) {
+        Bucket bucket = copy.bucket();
+        if (bucket == null || copy.damage() != null) {
+            return copy;
+        }
+        ChunkCopy reading =
+                new ChunkCopy(copy.partition(), bucket.spilled().referenced(), List.of(chunks), range -> false);
+        while (!reading.next(VERIFIED_BYTES).isEmpty()) {}
+        long unreadable = reading.unavailable().messages();
+        return unreadable == 0
+                ? copy
+                : new RecoveredReplica(
+                        copy.partition(),
+                        bucket,
+                        "up to " + unreadable + " queued messages are damaged, or were not copied to this node yet");
     }
 
     private static String line(RecoveredReplica copy) {

@@ -1,10 +1,12 @@
 package io.covey.storage;
 
 import io.covey.bucket.BucketLimits;
+import io.covey.bucket.UnknownFormatException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,6 +27,7 @@ public final class StorageDirectory {
     private final boolean isNew;
     private volatile NodeIdentity identity;
     private @Nullable Recovery recovery;
+    private volatile @Nullable ChunkStore chunks;
 
     /** Null until {@link #begin}. */
     private volatile @Nullable DiskReserve reserve;
@@ -60,7 +63,7 @@ public final class StorageDirectory {
         }
     }
 
-    private static void close(Disk disk, Exception because) {
+    static void close(Disk disk, Exception because) {
         try {
             disk.close();
         } catch (IOException failure) {
@@ -112,7 +115,7 @@ public final class StorageDirectory {
     }
 
     /**
-     * Recovers the buckets without modifying the directory.
+     * Recovers the buckets without modifying the log or the snapshots.
      *
      * @param events receives progress reports
      * @return the recovered replica of each partition
@@ -120,7 +123,9 @@ public final class StorageDirectory {
     public List<RecoveredReplica> recover(BucketLimits limits, StorageEvents events) {
         try {
             long before = System.nanoTime();
-            Recovery running = new Recovery(disk, identity.partitions(), limits, events);
+            ChunkStore store = ChunkStore.open(disk.chunkDatabases(), identity.partitions(), false, events);
+            chunks = store;
+            Recovery running = new Recovery(disk, store, limits, events);
             running.run();
             recovery = running;
             for (StorageDamage fault : running.faults()) {
@@ -142,6 +147,8 @@ public final class StorageDirectory {
                 copies.add(running.copy(partition));
             }
             return copies;
+        } catch (UnknownFormatException newer) {
+            throw StorageException.newerRelease(disk, newer);
         } catch (IOException failure) {
             throw new StorageException(
                     "storage.directory: cannot read " + disk + ": " + NioDisk.reason(failure), failure);
@@ -198,8 +205,9 @@ public final class StorageDirectory {
             if (!onDevice) {
                 log.markBegin();
             }
-            DiskJournal journal =
-                    new DiskJournal(disk, identity.partitions(), settings, events, log, space, this::close);
+            ChunkStore store = Objects.requireNonNull(chunks);
+            store.begin(disk, events);
+            DiskJournal journal = new DiskJournal(disk, store, settings, events, log, space, this::close);
             fillJournal(running, journal, !onDevice);
             journal.start();
             return journal;
@@ -338,6 +346,10 @@ public final class StorageDirectory {
 
     /** Unlocks the directory. The journal does this when it is closed. */
     public void close() {
+        ChunkStore store = chunks;
+        if (store != null) {
+            store.close();
+        }
         try {
             disk.close();
         } catch (IOException failure) {

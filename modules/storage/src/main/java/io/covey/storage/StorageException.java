@@ -1,5 +1,7 @@
 package io.covey.storage;
 
+import io.covey.bucket.UnknownFormatException;
+
 /** Thrown when a directory cannot be used. The message is one line for the operator. */
 public final class StorageException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -12,5 +14,11 @@ public final class StorageException extends RuntimeException {
     /** Creates an exception with a cause. The message names the file, the problem and the remedy. */
     public StorageException(String message, Throwable cause) {
         super(message, cause);
+    }
+
+    static StorageException newerRelease(Disk disk, UnknownFormatException newer) {
+        return new StorageException(
+                "storage.directory: " + disk + ": " + newer.getMessage() + "; this data requires a newer release",
+                newer);
     }
 }

@@ -1,0 +1,55 @@
+package io.covey.storage;
+
+import java.io.IOException;
+import java.util.List;
+
+/** The chunk databases of a data directory, by name. Tests implement it to inject faults. Thread-safe. */
+interface ChunkDatabases {
+    /** For a node that cannot store chunks. */
+    ChunkDatabases NONE = new ChunkDatabases() {
+        @Override
+        public void prepare() throws IOException {
+            throw new IOException("this node has no data directory");
+        }
+
+        @Override
+        public List<String> list() {
+            return List.of();
+        }
+
+        @Override
+        public ChunkDatabase open(String name, boolean readOnly) throws IOException {
+            throw new IOException("this node has no data directory");
+        }
+
+        @Override
+        public long fileBytes(String name) {
+            return 0;
+        }
+
+        @Override
+        public void rename(String from, String to) throws IOException {
+            throw new IOException("this node has no data directory");
+        }
+
+        @Override
+        public void delete(String name) {}
+    };
+
+    /** Loads the native library, which takes a few hundred milliseconds the first time. */
+    void prepare() throws IOException;
+
+    List<String> list() throws IOException;
+
+    /** Opens a database. Creates it if it is missing, unless it is opened read-only. */
+    ChunkDatabase open(String name, boolean readOnly) throws IOException;
+
+    /** Returns the size of a database's files, or 0 if it does not exist. */
+    long fileBytes(String name) throws IOException;
+
+    /** Renames a closed database durably. */
+    void rename(String from, String to) throws IOException;
+
+    /** Deletes a closed database if it exists. A crash may leave parts of it. */
+    void delete(String name) throws IOException;
+}

@@ -1,0 +1,73 @@
+package io.covey.storage;
+
+import io.covey.bucket.BucketLimits;
+import io.covey.bucket.UnknownFormatException;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** The data directory of a stopped node, locked and opened for reading. */
+final class OfflineDirectory implements AutoCloseable {
+    private final Disk disk;
+    private final NodeIdentity identity;
+    private final ChunkStore chunks;
+
+    private OfflineDirectory(Disk disk) throws IOException {
+        this.disk = disk;
+        this.identity = NodeIdentity.read(disk);
+        this.chunks = ChunkStore.open(disk.chunkDatabases(), identity.partitions(), true, StorageEvents.NONE);
+    }
+
+    /** @throws StorageException if a running node uses the directory, it belongs to no node, or it cannot be read */
+    static OfflineDirectory open(Path directory) {
+        if (!directory.resolve(NodeIdentity.FILE).toFile().isFile()) {
+            throw new StorageException(directory + " is not a node's directory: it has no " + NodeIdentity.FILE);
+        }
+        NioDisk disk = NioDisk.open(directory);
+        try {
+            return new OfflineDirectory(disk);
+        } catch (IOException failure) {
+            StorageDirectory.close(disk, failure);
+            throw unreadable(disk, failure);
+        } catch (UnknownFormatException newer) {
+            StorageDirectory.close(disk, newer);
+            throw StorageException.newerRelease(disk, newer);
+        } catch (StorageException rejected) {
+            StorageDirectory.close(disk, rejected);
+            throw rejected;
+        }
+    }
+
+    private static StorageException unreadable(Disk disk, IOException failure) {
+        return new StorageException("cannot read " + disk + ": " + NioDisk.reason(failure), failure);
+    }
+
+    NodeIdentity identity() {
+        return identity;
+    }
+
+    /** Returns the spilled messages. After {@link #recover}, they include those that only the log has. */
+    ChunkStore chunks() {
+        return chunks;
+    }
+
+    /** Reads the snapshots and the log. */
+    Recovery recover() {
+        try {
+            Recovery recovery = new Recovery(disk, chunks, BucketLimits.DEFAULT, StorageEvents.NONE);
+            recovery.run();
+            return recovery;
+        } catch (IOException failure) {
+            throw unreadable(disk, failure);
+        }
+    }
+
+    @Override
+    public void close() {
+        chunks.close();
+        try {
+            disk.close();
+        } catch (IOException failure) {
+            throw unreadable(disk, failure);
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.covey.storage;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.List;
+
+/** Keeps each chunk database in a subdirectory of {@code queues} in the data directory. */
+final class RocksDatabases implements ChunkDatabases {
+    static final String DIRECTORY = "queues";
+
+    /** The prefix of the directory into which the native library is extracted. */
+    static final String LIBRARY_PREFIX = "rocksdb-";
+
+    private final Path directory;
+
+    RocksDatabases(Path dataDirectory) {
+        directory = dataDirectory.resolve(DIRECTORY);
+    }
+
+    @Override
+    public void prepare() throws IOException {
+        createDirectory(directory);
+        RocksLibrary.load(directory);
+    }
+
+    private static void createDirectory(Path path) throws IOException {
+        if (!Files.isDirectory(path)) {
+            Files.createDirectories(path, PrivateFiles.directory());
+            sync(path.toAbsolutePath().resolve(".."));
+        }
+    }
+
+    private static void sync(Path directory) throws IOException {
+        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+            channel.force(true);
+        }
+    }
+
+    @Override
+    public List<String> list() throws IOException {
+        return filesIn(directory).stream().map(File::getName).sorted().toList();
+    }
+
+    private static List<File> filesIn(Path path) throws IOException {
+        File[] files = path.toFile().listFiles();
+        if (files == null && Files.exists(path)) {
+            throw new IOException("cannot list " + path);
+        }
+        return files == null ? List.of() : Arrays.asList(files);
+    }
+
+    @Override
+    public ChunkDatabase open(String name, boolean readOnly) throws IOException {
+        prepare();
+        Path path = directory.resolve(name);
+        if (!readOnly) {
+            createDirectory(path);
+        }
+        // RocksDB would take a directory without this file for a new database, and delete its data files.
+        if (!Files.exists(path.resolve("CURRENT")) && (readOnly || hasData(path))) {
+            throw new CorruptFileException(path + " has no file CURRENT");
+        }
+        return new RocksChunkDatabase(path, readOnly);
+    }
+
+    private static boolean hasData(Path path) throws IOException {
+        return filesIn(path).stream().anyMatch(file -> file.getName().endsWith(".sst"));
+    }
+
+    @Override
+    public long fileBytes(String name) throws IOException {
+        return fileBytes(directory.resolve(name), "");
+    }
+
+    /** Returns the total size of the files whose names end with the suffix. */
+    static long fileBytes(Path path, String suffix) throws IOException {
+        return filesIn(path).stream()
+                .filter(file -> file.getName().endsWith(suffix))
+                .mapToLong(File::length)
+                .sum();
+    }
+
+    @Override
+    public void rename(String from, String to) throws IOException {
+        Files.move(directory.resolve(from), directory.resolve(to), StandardCopyOption.ATOMIC_MOVE);
+        sync(directory);
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        for (File file : filesIn(directory.resolve(name))) {
+            Files.deleteIfExists(file.toPath());
+        }
+        Files.deleteIfExists(directory.resolve(name));
+    }
+
+    @Override
+    public String toString() {
+        return directory.toString();
+    }
+}
