@@ -11,6 +11,7 @@ import io.covey.bucket.QueueObserver;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.ObjIntConsumer;
@@ -52,6 +53,7 @@ public final class BucketMemoryTracker {
 
     private volatile @Nullable QueueObserver observer;
     private volatile Consumer<DropReport> dropLog = drop -> {};
+    private volatile BooleanSupplier spills = () -> false;
 
     /**
      * The {@link System#nanoTime} of each partition's last scan for the oldest message. Each slot is confined to its
@@ -158,14 +160,35 @@ public final class BucketMemoryTracker {
         }
         if (held + added >= bytesMax) {
             // Evicting a payload frees no memory while another bucket holds it, so an exchange needs a hard limit too.
-            boolean exchanges = eviction.evicts && added < bytesMax && held + added < bytesMax + bytesMax / 4;
+            boolean exchanges = evictsFromMemory() && added < bytesMax && held + added < bytesMax + bytesMax / 4;
             return exchanges ? MemoryPressure.EXCHANGE : MemoryPressure.SESSIONS;
         }
         ReplicaUsage replica = replicas.get(partition);
         long inBucket = replica == null ? 0 : replica.bucketBytes();
-        return eviction.evicts && (isNearlyFull(held, bytesMax) || isNearlyFull(inBucket, eviction.bucketBytesMax))
+        return (isNearlyFull(held, bytesMax) || isNearlyFull(inBucket, eviction.bucketBytesMax)) && evictsFromMemory()
                 ? MemoryPressure.TIGHT
                 : MemoryPressure.ALL;
+    }
+
+    /** Returns whether the operator prefers evicting messages to rejecting publishers. */
+    boolean evicts() {
+        return eviction.evicts;
+    }
+
+    /** Suspends eviction from memory while messages can be moved to disk instead. */
+    void evictUnless(BooleanSupplier spilling) {
+        spills = spilling;
+    }
+
+    private boolean evictsFromMemory() {
+        return eviction.evicts && !spills.getAsBoolean();
+    }
+
+    /** Returns whether the node or the partition's bucket is above the low watermark. */
+    boolean isShort(int partition) {
+        ReplicaUsage replica = replicas.get(partition);
+        return bytes() > bytesMax / 100 * LOW_WATERMARK_PERCENT
+                || replica != null && replica.bucketBytes() > eviction.bucketBytesMax / 100 * LOW_WATERMARK_PERCENT;
     }
 
     private static boolean isNearlyFull(long held, long max) {
@@ -282,7 +305,7 @@ public final class BucketMemoryTracker {
      */
     public long excessBytes(int partition) {
         ReplicaUsage replica = replicas.get(partition);
-        if (!eviction.evicts
+        if (!evictsFromMemory()
                 || replica == null
                 || !replica.owned
                 || replica.statistics.queues().messages() == 0) {

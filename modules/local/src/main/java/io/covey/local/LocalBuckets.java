@@ -13,6 +13,7 @@ import io.covey.control.MembershipView;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.SplicedBytes;
 import io.covey.storage.BucketJournal;
+import io.covey.storage.ChunkSupplier;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -46,6 +47,7 @@ public final class LocalBuckets implements AutoCloseable {
     private final Bucket[] buckets;
     private final BucketJournal journal;
     private final BucketMemoryTracker load;
+    private final QueueSpill spill;
     private final LongSupplier clusterMillis;
     private final HaltSwitch haltSwitch;
     private final BlockingQueue<Task> waiting = new ArrayBlockingQueue<>(WAITING_MAX);
@@ -68,6 +70,23 @@ public final class LocalBuckets implements AutoCloseable {
 
     /** A read-only access to a bucket. */
     private record ReadTask(int partition, Consumer<Bucket> reader) implements Task {}
+
+    private final class StandaloneHost implements SpillHost {
+        @Override
+        public <T> CompletableFuture<T> onReplica(int partition, ReplicaTask<T> task) {
+            return read(partition, bucket -> task.apply(new Replica(bucket, true)));
+        }
+
+        @Override
+        public List<ChunkSupplier> peers(int partition) {
+            return List.of();
+        }
+
+        @Override
+        public boolean maySpill() {
+            return true;
+        }
+    }
 
     /**
      * Creates empty in-memory buckets and starts their thread.
@@ -97,6 +116,18 @@ public final class LocalBuckets implements AutoCloseable {
             BucketMemoryTracker load,
             LongSupplier clusterMillis,
             HaltSwitch haltSwitch) {
+        this(buckets, journal, SpillSettings.OFF, load, clusterMillis, haltSwitch);
+    }
+
+    /** Takes ownership of recovered buckets, which spill long queues to the journal's disk, and starts their thread. */
+    public LocalBuckets(
+            List<Bucket> buckets,
+            BucketJournal journal,
+            SpillSettings spillSettings,
+            BucketMemoryTracker load,
+            LongSupplier clusterMillis,
+            HaltSwitch haltSwitch) {
+        this.spill = new QueueSpill(spillSettings, buckets.size(), journal, load, new StandaloneHost());
         this.buckets = buckets.toArray(new Bucket[0]);
         this.journal = journal;
         this.load = load;
@@ -146,6 +177,7 @@ public final class LocalBuckets implements AutoCloseable {
 
     /** Applies the queued batches and stops the thread, blocking for at most {@code millisMax}. */
     public void close(long millisMax) {
+        spill.close();
         closed = true;
         wake();
         try {
@@ -158,6 +190,10 @@ public final class LocalBuckets implements AutoCloseable {
     @Override
     public void close() {
         close(5_000);
+    }
+
+    public QueueSpill spill() {
+        return spill;
     }
 
     BucketMemoryTracker load() {
@@ -186,7 +222,8 @@ public final class LocalBuckets implements AutoCloseable {
     /** Runs the reader on the bucket thread. No batches are applied while it runs. */
     public <T> CompletableFuture<T> read(int partition, Function<Bucket, T> reader) {
         CompletableFuture<T> answer = new CompletableFuture<>();
-        ReadTask read = new ReadTask(partition, bucket -> answer.complete(reader.apply(bucket)));
+        ReadTask read =
+                new ReadTask(partition, bucket -> answer.completeAsync(() -> reader.apply(bucket), Runnable::run));
         if (closed || !waiting.offer(read)) {
             answer.completeExceptionally(new IllegalStateException("the bucket thread is overloaded or has stopped"));
         }
@@ -249,7 +286,7 @@ public final class LocalBuckets implements AutoCloseable {
     /** Applies a batch. Returns null if the journal cannot store it, in which case its lane must retry. */
     private @Nullable BatchOutcome apply(ApplyTask work) {
         Bucket bucket = buckets[work.partition];
-        if (!journal.isWritable(work.partition, bucket)) {
+        if (!journal.isWritable(work.partition, bucket) || spill.mustPostpone(work.partition, bucket, work.batch)) {
             return null;
         }
         long self = incarnation;
@@ -260,14 +297,15 @@ public final class LocalBuckets implements AutoCloseable {
                 node -> node == self,
                 clusterMillis.getAsLong(),
                 load.pressure(work.partition, work.batch),
-                load.observer());
+                load.observer(),
+                spill.decide(work.partition, bucket));
         BatchOutcome outcome = bucket.apply(work.batch, context);
         load.applied(work.partition, bucket);
-        return outcome instanceof BatchOutcome.Applied applied
-                        && journal.isEnabled()
-                        && !appendToJournal(work, bucket, applied.step())
-                ? null
-                : outcome;
+        boolean stored = !(outcome instanceof BatchOutcome.Applied applied)
+                || !journal.isEnabled()
+                || appendToJournal(work, bucket, applied.step());
+        spill.applied(work.partition, bucket, true);
+        return stored ? outcome : null;
     }
 
     private boolean appendToJournal(ApplyTask work, Bucket bucket, ReplicationStep step) {

@@ -1,0 +1,150 @@
+package io.covey.local;
+
+import io.covey.bucket.QueueName;
+import io.covey.bucket.SpillPlanner.Summary;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The limit for the queued messages on this node's disk: warns before it is reached, and selects the messages to evict.
+ * Confined to the maintenance thread, except for the getters.
+ */
+final class DiskBudget {
+    /** Eviction continues down to this share of the limit, so that the next messages do not start it again. */
+    private static final int EVICT_TO_PERCENT = 95;
+
+    private static final int LARGEST_LISTED = 3;
+
+    /** The most queues that are evicted from before the disk use is measured again. */
+    private static final int VICTIMS_MAX = 2_000;
+
+    private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+    /** The time constant of the moving average of the growth rate. */
+    private static final double GROWTH_SECONDS = 60;
+
+    private static final Logger LOG = LoggerFactory.getLogger(DiskBudget.class);
+
+    private final long bytesMax;
+    private long sampledBytes = -1;
+    private long sampledNanos;
+    private double weightedGrowth;
+    private double weight;
+    private long warnedNanos = System.nanoTime() - WARNING_INTERVAL_NANOS;
+    private volatile long secondsUntilFull = -1;
+    private volatile List<Summary> largest = List.of();
+
+    /** A queue with messages on this node's disk. */
+    record Queue(int partition, Summary summary) {}
+
+    /** How much to evict from a queue, measured like {@link Summary#queueBytes}. */
+    record Victim(int partition, QueueName queue, long queueBytes) {}
+
+    DiskBudget(long bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
+    /**
+     * Returns the default limit: half of the volume, which leaves space for the log and for compaction. It is lower if
+     * other data has taken that space, but never so low that a restart evicts messages.
+     */
+    static long defaultBytes(long volumeBytes, long usableBytes, long queueFileBytes) {
+        return Math.min(volumeBytes / 2, Math.max((usableBytes + queueFileBytes) / 100 * 60, queueFileBytes));
+    }
+
+    long bytesMax() {
+        return bytesMax;
+    }
+
+    boolean isNearlyFull(long bytes) {
+        return bytes >= bytesMax / 100 * SpillStatistics.WARNING_PERCENT;
+    }
+
+    /** Updates the growth rate. */
+    void sample(long bytes, long nowNanos) {
+        double seconds = (nowNanos - sampledNanos) / 1e9;
+        if (sampledBytes >= 0 && seconds > 0) {
+            double decay = Math.exp(-seconds / GROWTH_SECONDS);
+            weightedGrowth = weightedGrowth * decay + (bytes - sampledBytes);
+            weight = weight * decay + seconds;
+            double perSecond = weightedGrowth / weight;
+            secondsUntilFull = perSecond < 1 ? -1 : (long) (Math.max(0, bytesMax - bytes) / perSecond);
+        }
+        sampledBytes = bytes;
+        sampledNanos = nowNanos;
+        if (!isNearlyFull(bytes)) {
+            largest = List.of();
+        }
+    }
+
+    /** Records the largest queues of a node that is nearly full, and logs them every few minutes. */
+    void warn(long bytes, List<Queue> queues) {
+        largest = queues.stream()
+                .map(Queue::summary)
+                .sorted(Comparator.comparingLong(Summary::queueBytes).reversed())
+                .limit(LARGEST_LISTED)
+                .toList();
+        if (System.nanoTime() - warnedNanos >= WARNING_INTERVAL_NANOS) {
+            warnedNanos = System.nanoTime();
+            LOG.warn(
+                    "queues on disk are near their limit; bytes={} storage.max-size={} secondsUntilFull={} largest={}."
+                            + " Raise the limit, or check why these subscribers are offline or slow",
+                    bytes,
+                    bytesMax,
+                    secondsUntilFull < 0 ? "never" : secondsUntilFull,
+                    largest.stream()
+                            .map(each ->
+                                    "'" + each.queue().name().replaceAll("\\p{Cntrl}", "?") + "':" + each.queueBytes())
+                            .collect(Collectors.joining(",")));
+        }
+    }
+
+    /** Returns whether eviction must continue. */
+    boolean isAboveTarget(long bytes) {
+        return bytes > bytesMax / 100 * EVICT_TO_PERCENT;
+    }
+
+    /**
+     * Selects what to evict. A queue that takes more than half of the limit goes first, so that it cannot push out the
+     * others. Then follow the sessions that have been offline longest, and last the largest connected queues.
+     */
+    List<Victim> victims(long bytes, List<Queue> queues) {
+        long excess = bytes - bytesMax / 100 * EVICT_TO_PERCENT;
+        for (Queue queue : queues) {
+            long beyondShare = queue.summary.diskBytes() - bytesMax / 2;
+            if (beyondShare > 0) {
+                return List.of(victim(queue, Math.min(excess, beyondShare)));
+            }
+        }
+        List<Queue> ordered = new ArrayList<>(queues);
+        ordered.sort(Comparator.comparingLong((Queue queue) -> queue.summary.offlineSinceMillis())
+                .thenComparingLong(queue -> -queue.summary.queueBytes()));
+        List<Victim> victims = new ArrayList<>();
+        for (int i = 0; i < Math.min(ordered.size(), VICTIMS_MAX) && excess > 0; i++) {
+            Queue queue = ordered.get(i);
+            victims.add(victim(queue, excess));
+            // Counts shared messages as freed, although others may still need them. The next round corrects that.
+            excess -= Math.max(queue.summary.diskBytes(), queue.summary.queueBytes() / 2);
+        }
+        return victims;
+    }
+
+    private static Victim victim(Queue queue, long diskBytes) {
+        Summary summary = queue.summary;
+        double ratio = Math.min(2, (double) summary.queueBytes() / Math.max(1, summary.diskBytes()));
+        return new Victim(queue.partition, summary.queue(), Math.max(1, (long) (diskBytes * ratio)));
+    }
+
+    long secondsUntilFull() {
+        return secondsUntilFull;
+    }
+
+    List<Summary> largest() {
+        return largest;
+    }
+}

@@ -1,0 +1,314 @@
+package io.covey.local;
+
+import io.covey.bucket.Batch;
+import io.covey.bucket.Bucket;
+import io.covey.bucket.MaintenanceCommand;
+import io.covey.bucket.Spill;
+import io.covey.storage.BucketJournal;
+import io.covey.storage.ChunkStore;
+import io.covey.storage.ChunkSupplier;
+import io.covey.storage.PartitionChunks;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a node's long queues on disk. The host of the buckets calls it around each batch, on the partition's thread;
+ * the other methods are thread-safe. Its threads start when the first message is on disk.
+ */
+public final class QueueSpill implements AutoCloseable {
+    private static final long MAINTENANCE_MILLIS = 2_000;
+    private static final long IDLE_MILLIS = 1_000;
+
+    /** A backup accepts this many times the unwritten chunks of an owner, since it cannot postpone a spill. */
+    private static final int BACKUP_TOLERANCE = 2;
+
+    private static final Logger LOG = LoggerFactory.getLogger(QueueSpill.class);
+
+    private final SpillSettings settings;
+    private final SpillHost host;
+    private final BucketMemoryTracker load;
+    private final ChunkStore store;
+    private final List<SpilledPartition> partitions;
+    private final SpillPolicy policy;
+    private final QueueReader reader;
+    private final QueueLoader loader;
+    private final DiskBudget budget;
+    private final SpillMaintenance maintenance;
+    private final ChunkCopier copier;
+    private final SpaceReclaimer reclaimer;
+    private final Semaphore overBudget = new Semaphore(0);
+    private final List<Thread> threads = new ArrayList<>();
+    private volatile boolean started;
+    private volatile boolean closed;
+    private volatile boolean full;
+    private Consumer<Boolean> onFull = now -> {};
+
+    /** Submits loaded messages through the lanes of one incarnation of the node. */
+    public interface Submitter {
+        /** @param confirmed runs once the bucket has confirmed the command, unless the incarnation ends first */
+        void load(int partition, MaintenanceCommand.LoadSpilled command, Runnable confirmed);
+    }
+
+    /** The body of a background thread's loop. */
+    private interface Round {
+        void run() throws InterruptedException, IOException;
+    }
+
+    public QueueSpill(
+            SpillSettings settings,
+            int partitionCount,
+            BucketJournal journal,
+            BucketMemoryTracker load,
+            SpillHost host) {
+        this.settings = settings;
+        this.host = host;
+        this.load = load;
+        ChunkStore chunks = journal.chunks();
+        store = chunks == null ? ChunkStore.none(partitionCount) : chunks;
+        partitions = IntStream.range(0, partitionCount)
+                .mapToObj(partition -> new SpilledPartition(store.of(partition), journal))
+                .toList();
+        policy = new SpillPolicy(settings, load, partitionCount);
+        reader = new QueueReader(store, host, settings.salvage());
+        loader = new QueueLoader(host, policy, load, reader, partitionCount);
+        budget = new DiskBudget(chunks == null ? Long.MAX_VALUE : budgetBytes(settings, chunks.volume()));
+        maintenance = new SpillMaintenance(host, partitions, policy, loader, budget, load.evicts());
+        copier = new ChunkCopier(store, partitions, reader, settings.copyBytesPerSecond());
+        reclaimer = new SpaceReclaimer(store, partitions);
+        load.evictUnless(this::isActive);
+    }
+
+    private static long budgetBytes(SpillSettings settings, ChunkStore.Volume volume) {
+        long suggested = DiskBudget.defaultBytes(volume.totalBytes(), volume.usableBytes(), volume.queueFileBytes());
+        if (settings.diskBytesMax() > (volume.usableBytes() + volume.queueFileBytes()) / 3 * 2) {
+            LOG.warn(
+                    "the disk may fill up before queues reach their limit, which blocks all publishers;"
+                            + " storage.max-size={} usable={}. Lower the limit to {}",
+                    settings.diskBytesMax(),
+                    volume.usableBytes(),
+                    suggested);
+        }
+        return settings.diskBytesMax() > 0 ? settings.diskBytesMax() : suggested;
+    }
+
+    /** Connects the node's current incarnation. */
+    public void attach(Submitter incarnation) {
+        loader.attach(incarnation);
+        if (IntStream.range(0, partitions.size())
+                .anyMatch(partition -> !store.of(partition).isEmpty())) {
+            start();
+        }
+    }
+
+    /** Returns whether this node moves messages to disk when memory runs low, instead of evicting them. */
+    private boolean isActive() {
+        return settings.enabled() && store.state() != ChunkStore.State.UNAVAILABLE && host.maySpill();
+    }
+
+    /** Returns the spill to apply with an owned bucket's next batch, or null. */
+    public @Nullable Spill decide(int partition, Bucket bucket) {
+        Spill needed = settings.enabled() ? policy.needed(partition, bucket) : null;
+        if (needed == null || !isActive()) {
+            return null;
+        }
+        if (store.state() == ChunkStore.State.UNUSED) {
+            store.prepare();
+        }
+        return isBusy() || store.isFailing() ? null : needed;
+    }
+
+    private boolean isBusy() {
+        return store.state() == ChunkStore.State.UNUSED || store.isCongested(1);
+    }
+
+    /**
+     * Returns whether an owner must reject this batch for a retry, because memory is short and the disk has yet to
+     * catch up. That slows publishers down instead of rejecting their messages.
+     */
+    public boolean mustPostpone(int partition, Bucket bucket, Batch batch) {
+        if (!settings.enabled() || !load.isShort(partition) || !isActive() || store.isFailing()) {
+            return false;
+        }
+        return decide(partition, bucket) == null && policy.needed(partition, bucket) != null && batch.hasAppend();
+    }
+
+    /** Returns whether a backup may confirm a batch that it has applied. If not, its sender retries and slows down. */
+    public boolean mayConfirm(Batch batch) {
+        return !started || store.isFailing() || !store.isCongested(BACKUP_TOLERANCE) || !batch.hasAppend();
+    }
+
+    /** Call it after a batch has been applied and passed to the journal. */
+    public void applied(int partition, Bucket bucket, boolean owned) {
+        policy.track(partition, owned ? bucket.spilled().spillableBytes() : 0);
+        if (!started) {
+            if (bucket.spilled().messages() == 0) {
+                return;
+            }
+            start();
+        }
+        if (partitions.get(partition).track(bucket, owned)) {
+            checkBudget();
+        }
+        if (owned) {
+            loader.poll(partition, bucket);
+        }
+    }
+
+    private void checkBudget() {
+        boolean over = maintenance.liveBytes() > budget.bytesMax();
+        if (load.evicts()) {
+            if (over && overBudget.availablePermits() == 0) {
+                overBudget.release();
+            }
+        } else if (over != full) {
+            reportFull();
+        }
+    }
+
+    private synchronized void reportFull() {
+        long bytes = maintenance.liveBytes();
+        boolean now = full ? budget.isAboveTarget(bytes) : bytes > budget.bytesMax();
+        if (now == full) {
+            return;
+        }
+        if (now) {
+            LOG.error(
+                    "queues on disk have reached their limit, rejecting QoS 1 and 2 messages until they shrink;"
+                            + " storage.max-size={}",
+                    budget.bytesMax());
+        } else {
+            LOG.info("queues on disk are below their limit again, accepting messages; bytes={}", bytes);
+        }
+        full = now;
+        onFull.accept(now);
+    }
+
+    /** Sets the listener for whether new messages must be rejected because of the disk budget. */
+    public synchronized void onFull(Consumer<Boolean> listener) {
+        onFull = listener;
+        listener.accept(full);
+    }
+
+    private synchronized void start() {
+        if (started || closed) {
+            return;
+        }
+        loop("covey-spill", () -> {
+            overBudget.drainPermits();
+            boolean evicting = maintenance.runOnce();
+            reclaimer.measure();
+            if (!load.evicts()) {
+                reportFull();
+            }
+            if (!evicting && overBudget.tryAcquire(MAINTENANCE_MILLIS, TimeUnit.MILLISECONDS)) {
+                LOG.debug("queues on disk have reached their limit");
+            }
+        });
+        loop("covey-spill-copy", () -> Thread.sleep(copier.runOnce() ? 0 : IDLE_MILLIS));
+        loop("covey-spill-compact", () -> {
+            reclaimer.runOnce();
+            Thread.sleep(MAINTENANCE_MILLIS);
+        });
+        started = true;
+    }
+
+    private void loop(String name, Round round) {
+        Thread thread = daemon(() -> repeat(round), name);
+        threads.add(thread);
+        thread.start();
+    }
+
+    private void repeat(Round round) {
+        try {
+            while (!closed) {
+                try {
+                    round.run();
+                } catch (IOException | RuntimeException failure) {
+                    if (!closed) {
+                        LOG.error("background work on queue files failed, retrying", failure);
+                    }
+                    Thread.sleep(MAINTENANCE_MILLIS);
+                }
+            }
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    static Thread daemon(Runnable task, String name) {
+        Thread thread = new Thread(task, name);
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    /** Returns whether all the bucket's spilled messages are durable on this node. Runs on the partition's thread. */
+    public boolean hasStored(int partition, Bucket bucket) {
+        PartitionChunks chunks = store.of(partition);
+        return bucket.spilled().messages() == 0
+                || chunks.lacking(bucket.spilled().referenced()).isEmpty() && chunks.areCopiesWritten();
+    }
+
+    /** Returns this node's chunks. */
+    public ChunkStore store() {
+        return store;
+    }
+
+    /** Returns this node's disk, followed by the other nodes. */
+    public List<ChunkSupplier> suppliers(int partition) {
+        return reader.suppliers(partition);
+    }
+
+    /** Returns the statistics. The counts of missing messages can be a few seconds old. */
+    public SpillStatistics statistics() {
+        return new SpillStatistics(
+                partitions.stream().mapToLong(SpilledPartition::ownedMessages).sum(),
+                maintenance.liveBytes(),
+                budget.bytesMax() == Long.MAX_VALUE ? 0 : budget.bytesMax(),
+                reclaimer.fileBytes(),
+                budget.secondsUntilFull(),
+                partitions.stream().mapToLong(SpilledPartition::missingMessages).sum(),
+                (int) partitions.stream()
+                        .filter(each -> each.missingMessages() > 0)
+                        .count(),
+                copier.stalled(),
+                budget.largest());
+    }
+
+    /** Makes the statistics about missing messages current. Blocks on the partition threads. */
+    public void refresh() throws InterruptedException {
+        maintenance.compareAll();
+        if (statistics().missingMessages() > 0) {
+            start();
+        }
+    }
+
+    /** Returns how many bytes this node has copied from other nodes. */
+    public long copiedBytes() {
+        return copier.copiedBytes();
+    }
+
+    /** Returns how many reads have found their messages unavailable. */
+    public long failedReads() {
+        return reader.failures();
+    }
+
+    /** Stops the threads. One that is compacting ends when the store is closed. */
+    @Override
+    public void close() {
+        List<Thread> running;
+        synchronized (this) {
+            closed = true;
+            running = List.copyOf(threads);
+        }
+        loader.close();
+        running.forEach(Thread::interrupt);
+    }
+}

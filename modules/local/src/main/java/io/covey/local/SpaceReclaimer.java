@@ -1,0 +1,84 @@
+package io.covey.local;
+
+import io.covey.storage.ChunkStore;
+import io.covey.storage.PartitionChunks;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compacts a partition's files when deleted messages make them too large. {@link #runOnce} is confined to one thread.
+ */
+final class SpaceReclaimer {
+    /** Files are compacted above the first percentage of their messages' size, until they are below the second. */
+    private static final int TRIGGER_PERCENT = 135;
+
+    private static final int TARGET_PERCENT = 120;
+
+    /** Less garbage than this in a partition is not worth a compaction. */
+    private static final long SLACK_BYTES = 2 << 20;
+
+    /** The pause between compactions of a partition, which would otherwise run constantly while it is consumed. */
+    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    private static final Logger LOG = LoggerFactory.getLogger(SpaceReclaimer.class);
+
+    private final ChunkStore store;
+    private final List<SpilledPartition> partitions;
+    private final long[] compactedDeletions;
+    private final long[] compactedNanos;
+    private volatile long fileBytes;
+
+    SpaceReclaimer(ChunkStore store, List<SpilledPartition> partitions) {
+        this.store = store;
+        this.partitions = partitions;
+        this.compactedDeletions = new long[partitions.size()];
+        this.compactedNanos = new long[partitions.size()];
+        Arrays.fill(compactedDeletions, -1); // the previous process may have left garbage
+        Arrays.fill(compactedNanos, System.nanoTime());
+    }
+
+    /** Checks each partition once. Blocks while it compacts. */
+    void runOnce() {
+        for (int partition = 0;
+                partition < partitions.size() && !Thread.currentThread().isInterrupted();
+                partition++) {
+            try {
+                compactIfDue(partition);
+            } catch (IOException failure) {
+                LOG.warn(
+                        "cannot compact queue files, retrying; partition={} cause={}", partition, failure.getMessage());
+            }
+        }
+    }
+
+    private void compactIfDue(int partition) throws IOException {
+        PartitionChunks chunks = store.of(partition);
+        long deletions = chunks.deletions();
+        long bytes = partitions.get(partition).retainedBytes();
+        if (partitions.get(partition).isPresent()
+                && deletions != compactedDeletions[partition]
+                && System.nanoTime() - compactedNanos[partition] >= PAUSE_NANOS
+                && chunks.fileBytes() > bytes / 100 * TRIGGER_PERCENT + SLACK_BYTES) {
+            try {
+                chunks.compact(bytes / 100 * TARGET_PERCENT + SLACK_BYTES);
+                compactedDeletions[partition] = deletions;
+            } finally {
+                compactedNanos[partition] = System.nanoTime();
+            }
+        }
+    }
+
+    /** Updates {@link #fileBytes}. Lists directories; may run on another thread than {@link #runOnce}. */
+    void measure() throws IOException {
+        fileBytes = store.fileBytes();
+    }
+
+    /** Returns the size of all queue files at the last measurement. Thread-safe. */
+    long fileBytes() {
+        return fileBytes;
+    }
+}

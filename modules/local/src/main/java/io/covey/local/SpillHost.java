@@ -1,0 +1,27 @@
+package io.covey.local;
+
+import io.covey.bucket.Bucket;
+import io.covey.storage.ChunkSupplier;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** What {@link QueueSpill} needs from the component that hosts a node's buckets. Thread-safe. */
+public interface SpillHost {
+    /** A bucket on this node, and whether this node owns it. */
+    record Replica(Bucket bucket, boolean owned) {}
+
+    /** A task that receives null if this node has no replica. */
+    interface ReplicaTask<T> {
+        T apply(@Nullable Replica replica);
+    }
+
+    /** Runs a task on the partition's thread. */
+    <T> CompletableFuture<T> onReplica(int partition, ReplicaTask<T> task);
+
+    /** Returns the other nodes, starting with those that replicate the partition. */
+    List<ChunkSupplier> peers(int partition);
+
+    /** Returns whether every node of the cluster can store spilled messages. */
+    boolean maySpill();
+}

@@ -1,0 +1,75 @@
+package io.covey.local;
+
+import io.covey.bucket.Bucket;
+import io.covey.bucket.Spill;
+import io.covey.bucket.SpillPlanner;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides from the node's memory use when an owned bucket spills, and how much it loads. A method that takes a
+ * partition runs on that partition's thread.
+ */
+final class SpillPolicy {
+    private static final int CHUNK_BYTES = 64 << 10;
+    private static final long READ_AHEAD_BYTES_MAX = 2 << 20;
+    private static final long LOAD_BYTES_MAX = 1 << 20;
+
+    /** The size of a load while memory is short. Consumers continue slowly, and stalled ones hold little. */
+    private static final long TRICKLE_BYTES = 16 << 10;
+
+    /** While memory is short, this fraction of the usual amount is spilled already. */
+    private static final int SHORT_DIVISOR = 8;
+
+    private static final long EXPIRY_DELAY_MILLIS = 15_000;
+
+    private final SpillSettings settings;
+    private final BucketMemoryTracker load;
+    private final long[] spillable;
+    private final AtomicLong spillableSum = new AtomicLong();
+    private final long readAheadBytes;
+
+    SpillPolicy(SpillSettings settings, BucketMemoryTracker load, int partitions) {
+        this.settings = settings;
+        this.load = load;
+        this.spillable = new long[partitions];
+        // At most half of what triggers a spill, so that each spill frees memory.
+        this.readAheadBytes = Math.min(
+                READ_AHEAD_BYTES_MAX,
+                Math.min(settings.bucketBytesMax() / 4, settings.ownedBytesMax() / partitions / 2));
+    }
+
+    /** Records how much of an owned bucket a spill could free; 0 for a partition that this node does not own. */
+    void track(int partition, long bytes) {
+        if (bytes != spillable[partition]) {
+            spillableSum.addAndGet(bytes - spillable[partition]);
+            spillable[partition] = bytes;
+        }
+    }
+
+    /** Returns the spill that the bucket needs, or null. */
+    @Nullable
+    Spill needed(int partition, Bucket bucket) {
+        long bytes = bucket.spilled().spillableBytes();
+        if (bytes <= readAheadBytes / SHORT_DIVISOR) {
+            return null;
+        }
+        if (load.isShort(partition)) {
+            return new Spill(0, CHUNK_BYTES);
+        }
+        // A large payload counts in the sum once per bucket, but in the node's memory only once.
+        boolean nodeIsOver = spillableSum.get() > settings.ownedBytesMax() && load.bytes() > settings.ownedBytesMax();
+        boolean isLarge = bytes >= settings.ownedBytesMax() / spillable.length;
+        return bytes > settings.bucketBytesMax() || nodeIsOver && isLarge
+                ? new Spill(readAheadBytes, CHUNK_BYTES)
+                : null;
+    }
+
+    /** Returns the limits for the bucket's next reads. */
+    SpillPlanner.Budget budget(int partition) {
+        return load.isShort(partition)
+                ? new SpillPlanner.Budget(0, TRICKLE_BYTES, EXPIRY_DELAY_MILLIS)
+                : new SpillPlanner.Budget(
+                        readAheadBytes, Math.min(LOAD_BYTES_MAX, settings.bucketBytesMax() / 4), EXPIRY_DELAY_MILLIS);
+    }
+}

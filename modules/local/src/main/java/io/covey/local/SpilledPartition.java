@@ -1,0 +1,167 @@
+package io.covey.local;
+
+import io.covey.bucket.Bucket;
+import io.covey.bucket.ChunkRanges;
+import io.covey.bucket.SpillPlanner;
+import io.covey.storage.BucketJournal;
+import io.covey.storage.PartitionChunks;
+import java.io.IOException;
+import java.lang.ref.WeakReference;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares a replica's bucket with its chunks on this node, to find those that are missing and those that are garbage.
+ *
+ * <p>Garbage is deleted only after the batches that released it are confirmed by every replica and synced to this
+ * node's log. Until then, a failover or a power loss could bring back a bucket that references it.
+ */
+final class SpilledPartition {
+    private static final ChunkRanges NONE = new ChunkRanges();
+
+    private final PartitionChunks chunks;
+    private final BucketJournal journal;
+
+    // Confined to the partition's thread.
+    private WeakReference<@Nullable Bucket> compared = new WeakReference<>(null);
+    private long comparedChanges;
+    private long comparedRevision;
+    private @Nullable Garbage condemned;
+
+    // Written by the partition's thread. The sets are not modified after they are published.
+    private volatile long inlineBytes;
+    private volatile long ownedMessages;
+    private volatile boolean present;
+    private volatile ChunkRanges missing = NONE;
+    private volatile long missingMessages;
+    private volatile ChunkRanges garbage = NONE;
+    private volatile long retainedBytes;
+
+    /** The {@link PartitionChunks#revision} at which no intact chunk was missing, or -1. */
+    private volatile long completeAtRevision = -1;
+
+    private final AtomicBoolean sharedMayBeUnused = new AtomicBoolean(true);
+
+    /** The size of the shared chunks that only garbage references. Written by the maintenance thread. */
+    private volatile long unusedSharedBytes;
+
+    /** Chunks that the bucket did not reference after the batch with this number. */
+    private static final class Garbage {
+        private final ChunkRanges ranges;
+        private final long batchNumber;
+        private volatile boolean synced;
+
+        Garbage(ChunkRanges ranges, long batchNumber) {
+            this.ranges = ranges;
+            this.batchNumber = batchNumber;
+        }
+    }
+
+    SpilledPartition(PartitionChunks chunks, BucketJournal journal) {
+        this.chunks = chunks;
+        this.journal = journal;
+    }
+
+    /** Publishes the bucket's totals, and returns whether they have changed. Runs on the partition's thread, after each batch. */
+    boolean track(Bucket bucket, boolean owned) {
+        SpillPlanner spilled = bucket.spilled();
+        long messages = owned ? spilled.messages() : 0;
+        if (spilled.diskBytes() == inlineBytes && messages == ownedMessages) {
+            return false;
+        }
+        inlineBytes = spilled.diskBytes();
+        ownedMessages = messages;
+        return true;
+    }
+
+    /** Repeats the comparison if anything has changed, and deletes garbage that is due. Runs on the partition's thread. */
+    void compare(SpillHost.@Nullable Replica replica) {
+        present = replica != null;
+        if (replica == null) { // the chunks stay until the current replicas have them
+            compared.clear();
+            inlineBytes = 0;
+            ownedMessages = 0;
+            publish(NONE, NONE);
+            completeAtRevision = -1;
+            return;
+        }
+        Bucket bucket = replica.bucket();
+        track(bucket, replica.owned());
+        boolean replaced = !compared.refersTo(bucket);
+        if (replaced) {
+            compared = new WeakReference<>(bucket);
+            condemned = null;
+        }
+        long revision = chunks.revision();
+        if (replaced
+                || !garbage.isEmpty()
+                || bucket.spilled().changes() != comparedChanges
+                || revision != comparedRevision) {
+            comparedChanges = bucket.spilled().changes();
+            comparedRevision = revision;
+            ChunkRanges referenced = bucket.spilled().referenced();
+            collect(bucket, referenced);
+            publish(chunks.lacking(referenced), chunks.unreferenced(referenced));
+            if (condemned == null && !garbage.isEmpty()) {
+                condemned = new Garbage(garbage, bucket.version().number());
+            }
+            completeAtRevision = missing.isEmpty() ? revision : -1;
+            sharedMayBeUnused.set(true);
+        }
+        retainedBytes = garbage.isEmpty() ? inlineBytes : Math.max(retainedBytes, inlineBytes);
+    }
+
+    private void publish(ChunkRanges lacking, ChunkRanges unreferenced) {
+        missing = lacking;
+        missingMessages = lacking.messages();
+        garbage = unreferenced;
+    }
+
+    private void collect(Bucket bucket, ChunkRanges referenced) {
+        Garbage due = condemned;
+        if (due == null || bucket.confirmedNumber() < due.batchNumber) {
+            return;
+        }
+        if (!due.synced) {
+            journal.whenSynced(synced -> due.synced = synced);
+        } else if (chunks.release(due.ranges.minus(referenced))) {
+            condemned = null;
+            retainedBytes = inlineBytes;
+        }
+    }
+
+    /** Deletes shared chunks and damaged files that are no longer needed. Blocks on the disk. */
+    void releaseUnused() throws IOException {
+        chunks.deleteDamaged(completeAtRevision);
+        boolean isWriting = chunks.unwrittenBytes() > 0;
+        if (sharedMayBeUnused.getAndSet(isWriting)) { // the scan does not see unwritten chunks
+            unusedSharedBytes = chunks.releaseUnusedShared(garbage);
+        }
+    }
+
+    boolean isPresent() {
+        return present;
+    }
+
+    ChunkRanges missing() {
+        return missing;
+    }
+
+    long missingMessages() {
+        return missingMessages;
+    }
+
+    long ownedMessages() {
+        return ownedMessages;
+    }
+
+    /** Returns the size of the replica's messages on disk. */
+    long liveBytes() {
+        return inlineBytes + (present || inlineBytes > 0 ? Math.max(0, chunks.sharedBytes() - unusedSharedBytes) : 0);
+    }
+
+    /** Estimates the size of the chunks that are not deleted yet, which no compaction can get below. */
+    long retainedBytes() {
+        return Math.max(retainedBytes, inlineBytes) + chunks.sharedBytes();
+    }
+}
