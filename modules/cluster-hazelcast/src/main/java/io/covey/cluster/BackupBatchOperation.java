@@ -97,7 +97,8 @@ final class BackupBatchOperation extends MemberOperation {
             return false;
         }
         host.load().replicated(partition, bucket);
-        return true;
+        host.spill().applied(partition, bucket, false);
+        return host.spill().mayConfirm(decoded);
     }
 
     @Override

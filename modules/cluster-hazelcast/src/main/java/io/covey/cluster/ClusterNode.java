@@ -18,6 +18,7 @@ import io.covey.grid.SecureMemberFactory;
 import io.covey.local.BucketMemoryTracker;
 import io.covey.local.HaltSwitch;
 import io.covey.local.ProcessClock;
+import io.covey.local.QueueSpill;
 import io.covey.routing.ShardAddress;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxBuilder;
@@ -150,8 +151,7 @@ public final class ClusterNode {
         replicaWatch = new PeriodicTask("covey-replicas", REPLICA_POLL_MILLIS, replicas::checkOwned);
         promotion = new DataMemberPromotion(
                 hazelcast, () -> host.mayOwn(hazelcast) || recovery.hasNewerReplicas(), formation::renew);
-        drain = new PartitionDrain(
-                hazelcast, nodeId, replicas, promotion, settings.buckets().backupCount());
+        drain = new PartitionDrain(hazelcast, nodeId, replicas, promotion, host);
         hazelcast.getLifecycleService().addLifecycleListener(this::lifecycle);
     }
 
@@ -435,6 +435,7 @@ public final class ClusterNode {
         staleFileCleaner.stop();
         replicaWatch.stop();
         recovery.stop();
+        host.spill().close();
     }
 
     /** Leaves the cluster immediately, without migrating buckets. The process keeps running. */
@@ -442,6 +443,7 @@ public final class ClusterNode {
         endWatching();
         hazelcast.getLifecycleService().terminate();
         thread.shutdownNow();
+        host.chunkExchange().close();
         closeVertx();
     }
 
@@ -500,11 +502,16 @@ public final class ClusterNode {
     }
 
     /**
-     * Returns the number of owned partitions that may have a missing or lagging backup. A migrated partition counts for
-     * a few seconds, until its replicas have been checked. Thread-safe.
+     * Returns the number of owned partitions that may have a missing or lagging backup, plus the replicas here that
+     * lack spilled messages. A migrated partition counts for a few seconds, until its replicas have been checked.
+     * Thread-safe.
      */
     public int underReplicatedPartitions() {
-        return replicas.behindHere();
+        return replicas.behindHere() + host.spill().statistics().incompletePartitions();
+    }
+
+    public QueueSpill spill() {
+        return host.spill();
     }
 
     /** Announces to all members whether this member's disk is full. Thread-safe. */

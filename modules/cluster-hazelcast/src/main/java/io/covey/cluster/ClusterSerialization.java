@@ -18,6 +18,7 @@ final class ClusterSerialization implements DataSerializableFactory {
     static final int LOOK_PROCESSOR = 13;
     static final int MEMBER_BATCHES_WITH_LARGE_ANSWER = 14;
     static final int PAYLOAD_QUERY = 15;
+    static final int CHUNK_QUERY = 16;
 
     @Override
     public IdentifiedDataSerializable create(int typeId) {
@@ -32,6 +33,7 @@ final class ClusterSerialization implements DataSerializableFactory {
             case FOLLOW_PROCESSOR -> new SyncReplicaProcessor();
             case LOOK_PROCESSOR -> new CompareReplicasProcessor();
             case PAYLOAD_QUERY -> new PayloadQuery();
+            case CHUNK_QUERY -> new ChunkQuery();
             default -> throw new IllegalArgumentException("unknown serialization type id " + typeId);
         };
     }

@@ -2,6 +2,7 @@ package io.covey.cluster;
 
 import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketVersion;
+import io.covey.local.SpillSettings;
 import io.covey.storage.BucketJournal;
 import io.covey.storage.DiskJournal;
 import io.covey.storage.Durability;
@@ -20,6 +21,7 @@ public final class ClusterStorage {
     private final @Nullable DiskJournal disk;
     private final boolean synced;
     private final RecoveryOverride recoveryOverride;
+    private final SpillSettings spill;
     private volatile List<RecoveredReplica> copies;
     /** Whether an in-memory member was drained. */
     private volatile boolean leftInMemory;
@@ -39,6 +41,19 @@ public final class ClusterStorage {
             Durability durability,
             int recoveryMembers,
             boolean salvage) {
+        this(directory, journal, copies, durability, recoveryMembers, salvage, SpillSettings.OFF);
+    }
+
+    /** Creates the storage of a member that spills long queues to its recovered disk. */
+    public ClusterStorage(
+            StorageDirectory directory,
+            DiskJournal journal,
+            List<RecoveredReplica> copies,
+            Durability durability,
+            int recoveryMembers,
+            boolean salvage,
+            SpillSettings spill) {
+        this.spill = spill;
         this.directory = directory;
         this.disk = journal;
         this.copies = List.copyOf(copies);
@@ -49,6 +64,7 @@ public final class ClusterStorage {
     private ClusterStorage(int recoveryMembers, boolean salvage) {
         directory = null;
         disk = null;
+        spill = SpillSettings.OFF;
         copies = List.of();
         synced = false;
         this.recoveryOverride = new RecoveryOverride(recoveryMembers, salvage);
@@ -72,6 +88,10 @@ public final class ClusterStorage {
 
     BucketJournal journal() {
         return disk == null ? BucketJournal.NONE : disk;
+    }
+
+    SpillSettings spill() {
+        return spill;
     }
 
     /** Returns whether batches are confirmed only after every replica has synced its disk. */

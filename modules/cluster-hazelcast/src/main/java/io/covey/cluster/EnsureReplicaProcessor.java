@@ -38,7 +38,7 @@ final class EnsureReplicaProcessor extends BucketProcessor<Boolean> {
         this.forBackup = forBackup;
     }
 
-    /** Creates an entry processor that checks whether all replicas have the bucket on disk. */
+    /** Creates an entry processor that checks whether all replicas have the bucket on disk, with its spilled messages. */
     static EnsureReplicaProcessor check(int partition) {
         return new EnsureReplicaProcessor(partition, null, false);
     }
@@ -52,19 +52,21 @@ final class EnsureReplicaProcessor extends BucketProcessor<Boolean> {
     public Boolean process(Map.Entry<Integer, BucketHolder> entry) {
         PartitionHost host = host();
         kept = (forBackup || host.replicasPresent(localMember(), partition))
-                && (copy == null ? isOnDisk(entry.getValue(), host.storage()) : take(entry, copy, host));
+                && (copy == null ? isOnDisk(entry.getValue(), host) : take(entry, copy, host));
         if (forBackup && !kept) {
             throw new ReplicaDivergedException("a backup replica of partition " + partition + " is not on disk yet");
         }
         return kept;
     }
 
-    private boolean isOnDisk(@Nullable BucketHolder holder, ClusterStorage storage) {
+    private boolean isOnDisk(@Nullable BucketHolder holder, PartitionHost host) {
+        ClusterStorage storage = host.storage();
         Bucket bucket = holder == null ? null : holder.bucket();
         return bucket != null
                 && storage.isWritable(partition, bucket)
                 && storage.journal().ensureWritten(partition, bucket)
-                && storage.journal().flush();
+                && storage.journal().flush()
+                && host.spill().hasStored(partition, bucket);
     }
 
     private boolean take(Map.Entry<Integer, BucketHolder> entry, byte[] bytes, PartitionHost host) {

@@ -17,6 +17,7 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.ForkJoinPool;
 
 /** Builds the Hazelcast configuration. Unused features are disabled: auto-discovery, statistics and phone-home. */
@@ -41,6 +42,9 @@ final class HazelcastConfiguration {
 
     /** Member attribute: the member's {@link FeatureLevel}. */
     private static final String FEATURE_LEVEL = "covey.feature-level";
+
+    /** Member attribute: whether the member stores spilled messages. Missing below {@link FeatureLevel#SPILL}. */
+    private static final String SPILL = "covey.spill";
 
     /** Member attribute that Vert.x reads its node id from. */
     static final String NODE_ID = "__vertx.nodeId";
@@ -155,6 +159,16 @@ final class HazelcastConfiguration {
         return count == null ? 1 : Integer.parseInt(count);
     }
 
+    /** Returns whether the member responds to a {@link ChunkQuery}. */
+    static boolean servesChunks(Member member) {
+        return featureLevel(List.of(member)) >= FeatureLevel.SPILL;
+    }
+
+    /** Returns whether buckets may spill, which needs every member to store the chunks of its replicas. */
+    static boolean allSpill(Collection<Member> members) {
+        return members.stream().allMatch(member -> Boolean.parseBoolean(member.getAttribute(SPILL)));
+    }
+
     /** Returns the highest {@link FeatureLevel} that this node and all these members support. */
     static int featureLevel(Collection<Member> members) {
         int lowest = FeatureLevel.CURRENT;
@@ -244,6 +258,7 @@ final class HazelcastConfiguration {
         config.getMemberAttributeConfig()
                 .setAttribute(NODE_ID, nodeId)
                 .setAttribute(PARTITION_THREADS, Integer.toString(ownPartitionThreads()))
+                .setAttribute(SPILL, Boolean.toString(host.storage().spill().enabled()))
                 .setAttribute(FEATURE_LEVEL, Integer.toString(FeatureLevel.CURRENT))
                 .setAttribute(INCARNATION, Long.toString(incarnation))
                 .setAttribute(COMMON, ClusterWideSettings.of(settings).encoded())

@@ -311,6 +311,9 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
     private void changed(List<Long> present, Map<Long, String> ids, int listVersion, List<UUID> listed) {
         int featureLevel =
                 HazelcastConfiguration.featureLevel(hazelcast.getCluster().getMembers());
+        host.chunkExchange()
+                .setAllSpill(
+                        HazelcastConfiguration.allSpill(hazelcast.getCluster().getMembers()));
         serving.entrySet()
                 .removeIf(each -> !present.contains(each.getKey()) && !failureDetector.mayServe(each.getValue()));
         incarnations.mayServe(serving.keySet());

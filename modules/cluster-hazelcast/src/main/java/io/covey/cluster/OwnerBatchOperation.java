@@ -85,7 +85,9 @@ final class OwnerBatchOperation extends MemberOperation {
         int assignmentVersion = host.assignmentVersion(localMember(), part.partition);
         BatchOutcome outcome = host.apply(localMember(), part.partition, bucket, part.batch);
         if (outcome instanceof BatchOutcome.Applied applied) {
-            if (!host.appendToLog(part.partition, bucket, applied.step(), part.batch)) {
+            boolean logged = host.appendToLog(part.partition, bucket, applied.step(), part.batch);
+            host.spill().applied(part.partition, bucket, true);
+            if (!logged) {
                 replication.onResponse(index, new BatchResponse.Unconfirmed());
                 return;
             }

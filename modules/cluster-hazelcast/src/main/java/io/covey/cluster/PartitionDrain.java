@@ -5,6 +5,7 @@ import com.hazelcast.core.HazelcastException;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.map.IMap;
+import io.covey.storage.ChunkStore;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.TreeSet;
@@ -13,6 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,6 +50,7 @@ public final class PartitionDrain {
     private final ReplicaCheck replicas;
     private final DataMemberPromotion promotion;
     private final int backupCount;
+    private final ChunkStore chunks;
     private @Nullable Thread running;
     private volatile String failure = "";
     private final AtomicInteger refusals = new AtomicInteger();
@@ -57,13 +60,14 @@ public final class PartitionDrain {
             String nodeId,
             ReplicaCheck replicas,
             DataMemberPromotion promotion,
-            int backupCount) {
+            PartitionHost host) {
         this.promotion = promotion;
         this.hazelcast = hazelcast;
         this.registry = hazelcast.getMap(HazelcastConfiguration.CLUSTER);
         this.nodeId = nodeId;
         this.replicas = replicas;
-        this.backupCount = backupCount;
+        this.backupCount = host.backupCount();
+        this.chunks = host.spill().store();
     }
 
     /**
@@ -230,6 +234,16 @@ public final class PartitionDrain {
     /** Returns the number of partitions with a replica on this member. */
     public int partitionsHere() {
         return replicas.heldHere();
+    }
+
+    /**
+     * Returns the number of partitions with queued messages on this member's disk. {@link StaleFileCleaner} deletes
+     * them once the new replicas have copied them.
+     */
+    public int partitionsWithQueues() {
+        return (int) IntStream.range(0, chunks.partitionCount())
+                .filter(partition -> !chunks.of(partition).isEmpty())
+                .count();
     }
 
     /** Returns why the drain failed, or the empty string if it succeeded or is still running. */

@@ -13,6 +13,7 @@ import io.covey.grid.GridMember;
 import io.covey.local.BucketMemoryTracker;
 import io.covey.local.HaltSwitch;
 import io.covey.local.ProcessClock;
+import io.covey.local.QueueSpill;
 import io.covey.storage.BucketJournal;
 import java.util.Arrays;
 import java.util.List;
@@ -57,6 +58,8 @@ final class PartitionHost {
     private final SteadyClock clock = new SteadyClock(this::agreedMillis, System::nanoTime);
     private volatile @Nullable GridMember member;
     private final BucketTransfer transfer;
+    private final ChunkExchange chunkExchange = new ChunkExchange(this);
+    private final QueueSpill spill;
     private volatile long aheadMillis;
     private volatile long incarnation;
     private volatile LongUnaryOperator bucketTerm = NO_BUCKET_TERM;
@@ -81,6 +84,8 @@ final class PartitionHost {
         this.haltSwitch = haltSwitch;
         this.incarnation = incarnation;
         this.missingReportedAt = new AtomicLongArray(settings.buckets().partitionCount());
+        this.spill = new QueueSpill(
+                storage.spill(), settings.buckets().partitionCount(), storage.journal(), load, chunkExchange);
     }
 
     static PartitionHost of(HazelcastInstance hazelcast) {
@@ -143,6 +148,14 @@ final class PartitionHost {
 
     ClusterStorage storage() {
         return storage;
+    }
+
+    QueueSpill spill() {
+        return spill;
+    }
+
+    ChunkExchange chunkExchange() {
+        return chunkExchange;
     }
 
     long incarnation() {
@@ -232,11 +245,12 @@ final class PartitionHost {
     /** Applies a batch as the owner, on the partition thread. Halts the node if that fails partway. */
     BatchOutcome apply(HazelcastInstance hazelcast, int partition, Bucket bucket, EncodedBatch carried) {
         Batch batch = carried.batch();
-        if (!storage.isWritable(partition, bucket)) {
+        if (!storage.isWritable(partition, bucket) || spill.mustPostpone(partition, bucket, batch)) {
             return new BatchOutcome.Rejected(BatchRejection.DISK_UNWRITABLE);
         }
         try {
-            BatchOutcome outcome = bucket.apply(batch, applyContext(hazelcast, partition, batch));
+            BatchOutcome outcome = bucket.apply(
+                    batch, applyContext(hazelcast, partition, batch).with(spill.decide(partition, bucket)));
             load.applied(partition, bucket);
             if (outcome instanceof BatchOutcome.Applied applied) {
                 carried.at(applied.step().timeOf(batch));

@@ -1,0 +1,141 @@
+package io.covey.cluster;
+
+import com.hazelcast.cluster.Member;
+import io.covey.bucket.Bucket;
+import io.covey.bucket.Chunk;
+import io.covey.bucket.ChunkRange;
+import io.covey.grid.GridMember;
+import io.covey.local.SpillHost;
+import io.covey.storage.ChunkCodec;
+import io.covey.storage.ChunkSupplier;
+import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+
+/** Connects a member's spilled queues to its partition threads and to the other members' disks. Thread-safe. */
+final class ChunkExchange implements SpillHost {
+    private static final long TIMEOUT_SECONDS = 5;
+    private static final int THREADS = 2;
+
+    private final PartitionHost host;
+
+    /** Reads for other members, so that Hazelcast's threads never wait for the disk. */
+    private final ExecutorService threads = Executors.newFixedThreadPool(THREADS, task -> {
+        Thread thread = new Thread(task, "covey-spill-serve");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    private volatile boolean allSpill;
+
+    ChunkExchange(PartitionHost host) {
+        this.host = host;
+    }
+
+    /** Records whether every member can store spilled messages. */
+    void setAllSpill(boolean now) {
+        allSpill = now;
+    }
+
+    @Override
+    public boolean maySpill() {
+        return allSpill;
+    }
+
+    @Override
+    public <T> CompletableFuture<T> onReplica(int partition, ReplicaTask<T> task) {
+        PartitionLocator locator = host.locator();
+        if (locator == null) {
+            return CompletableFuture.failedFuture(new IllegalStateException("this member has not joined yet"));
+        }
+        GridMember member = locator.member();
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    BucketHolder holder =
+                            host.isReplica(member.original(), partition) ? locator.holder(partition) : null;
+                    Bucket bucket = holder == null ? null : holder.bucket();
+                    return task.apply(bucket == null ? null : new Replica(bucket, member.isOwner(partition)));
+                },
+                job -> member.onPartitionThread(partition, job));
+    }
+
+    @Override
+    public List<ChunkSupplier> peers(int partition) {
+        PartitionLocator locator = host.locator();
+        if (locator == null) {
+            return List.of();
+        }
+        GridMember here = locator.member();
+        Set<Member> members = new LinkedHashSet<>();
+        for (int index = 0; index <= host.backupCount(); index++) {
+            Member replica = here.replica(partition, index);
+            if (replica != null) {
+                members.add(replica);
+            }
+        }
+        members.addAll(here.original().getCluster().getMembers());
+        return members.stream()
+                .filter(member -> !member.localMember() && HazelcastConfiguration.servesChunks(member))
+                .<ChunkSupplier>map(member -> new Peer(here, member))
+                .toList();
+    }
+
+    /** Handles a {@link ChunkQuery}. */
+    void serve(int partition, List<ChunkRange> ranges, long bytesMax, Consumer<Object> respond) {
+        ChunkSupplier store = host.spill().store();
+        try {
+            threads.execute(() -> {
+                try {
+                    if (ranges.isEmpty()) {
+                        store.hold(partition);
+                    }
+                    respond.accept(ChunkCodec.encode(store.fetch(partition, ranges, bytesMax)));
+                } catch (IOException | RuntimeException failure) {
+                    respond.accept(failure.toString());
+                }
+            });
+        } catch (RejectedExecutionException stopped) {
+            respond.accept("the node is stopping");
+        }
+    }
+
+    void close() {
+        threads.shutdown();
+    }
+
+    /** Another member's disk. */
+    private record Peer(GridMember here, Member member) implements ChunkSupplier {
+        @Override
+        public List<Chunk> fetch(int partition, List<ChunkRange> ranges, long bytesMax) throws IOException {
+            Object response;
+            try {
+                response =
+                        here.toObject(here.invokeOnce(member.getAddress(), new ChunkQuery(partition, ranges, bytesMax))
+                                .get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+            } catch (ExecutionException | TimeoutException | RuntimeException failure) {
+                throw new IOException("node " + MemberNames.of(member) + " did not respond: " + failure, failure);
+            } catch (InterruptedException ending) {
+                Thread.currentThread().interrupt();
+                throw new IOException("interrupted", ending);
+            }
+            if (response instanceof byte[] chunks) {
+                return ChunkCodec.decode(chunks);
+            }
+            throw new IOException("node " + MemberNames.of(member) + " cannot read its disk: " + response);
+        }
+
+        @Override
+        public void hold(int partition) throws IOException {
+            fetch(partition, List.of(), 0);
+        }
+    }
+}
