@@ -7,6 +7,7 @@ import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.Key;
 import io.covey.config.MqttKeys;
+import io.covey.config.StorageKeys;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.QoS;
 import java.io.IOException;
@@ -83,7 +84,7 @@ final class BridgeReader {
     private QueueLimits queue() {
         long bytes = get(BridgeKeys.QUEUE_BYTES);
         long bucketBytes = configuration.get(MqttKeys.BUCKET_BYTES);
-        if (bytes > bucketBytes) {
+        if (bytes > bucketBytes && !StorageKeys.spills(configuration)) {
             throw configuration.notAllowed(
                     key(BridgeKeys.QUEUE_BYTES),
                     text(BridgeKeys.QUEUE_BYTES),

@@ -197,8 +197,8 @@ public final class BridgeKeys {
             .integer(0, 0, 100_000_000);
 
     public static final Key<Long> QUEUE_BYTES = KEYS.define("bridges.*.queue-bytes")
-            .describe("maximum size of the messages queued for the remote broker, at most mqtt.bucket.bytes;"
-                    + " 0: use mqtt.queue.bytes")
+            .describe("maximum size of the messages queued for the remote broker, at most mqtt.bucket.bytes"
+                    + " if queues cannot spill to disk; 0: use mqtt.queue.bytes")
             .knownAs("actions.mqtt.*.resource_opts.max_buffer_bytes", "", "max_queued_bytes")
             .reloadable()
             .size(0, 0, 1L << 40);

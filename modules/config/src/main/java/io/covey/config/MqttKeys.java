@@ -265,15 +265,17 @@ public final class MqttKeys {
             .duration(Unit.SECONDS, 10, 1, 3600);
 
     public static final Key<Integer> QUEUE_MESSAGES = KEYS.define("mqtt.queue.messages")
-            .describe("maximum number of messages queued for one session")
+            .describe(
+                    "maximum number of messages queued for one session; 0: no limit, or 100000 if queues cannot spill to disk")
             .knownAs("mqtt.max_mqueue_len", "mqtt/queued-messages/max-queue-size", "max_queued_messages")
             .inVerneMq("max_offline_messages, max_online_messages")
-            .integer(100_000, 1, 100_000_000);
+            .integer(0, 0, 2_000_000_000);
 
     public static final Key<Long> QUEUE_BYTES = KEYS.define("mqtt.queue.bytes")
-            .describe("maximum size of the messages queued for one session")
+            .describe(
+                    "maximum size of the messages queued for one session; 0: no limit, or 64 MiB if queues cannot spill to disk")
             .knownAs("", "", "max_queued_bytes")
-            .size(64L << 20, 1L << 10, 1L << 40);
+            .size(0, 0, 1L << 50);
 
     public static final Key<Integer> QUEUE_TRANSIENT_MESSAGES = KEYS.define("mqtt.queue.transient-messages")
             .describe("maximum number of messages queued for a session that ends with its connection")
@@ -319,17 +321,18 @@ public final class MqttKeys {
             .size(0, 0, 1L << 50);
 
     public static final Key<Long> BUCKET_BYTES = KEYS.define("mqtt.bucket.bytes")
-            .describe("maximum size of all sessions and messages in one partition")
+            .describe("maximum memory for all sessions and messages in one partition")
             .tuning()
             .size(64L << 20, 1L << 20, 1L << 40);
 
     public static final Key<Long> MEMORY_LIMIT = KEYS.define("mqtt.memory-limit")
-            .describe("maximum size of all sessions and messages on this node; 0: half of the heap")
+            .describe("maximum memory for all sessions and messages on this node; 0: half of the heap")
             .knownAs("", "", "memory_limit")
             .size(0, 0, 1L << 50);
 
     public static final Key<String> MEMORY_OVERFLOW = KEYS.define("mqtt.memory-overflow")
-            .describe("action when a partition or node is nearly full; drop-longest-absent: evict queued"
+            .describe("action when the memory of a partition or node is nearly full, or storage.max-size is"
+                    + " reached; drop-longest-absent: evict queued"
                     + " messages of offline clients, starting with the oldest messages of the client that has"
                     + " been offline longest; refuse: reject publishes with 0x97, which"
                     + " mqtt.queue.overflow=refuse also implies")

@@ -18,6 +18,22 @@ public final class StorageKeys {
             .knownAs("durable_sessions.enable", "persistence/mode", "persistence")
             .choice("os", List.of("memory", "os", "fsync"));
 
+    public static final Key<Boolean> SPILL = KEYS.define("storage.spill")
+            .describe("whether long queues move from memory to disk; false: they are limited by mqtt.memory-limit;"
+                    + " ignored with storage.durability=memory")
+            .bool(true);
+
+    public static final Key<Long> MAX_SIZE = KEYS.define("storage.max-size")
+            .describe("maximum size of the queued messages on this node's disk, including backup replicas; their"
+                    + " files can take 1.5 times as much; 0: half of the volume, or 60 % of its free space at"
+                    + " startup if that is less")
+            .size(0, 0, 1L << 50);
+
+    public static final Key<Integer> COPY_RATE = KEYS.define("storage.copy-rate")
+            .describe("rate limit for copying queued messages to this node after a partition has moved")
+            .tuning()
+            .integer(Unit.BYTES_PER_SECOND, 64 << 20, 64 << 10, 2_000_000_000);
+
     public static final Key<Long> RESERVE = KEYS.define("storage.reserve")
             .describe("minimum free disk space; below it, QoS 1 and 2 messages are rejected; a file of half"
                     + " this size reserves space for the writes that are still required then")
@@ -26,8 +42,13 @@ public final class StorageKeys {
 
     public static final Key<String> RECOVERY = KEYS.define("storage.recovery")
             .describe("strict: do not start with corrupt files unless an intact replica exists; salvage: start"
-                    + " with the data that precedes the corruption")
+                    + " with the data that precedes the corruption, and drop queued messages that no node can read")
             .choice("strict", List.of("strict", "salvage"));
 
     private StorageKeys() {}
+
+    /** Returns whether the configuration lets queues move to disk. */
+    public static boolean spills(Configuration configuration) {
+        return configuration.get(SPILL) && !configuration.get(DURABILITY).equals("memory");
+    }
 }

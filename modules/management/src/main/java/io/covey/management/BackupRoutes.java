@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Streams a backup file of the running cluster, for {@code covey restore}. Each bucket is copied at a different moment,
- * so the backup is crash-consistent. Only one bucket is in memory at a time.
+ * so the backup is crash-consistent. Only one bucket is in memory at a time, and its queues on disk follow in pieces.
  */
 public final class BackupRoutes implements Routes {
     private static final int UNAVAILABLE = 503;
@@ -29,8 +29,15 @@ public final class BackupRoutes implements Routes {
         /** Returns the header of the backup file. */
         byte[] head();
 
-        /** Returns the serialized bucket of a partition, or null if the bucket is currently unavailable. */
-        byte @Nullable [] part(int partition) throws InterruptedException;
+        /** Copies the bucket of a partition, or returns null if it is currently unavailable. */
+        @Nullable
+        Part part(int partition) throws InterruptedException;
+    }
+
+    /** One partition's section of a backup file. */
+    public interface Part {
+        /** Returns the next piece, or null after the last. May block. */
+        byte @Nullable [] next();
     }
 
     /** @param vertx provides the management event loop */
@@ -41,10 +48,10 @@ public final class BackupRoutes implements Routes {
 
     @Override
     public void mount(Router router) {
-        router.get("/api/v1/backup").handler(this::send);
+        router.get("/api/v1/backup").handler(this::begin);
     }
 
-    private void send(RoutingContext context) {
+    private void begin(RoutingContext context) {
         if (!AccessGuard.mayOperate(context)) {
             throw new ApiException(403, "a backup contains all messages, so it requires the operate role");
         }
@@ -66,7 +73,7 @@ public final class BackupRoutes implements Routes {
             return;
         }
         vertx.executeBlocking(() -> source.part(partition)).onComplete(done -> {
-            byte[] part = done.result();
+            Part part = done.result();
             if (part == null) {
                 fail(context, partition, done.cause());
                 return;
@@ -77,7 +84,20 @@ public final class BackupRoutes implements Routes {
                         .putHeader("content-disposition", "attachment; filename=covey.backup");
                 response.write(Buffer.buffer(source.head()));
             }
-            response.write(Buffer.buffer(part)).onSuccess(written -> next(context, partition + 1));
+            send(context, partition, part);
+        });
+    }
+
+    private void send(RoutingContext context, int partition, Part part) {
+        vertx.executeBlocking(part::next).onComplete(done -> {
+            byte[] piece = done.result();
+            if (done.failed()) {
+                fail(context, partition, done.cause());
+            } else if (piece == null) {
+                next(context, partition + 1);
+            } else {
+                context.response().write(Buffer.buffer(piece)).onSuccess(written -> send(context, partition, part));
+            }
         });
     }
 

@@ -7,6 +7,8 @@ import io.covey.control.EventLoop;
 import io.covey.control.NodeLink;
 import io.covey.control.SteadyClock;
 import io.covey.grid.RefusedMembers;
+import io.covey.local.QueueSpill;
+import io.covey.storage.BackupSection;
 import io.vertx.core.Vertx;
 import org.jspecify.annotations.Nullable;
 
@@ -69,12 +71,22 @@ interface Backend {
      * Describes the missing or lagging replicas that involve this node, or returns the empty string if there are none.
      * Blocks for up to two seconds.
      */
-    default String replicasBehind() {
+    default String replicasBehind() throws InterruptedException {
         return "";
     }
 
     /** Returns the backup file section for a partition, or null while its bucket is unavailable. Blocks. */
-    byte @Nullable [] backupOf(int partition) throws InterruptedException;
+    @Nullable
+    BackupSection backupOf(int partition) throws InterruptedException;
+
+    /** Returns the node's queues on disk, or null before {@link #start}. Thread-safe. */
+    @Nullable
+    QueueSpill spill();
+
+    /** Returns whether the data directory was empty at startup, so that no replica can rely on it yet. Thread-safe. */
+    default boolean hasNewDirectory() {
+        return false;
+    }
 
     /** Returns the object that migrates this node's buckets to other nodes, or null for a standalone node. */
     default @Nullable PartitionDrain partitionDrain() {

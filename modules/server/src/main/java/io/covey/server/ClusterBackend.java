@@ -17,9 +17,10 @@ import io.covey.control.SteadyClock;
 import io.covey.grid.RefusedMembers;
 import io.covey.local.BucketMemoryTracker;
 import io.covey.local.ProcessClock;
+import io.covey.local.QueueSpill;
 import io.covey.observability.BrokerMetrics;
 import io.covey.routing.ShardAddress;
-import io.covey.storage.BackupFile;
+import io.covey.storage.BackupSection;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.util.Objects;
@@ -106,6 +107,7 @@ final class ClusterBackend implements Backend {
                 opened.listenForFull(started::storageFull);
                 opened.watchRecovery(() -> !started.waitsFor().isEmpty());
                 opened.watchLost(started::lostPartitions);
+                opened.watch(started.spill());
             }
             return started.vertx();
         } catch (IllegalStateException cannotStart) {
@@ -174,6 +176,7 @@ final class ClusterBackend implements Backend {
     @Override
     public void attach(Node node) {
         NodeState state = node.state();
+        member().spill().attach(node::load);
         member().attach(
                         departure -> state.bucketTerm(System.nanoTime() / 1_000_000, departure),
                         new EventForwarder(node));
@@ -256,15 +259,31 @@ final class ClusterBackend implements Backend {
     }
 
     @Override
-    public String replicasBehind() {
-        return member().replicasBehind();
+    public String replicasBehind() throws InterruptedException {
+        String behind = member().replicasBehind();
+        if (behind.isEmpty() && hasNewDirectory()) {
+            member().spill().refresh(); // readiness depends on the messages that are missing here
+        }
+        return behind;
     }
 
     @Override
-    public byte @Nullable [] backupOf(int partition) {
+    public @Nullable QueueSpill spill() {
+        ClusterNode running = member;
+        return running == null ? null : running.spill();
+    }
+
+    @Override
+    public boolean hasNewDirectory() {
+        NodeStorage opened = storage;
+        return opened != null && opened.isNew();
+    }
+
+    @Override
+    public @Nullable BackupSection backupOf(int partition) {
         ClusterNode running = member;
         Bucket bucket = running == null ? null : running.copy(partition);
-        return bucket == null ? null : BackupFile.part(partition, bucket);
+        return bucket == null ? null : new BackupSection(partition, bucket);
     }
 
     @Override

@@ -137,6 +137,9 @@ final class GracefulLeave {
             disconnectClients(node, listeners);
             problem = migrateData();
         }
+        if (problem.isEmpty()) {
+            problem = awaitQueuesCopied();
+        }
         if (!problem.isEmpty()) {
             detail = problem;
             state = State.FAILED;
@@ -220,6 +223,24 @@ final class GracefulLeave {
         }
         beginStep("waiting for the other nodes to confirm all replicas");
         return waitUntil(() -> partitionDrain.behind().isEmpty()) ? "" : partitionDrain.behind();
+    }
+
+    /** A node that only stops skips this step, because it returns with its disk. */
+    private String awaitQueuesCopied() throws InterruptedException {
+        PartitionDrain partitionDrain = backend.partitionDrain();
+        if (partitionDrain == null || partitionDrain.partitionsWithQueues() == 0) {
+            return "";
+        }
+        beginStep("waiting for the other nodes to copy the queued messages");
+        boolean copied = waitUntil(() -> {
+            int left = partitionDrain.partitionsWithQueues();
+            detail = "waiting for the other nodes to copy the queued messages of " + left + " partitions";
+            return left == 0;
+        });
+        return copied
+                ? ""
+                : "the queued messages of " + partitionDrain.partitionsWithQueues() + " partitions were not copied in"
+                        + " time; the copy continues, so keep this node running and drain it again";
     }
 
     /** Waits for the migration. Returns the reason for a failure, or the empty string on success. */

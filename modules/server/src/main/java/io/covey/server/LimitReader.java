@@ -2,13 +2,17 @@ package io.covey.server;
 
 import io.covey.bucket.BucketLimits;
 import io.covey.bucket.QueueOverflow;
+import io.covey.config.ClusterKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.Key;
 import io.covey.config.MqttKeys;
+import io.covey.config.StorageKeys;
 import io.covey.connection.ClientIdPatterns;
 import io.covey.connection.SessionSettings;
+import io.covey.local.SpillSettings;
 import io.covey.protocol.TopicFilters;
+import io.covey.storage.ChunkStore;
 import io.covey.wire.ClientLimits;
 import io.covey.wire.ConnectionGate;
 import java.util.List;
@@ -20,6 +24,11 @@ import java.util.Locale;
  */
 final class LimitReader {
     private static final long MIB = 1 << 20;
+
+    /** The limits of a queue that has none of its own. Its length must fit an int. */
+    private static final int QUEUE_MESSAGES_MAX = 2_000_000_000;
+
+    private static final long QUEUE_BYTES_MAX = 1L << 50;
 
     private LimitReader() {}
 
@@ -142,9 +151,13 @@ final class LimitReader {
     }
 
     static BucketLimits buckets(Configuration configuration, int partitions) {
+        int messages = configuration.get(MqttKeys.QUEUE_MESSAGES);
+        long bytes = configuration.get(MqttKeys.QUEUE_BYTES);
+        // In memory, one queue without a limit would fill its whole partition.
+        boolean spills = spills(configuration);
         return new BucketLimits(
-                configuration.get(MqttKeys.QUEUE_MESSAGES),
-                configuration.get(MqttKeys.QUEUE_BYTES),
+                messages > 0 ? messages : spills ? QUEUE_MESSAGES_MAX : BucketLimits.DEFAULT.queueMessagesMax(),
+                bytes > 0 ? bytes : spills ? QUEUE_BYTES_MAX : BucketLimits.DEFAULT.queueBytesMax(),
                 overflow(configuration.get(MqttKeys.QUEUE_OVERFLOW)),
                 configuration.get(MqttKeys.BUCKET_BYTES),
                 (int) share(configuration.get(MqttKeys.SESSIONS), partitions, Integer.MAX_VALUE),
@@ -166,5 +179,25 @@ final class LimitReader {
     static long bucketMemory(Configuration configuration) {
         long configured = configuration.get(MqttKeys.MEMORY_LIMIT);
         return configured > 0 ? configured : Runtime.getRuntime().maxMemory() / 2;
+    }
+
+    private static boolean spills(Configuration configuration) {
+        return StorageKeys.spills(configuration) && ChunkStore.isSupported();
+    }
+
+    static SpillSettings spill(Configuration configuration) {
+        int replicas = configuration.get(ClusterKeys.ENABLED) ? configuration.get(ClusterKeys.BACKUP_COUNT) + 1 : 1;
+        return new SpillSettings(
+                        spills(configuration),
+                        0,
+                        0,
+                        configuration.get(StorageKeys.MAX_SIZE),
+                        configuration.get(StorageKeys.COPY_RATE),
+                        configuration.get(StorageKeys.RECOVERY).equals("salvage"))
+                .withMemory(
+                        bucketMemory(configuration),
+                        configuration.get(MqttKeys.BUCKET_BYTES),
+                        replicas,
+                        configuration.get(MqttKeys.MAX_PACKET_SIZE));
     }
 }

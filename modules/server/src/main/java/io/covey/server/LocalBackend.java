@@ -10,8 +10,9 @@ import io.covey.local.BucketMemoryTracker;
 import io.covey.local.HaltSwitch;
 import io.covey.local.LocalBuckets;
 import io.covey.local.ProcessClock;
+import io.covey.local.QueueSpill;
 import io.covey.observability.BrokerMetrics;
-import io.covey.storage.BackupFile;
+import io.covey.storage.BackupSection;
 import io.covey.storage.BucketJournal;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -103,7 +104,11 @@ final class LocalBackend implements Backend {
         storage = opened;
         buckets = opened == null
                 ? new LocalBuckets(kept, BucketJournal.NONE, load, clock()::millis, haltSwitch)
-                : new LocalBuckets(opened.buckets(), opened.journal(), load, clock()::millis, haltSwitch);
+                : new LocalBuckets(
+                        opened.buckets(), opened.journal(), opened.spillSettings(), load, clock()::millis, haltSwitch);
+        if (opened != null) {
+            opened.watch(buckets().spill());
+        }
         Vertx started = vertx(settings.shards(), VertxOptions.DEFAULT_WORKER_POOL_SIZE, mayPause);
         vertx = started;
         return started;
@@ -165,17 +170,23 @@ final class LocalBackend implements Backend {
     }
 
     @Override
-    public byte @Nullable [] backupOf(int partition) throws InterruptedException {
+    public @Nullable BackupSection backupOf(int partition) throws InterruptedException {
         LocalBuckets opened = buckets;
         if (opened == null) {
             return null;
         }
         try {
-            return opened.read(partition, bucket -> BackupFile.part(partition, bucket))
+            return opened.read(partition, bucket -> new BackupSection(partition, bucket))
                     .get();
         } catch (ExecutionException failure) {
             throw new IllegalStateException(failure.getCause());
         }
+    }
+
+    @Override
+    public @Nullable QueueSpill spill() {
+        LocalBuckets opened = buckets;
+        return opened == null ? null : opened.spill();
     }
 
     @Override
@@ -195,6 +206,7 @@ final class LocalBackend implements Backend {
         if (opened != null) {
             opened.listenForFull(attached::storageFull);
         }
+        buckets().spill().attach(attached::load);
         attached.ownedPartitions(buckets().ownedPartitions());
         attached.start(buckets().begin(incarnation));
     }

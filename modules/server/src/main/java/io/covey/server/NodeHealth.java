@@ -2,6 +2,8 @@ package io.covey.server;
 
 import io.covey.broker.Node;
 import io.covey.control.EventLoop;
+import io.covey.local.QueueSpill;
+import io.covey.local.SpillStatistics;
 import io.covey.observability.Health;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,7 @@ final class NodeHealth implements Health {
     private volatile String replicasBehind = NOT_JOINED;
     private volatile boolean listening;
     private volatile boolean started;
+    private volatile boolean queuesCopied;
 
     NodeHealth(RunningNode running, Backend backend, GracefulLeave gracefulLeave, ReadinessProbe readinessProbe) {
         this.running = running;
@@ -90,7 +93,6 @@ final class NodeHealth implements Health {
         int members = running.members();
         int needed = running.membersNeeded();
         String waitsFor = backend.pendingCondition();
-        String behind = replicasBehind;
         ClockSkewMonitor watched = clock;
         NodeBridges opened = bridges;
         return List.of(
@@ -100,8 +102,7 @@ final class NodeHealth implements Health {
                 new Condition(
                         "lease", leased, leased ? "held" : "not held: a majority of the members has not renewed it"),
                 new Condition("routes", serving, serving ? "caught up" : "not caught up with the other nodes"),
-                new Condition(
-                        "replicas", behind.isEmpty(), behind.isEmpty() ? "were in sync when this node joined" : behind),
+                replicasCondition(),
                 new Condition("listeners", listening, listening ? "open" : "not open"),
                 readinessProbe.condition(),
                 watched == null ? new Condition("clock", true, "not checked yet") : watched.condition(),
@@ -116,6 +117,28 @@ final class NodeHealth implements Health {
         return current != null && current.state().storageFull()
                 ? "all buckets are available; a node's disk is full, so QoS 1 and 2 messages are rejected"
                 : "all buckets are available";
+    }
+
+    /**
+     * A node with a new disk is not ready until it has copied its queues, so that replacing disks one by one loses
+     * nothing. Otherwise a copy leaves the node ready, because the previous replicas keep their data until it is done.
+     */
+    private Condition replicasCondition() {
+        String behind = replicasBehind;
+        if (!behind.isEmpty()) {
+            return new Condition("replicas", false, behind);
+        }
+        QueueSpill spill = backend.spill();
+        SpillStatistics queues = spill == null ? SpillStatistics.NONE : spill.statistics();
+        if (queues.missingMessages() == 0) {
+            queuesCopied = true;
+            return new Condition("replicas", true, "were in sync when this node joined");
+        }
+        String progress = queues.missingMessages() + " queued messages of " + queues.incompletePartitions()
+                + " partitions are not on this node's disk yet";
+        return queues.stalledPartitions() == queues.incompletePartitions()
+                ? new Condition("replicas", true, progress + "; the copy has stalled")
+                : new Condition("replicas", queuesCopied || !backend.hasNewDirectory(), progress);
     }
 
     private Condition runningCondition() {

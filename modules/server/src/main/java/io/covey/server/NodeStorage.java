@@ -2,10 +2,13 @@ package io.covey.server;
 
 import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketStatistics;
+import io.covey.bucket.ChunkRanges;
 import io.covey.cluster.ClusterStorage;
 import io.covey.config.ClusterKeys;
 import io.covey.config.StorageKeys;
 import io.covey.local.ProcessClock;
+import io.covey.local.QueueSpill;
+import io.covey.local.SpillSettings;
 import io.covey.observability.BrokerMetrics;
 import io.covey.observability.StorageMetrics;
 import io.covey.storage.DiskJournal;
@@ -44,6 +47,7 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
     private final Consumer<String> startStep;
     private Consumer<Boolean> onFull = now -> {};
     private boolean full;
+    private boolean queuesFull;
     private volatile boolean renewing;
 
     private NodeStorage(
@@ -158,6 +162,9 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
                         copy.partition(),
                         copy.damage());
             }
+            if (bucket != null) {
+                checkQueueFiles(copy.partition(), bucket);
+            }
             if (copy.isIntact() && bucket != null) {
                 journal.adopt(copy.partition(), bucket);
             }
@@ -166,13 +173,30 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
         return buckets;
     }
 
+    private void checkQueueFiles(int partition, Bucket bucket) {
+        ChunkRanges absent =
+                journal.chunks().of(partition).absent(bucket.spilled().referenced());
+        if (!absent.isEmpty() && !salvages(settings)) {
+            journal.close();
+            throw new StorageException("storage.directory: partition " + partition + " is damaged: " + absent.messages()
+                    + " queued messages are missing from queues/p" + partition + "; restore the files from a backup, or"
+                    + " start with storage.recovery=salvage to drop these messages");
+        }
+    }
+
     /**
      * Returns the storage of a clustered node. The cluster decides how to handle corrupt buckets, because other nodes
      * may have intact replicas.
      */
     ClusterStorage clusterStorage() {
         return new ClusterStorage(
-                directory, journal, replicas, storage.durability(), recoveryMembers(settings), salvages(settings));
+                directory,
+                journal,
+                replicas,
+                storage.durability(),
+                recoveryMembers(settings),
+                salvages(settings),
+                spillSettings());
     }
 
     /** Returns the storage of a clustered node that writes nothing to disk. */
@@ -188,6 +212,29 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
         return settings.configuration().get(StorageKeys.RECOVERY).equals("salvage");
     }
 
+    /** Returns whether no node had used the directory before. */
+    boolean isNew() {
+        return directory.isNew();
+    }
+
+    /** Returns the settings for queues on disk, and warns if this platform cannot have any. */
+    SpillSettings spillSettings() {
+        SpillSettings spill = LimitReader.spill(settings.configuration());
+        if (!spill.enabled() && StorageKeys.spills(settings.configuration())) {
+            LOG.warn(
+                    "queues stay in memory, because RocksDB is not included for this platform; os={} arch={}. Set"
+                            + " storage.spill=false to accept that",
+                    System.getProperty("os.name"),
+                    System.getProperty("os.arch"));
+        }
+        return spill;
+    }
+
+    /** Connects the queues on disk to the disk-full state. */
+    void watch(QueueSpill spill) {
+        spill.onFull(this::queuesFull);
+    }
+
     /** Registers the metric that shows whether startup is still waiting for buckets. */
     void watchRecovery(BooleanSupplier waits) {
         metrics.watchRecovery(waits);
@@ -201,14 +248,25 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
     /** Registers the listener for the disk-full state. It is called immediately, and again on every change. */
     synchronized void listenForFull(Consumer<Boolean> listener) {
         onFull = listener;
-        listener.accept(full);
+        listener.accept(full || queuesFull);
     }
 
     @Override
     public synchronized void full(boolean now) {
         full = now;
-        metrics.full(now);
-        onFull.accept(now);
+        publishFull();
+    }
+
+    private synchronized void queuesFull(boolean now) {
+        if (now != queuesFull) {
+            queuesFull = now;
+            publishFull();
+        }
+    }
+
+    private void publishFull() {
+        metrics.full(full || queuesFull);
+        onFull.accept(full || queuesFull);
     }
 
     @Override
