@@ -19,6 +19,7 @@ final class ClusterSerialization implements DataSerializableFactory {
     static final int MEMBER_BATCHES_WITH_LARGE_ANSWER = 14;
     static final int PAYLOAD_QUERY = 15;
     static final int CHUNK_QUERY = 16;
+    static final int CHUNKS_PROCESSOR = 17;
 
     @Override
     public IdentifiedDataSerializable create(int typeId) {
@@ -26,7 +27,7 @@ final class ClusterSerialization implements DataSerializableFactory {
             case FORMATION_PROCESSOR -> new FormationProcessor();
             case MERGE_POLICY -> new HighestVersionMergePolicy();
             case FORMATION_BACKUP -> new FormationProcessor.Backup();
-            case RESTORE_PROCESSOR, KEPT_PROCESSOR -> new EnsureReplicaProcessor(typeId);
+            case RESTORE_PROCESSOR, KEPT_PROCESSOR, CHUNKS_PROCESSOR -> new EnsureReplicaProcessor(typeId);
             case SYNC_OPERATION -> new SyncOperation();
             case MEMBER_BATCHES, MEMBER_BATCHES_WITH_LARGE_ANSWER -> new OwnerBatchOperation(typeId);
             case MEMBER_BACKUPS -> new BackupBatchOperation();

@@ -25,27 +25,32 @@ final class EnsureReplicaProcessor extends BucketProcessor<Boolean> {
     /**
      * For deserialization.
      *
-     * @param classId RESTORE_PROCESSOR with a copy, KEPT_PROCESSOR without
+     * @param classId RESTORE_PROCESSOR with a copy, KEPT_PROCESSOR without, CHUNKS_PROCESSOR to check the chunks too
      */
     EnsureReplicaProcessor(int classId) {
         super(classId);
     }
 
-    private EnsureReplicaProcessor(int partition, byte @Nullable [] copy, boolean forBackup) {
-        super(copy == null ? ClusterSerialization.KEPT_PROCESSOR : ClusterSerialization.RESTORE_PROCESSOR);
+    private EnsureReplicaProcessor(int classId, int partition, byte @Nullable [] copy, boolean forBackup) {
+        super(classId);
         this.partition = partition;
         this.copy = copy;
         this.forBackup = forBackup;
     }
 
-    /** Creates an entry processor that checks whether all replicas have the bucket on disk, with its spilled messages. */
+    /** Creates an entry processor that checks whether all replicas have the bucket on disk. */
     static EnsureReplicaProcessor check(int partition) {
-        return new EnsureReplicaProcessor(partition, null, false);
+        return new EnsureReplicaProcessor(ClusterSerialization.KEPT_PROCESSOR, partition, null, false);
+    }
+
+    /** Creates an entry processor that checks whether all replicas have the bucket and its spilled messages on disk. */
+    static EnsureReplicaProcessor checkWithChunks(int partition) {
+        return new EnsureReplicaProcessor(ClusterSerialization.CHUNKS_PROCESSOR, partition, null, false);
     }
 
     /** Creates an entry processor that installs a copy on all replicas that are older. */
     static EnsureReplicaProcessor restore(int partition, byte[] copy) {
-        return new EnsureReplicaProcessor(partition, copy, false);
+        return new EnsureReplicaProcessor(ClusterSerialization.RESTORE_PROCESSOR, partition, copy, false);
     }
 
     @Override
@@ -66,7 +71,8 @@ final class EnsureReplicaProcessor extends BucketProcessor<Boolean> {
                 && storage.isWritable(partition, bucket)
                 && storage.journal().ensureWritten(partition, bucket)
                 && storage.journal().flush()
-                && host.spill().hasStored(partition, bucket);
+                && (getClassId() != ClusterSerialization.CHUNKS_PROCESSOR
+                        || host.spill().hasStored(partition, bucket));
     }
 
     private boolean take(Map.Entry<Integer, BucketHolder> entry, byte[] bytes, PartitionHost host) {
@@ -89,7 +95,7 @@ final class EnsureReplicaProcessor extends BucketProcessor<Boolean> {
 
     @Override
     public @Nullable EntryProcessor<Integer, BucketHolder, Boolean> getBackupProcessor() {
-        return kept ? new EnsureReplicaProcessor(partition, copy, true) : null;
+        return kept ? new EnsureReplicaProcessor(getClassId(), partition, copy, true) : null;
     }
 
     @Override

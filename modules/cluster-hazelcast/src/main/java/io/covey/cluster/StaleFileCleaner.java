@@ -2,6 +2,7 @@ package io.covey.cluster;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
+import io.covey.storage.PartitionChunks;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -9,6 +10,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Deletes the files of partitions that no longer have a replica on this member. The files are kept until all current
  * replicas have the partition on disk, since they may be the only copy that would survive a power failure.
+ * The bucket is deleted first, because its records would block log compaction while the chunks are being copied.
  *
  * <p>Runs on its own thread once the cluster is formed.
  */
@@ -42,32 +44,60 @@ final class StaleFileCleaner {
     /** Checks every partition once. */
     void runOnce() {
         for (int partition = 0; partition < buckets.partitionCount() && !loop.isStopped(); partition++) {
-            if (recovered.getAsBoolean()
-                    && host.storage().mayHold(partition)
-                    && !host.isReplica(hazelcast, partition)) {
-                drop(partition);
+            if (isStale(partition) && host.storage().mayHold(partition)) {
+                dropBucket(partition);
+            }
+        }
+        for (int partition = 0; partition < buckets.partitionCount() && !loop.isStopped(); partition++) {
+            if (isStale(partition) && !chunks(partition).isEmpty()) {
+                dropChunks(partition);
             }
         }
     }
 
-    private void drop(int partition) {
-        try {
-            if (!buckets.map().executeOnKey(buckets.key(partition), EnsureReplicaProcessor.check(partition))) {
-                return;
-            }
-        } catch (HazelcastInstanceNotActiveException ended) {
-            throw ended;
-        } catch (RuntimeException transientFailure) {
-            LOG.debug("the replicas of a partition are not on disk yet; partition={}", partition, transientFailure);
+    private boolean isStale(int partition) {
+        return recovered.getAsBoolean() && !host.isReplica(hazelcast, partition);
+    }
+
+    private PartitionChunks chunks(int partition) {
+        return host.spill().store().of(partition);
+    }
+
+    private void dropBucket(int partition) {
+        if (!confirms(partition, EnsureReplicaProcessor.check(partition))) {
             return;
         }
         buckets.onPartitionThread(partition, () -> {
-            if (!host.isReplica(hazelcast, partition)) {
+            // The log is the only durable copy of chunks that are not written yet.
+            if (!host.isReplica(hazelcast, partition) && chunks(partition).isSpillWritten()) {
                 LOG.info(
                         "deleted a stale replica from disk, the partition is replicated on other nodes; partition={}",
                         partition);
                 host.storage().journal().forget(partition);
             }
         });
+    }
+
+    private void dropChunks(int partition) {
+        if (!confirms(partition, EnsureReplicaProcessor.checkWithChunks(partition))) {
+            return;
+        }
+        buckets.onPartitionThread(partition, () -> {
+            if (!host.isReplica(hazelcast, partition)) {
+                LOG.info("deleted queued messages that other nodes have copied; partition={}", partition);
+                chunks(partition).releaseAll();
+            }
+        });
+    }
+
+    private boolean confirms(int partition, EnsureReplicaProcessor check) {
+        try {
+            return buckets.map().executeOnKey(buckets.key(partition), check);
+        } catch (HazelcastInstanceNotActiveException ended) {
+            throw ended;
+        } catch (RuntimeException transientFailure) {
+            LOG.debug("the replicas of a partition are not on disk yet; partition={}", partition, transientFailure);
+            return false;
+        }
     }
 }

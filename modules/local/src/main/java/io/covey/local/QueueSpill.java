@@ -84,6 +84,15 @@ public final class QueueSpill implements AutoCloseable {
         copier = new ChunkCopier(store, partitions, reader, settings.copyBytesPerSecond());
         reclaimer = new SpaceReclaimer(store, partitions);
         load.evictUnless(this::isActive);
+        // One busy partition can write gigabytes of log while compaction waits for the ticks of the idle ones.
+        journal.onSnapshotNeeded(partition -> {
+            var unused = host.onReplica(partition, replica -> {
+                if (replica != null) {
+                    journal.offerSnapshot(partition, replica.bucket());
+                }
+                return true;
+            });
+        });
     }
 
     private static long budgetBytes(SpillSettings settings, ChunkStore.Volume volume) {

@@ -4,6 +4,7 @@ import io.covey.bucket.Bucket;
 import io.covey.bucket.ReplicationStep;
 import io.covey.protocol.SplicedBytes;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,8 +96,8 @@ public interface BucketJournal {
     boolean ensureWritten(int partition, Bucket bucket);
 
     /**
-     * Discards the stored data of a partition that this node no longer replicates. All the partition's replicas must
-     * already have the bucket.
+     * Discards the stored bucket of a partition that this node no longer replicates, but not its chunks. All the
+     * partition's replicas must already have the bucket.
      */
     void forget(int partition);
 
@@ -119,6 +120,15 @@ public interface BucketJournal {
     default void whenSynced(Consumer<Boolean> listener) {
         whenDurable(listener);
     }
+
+    /**
+     * Sets the listener that is called, on any thread, when log compaction needs a partition's bucket. It should have
+     * the partition's thread call {@link #offerSnapshot}. Otherwise compaction waits for the partition's next batch.
+     */
+    default void onSnapshotNeeded(IntConsumer listener) {}
+
+    /** Serializes the bucket if log compaction is waiting for it. */
+    default void offerSnapshot(int partition, Bucket bucket) {}
 
     /** Returns the store for spilled messages, or null without persistence. Thread-safe. */
     default @Nullable ChunkStore chunks() {

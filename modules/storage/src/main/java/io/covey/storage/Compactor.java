@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * a new snapshot of each bucket and deletes the older segments. This keeps the directory below about three times the
  * size of the buckets.
  *
- * <p>Only a partition's thread may read its bucket, so that thread serializes the bucket on its next batch
+ * <p>Only a partition's thread may read its bucket, so that thread serializes the bucket on request
  * ({@link #offer}), and the compactor writes and syncs the result.
  */
 final class Compactor {
@@ -62,6 +63,7 @@ final class Compactor {
 
     private boolean woken;
     private volatile boolean wanted;
+    private volatile IntConsumer snapshotNeeded = partition -> {};
 
     Compactor(
             Disk disk,
@@ -98,6 +100,10 @@ final class Compactor {
             wanted.fulfil(write.apply(bucket));
             wake();
         }
+    }
+
+    void onSnapshotNeeded(IntConsumer listener) {
+        snapshotNeeded = listener;
     }
 
     /** Wakes the compactor to check for work immediately. Thread-safe. */
@@ -313,6 +319,7 @@ final class Compactor {
     private void snapshot(int partition) throws IOException {
         DiskJournal.SnapshotRequest wanted = new DiskJournal.SnapshotRequest(partition);
         request = wanted;
+        snapshotNeeded.accept(partition);
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(SNAPSHOT_TIMEOUT_MILLIS);
         while (wanted.snapshot() == null && !closed) {
             long millis = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -218,7 +219,6 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
         files.drop();
         files.recordSnapshot(log.end(), 0);
         compactor.forget(partition, log.end());
-        chunks.of(partition).releaseAll();
         syncRecovery.markWritten(partition);
         flush();
     }
@@ -228,9 +228,9 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
         return filesOf[partition].endAt(bucket.version(), bucket.owner()) || writeSnapshot(partition, bucket);
     }
 
-    /** Returns whether files of this partition may exist. Thread-safe. */
+    /** Returns whether a snapshot or log records of this partition may exist. Thread-safe. */
     public boolean mayHold(int partition) {
-        return filesOf[partition].mayExist() || !chunks.of(partition).isEmpty();
+        return filesOf[partition].mayExist();
     }
 
     @Override
@@ -274,6 +274,18 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
     @Override
     public void whenSynced(Consumer<Boolean> listener) {
         synchronizer.whenSynced(listener);
+    }
+
+    @Override
+    public void onSnapshotNeeded(IntConsumer listener) {
+        compactor.onSnapshotNeeded(listener);
+    }
+
+    @Override
+    public void offerSnapshot(int partition, Bucket bucket) {
+        if (filesOf[partition].endAt(bucket.version(), bucket.owner())) {
+            compactor.offer(partition, bucket, this::snapshot);
+        }
     }
 
     @Override

@@ -106,7 +106,7 @@ public final class PartitionChunks implements ChunkSource {
     }
 
     /** Returns whether all chunks from {@link #add} are synced, so that their records in the log are not needed. */
-    boolean isSpillWritten() {
+    public boolean isSpillWritten() {
         return inventory.writtenChanges() >= spilledChanges;
     }
 
@@ -133,7 +133,7 @@ public final class PartitionChunks implements ChunkSource {
     }
 
     /** Deletes all chunks in the background. */
-    void releaseAll() {
+    public void releaseAll() {
         if (!isEmpty()) {
             inventory.release(inventory.unreferenced(new ChunkRanges()));
             obsoleteDamaged = damaged.size();
