@@ -17,6 +17,9 @@ import org.slf4j.LoggerFactory;
 final class StaleFileCleaner {
     private static final long PERIOD_MILLIS = 5_000;
 
+    /** A member that gets no partition for this many runs, about two minutes, is not going to get any. */
+    private static final int RUNS_WITHOUT_REPLICAS_MAX = 24;
+
     private static final Logger LOG = LoggerFactory.getLogger(StaleFileCleaner.class);
 
     private final HazelcastInstance hazelcast;
@@ -24,6 +27,9 @@ final class StaleFileCleaner {
     private final PartitionHost host;
     private final BooleanSupplier recovered;
     private final PeriodicTask loop = new PeriodicTask("covey-leftovers", PERIOD_MILLIS, this::runOnce);
+    private long assignments = -1;
+    private boolean hadReplicas;
+    private int runsWithoutReplicas;
 
     /** @param recovered whether the owners have adopted this member's newer replicas. No files are deleted before that */
     StaleFileCleaner(HazelcastBuckets buckets, PartitionHost host, BooleanSupplier recovered) {
@@ -48,11 +54,26 @@ final class StaleFileCleaner {
                 dropBucket(partition);
             }
         }
-        for (int partition = 0; partition < buckets.partitionCount() && !loop.isStopped(); partition++) {
+        boolean settled = isSettled();
+        for (int partition = 0; settled && partition < buckets.partitionCount() && !loop.isStopped(); partition++) {
             if (isStale(partition) && !chunks(partition).isEmpty()) {
                 dropChunks(partition);
             }
         }
+    }
+
+    /**
+     * Returns whether no partition has migrated since the last run, and this member has had its share. Until then, a
+     * restarted member may get partitions back, and would have to copy their chunks again.
+     */
+    private boolean isSettled() {
+        long before = assignments;
+        assignments = 0;
+        for (int partition = 0; partition < buckets.partitionCount(); partition++) {
+            assignments += host.assignmentVersion(hazelcast, partition);
+            hadReplicas |= host.isReplica(hazelcast, partition);
+        }
+        return assignments == before && (hadReplicas || ++runsWithoutReplicas > RUNS_WITHOUT_REPLICAS_MAX);
     }
 
     private boolean isStale(int partition) {
