@@ -55,7 +55,8 @@ final class SpillPolicy {
             return null;
         }
         if (load.isShort(partition)) {
-            return new Spill(0, CHUNK_BYTES);
+            // The buckets with less wait, since small spills make small chunks. Another one has more to free.
+            return bytes >= spillableSum.get() / spillable.length ? new Spill(0, CHUNK_BYTES) : null;
         }
         // A large payload counts in the sum once per bucket, but in the node's memory only once.
         boolean nodeIsOver = spillableSum.get() > settings.ownedBytesMax() && load.bytes() > settings.ownedBytesMax();
