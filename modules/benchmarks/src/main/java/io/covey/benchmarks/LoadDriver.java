@@ -19,6 +19,7 @@ import picocli.CommandLine.Command;
             BridgeCommand.class,
             SparseCommand.class,
             OfflineCommand.class,
+            BacklogCommand.class,
             ReconnectStormCommand.class,
             ConnectCommand.class,
             IdleCommand.class,
@@ -38,6 +39,7 @@ public final class LoadDriver {
 
     static CommandLine commandLine() {
         return new CommandLine(new LoadDriver())
+                .setOverwrittenOptionsAllowed(true) // scripts/bench overrides the user's options for a warm-up
                 .registerConverter(NodeAddress.class, NodeAddress::parse)
                 .setExecutionExceptionHandler((e, commandLine, parsed) -> {
                     if (e instanceof IllegalArgumentException) {

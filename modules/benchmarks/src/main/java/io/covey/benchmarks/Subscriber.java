@@ -38,8 +38,8 @@ final class Subscriber implements ClientBehavior {
     }
 
     /**
-     * Sets the expected message count. The time from CONNACK to the last message is recorded as the session's drain
-     * time.
+     * Sets the expected message count. The times from CONNACK to the first and to the last message are
+     * then recorded.
      */
     void expect(long count) {
         expected = count;
@@ -86,6 +86,9 @@ final class Subscriber implements ClientBehavior {
         }
         if (peer != null) {
             peer.onDelivered();
+        }
+        if (check.distinct() == 1 && expected != Long.MAX_VALUE) {
+            stats.firstMessage.record(System.nanoTime() - drainFromNanos);
         }
         if (check.distinct() == expected) {
             stats.drain.record(System.nanoTime() - drainFromNanos);
