@@ -32,7 +32,7 @@ class AbandonedSessionsTest {
     void startNode() throws Exception {
         data = NodeProcess.newData("abandoned");
         ports = LoopbackPorts.free(2);
-        start(MEMORY_LIMIT);
+        start(MEMORY_LIMIT, "storage.spill=false");
     }
 
     @AfterEach

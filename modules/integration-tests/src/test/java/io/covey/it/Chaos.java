@@ -22,8 +22,9 @@ import picocli.CommandLine.Parameters;
         name = "scripts/chaos",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Lets faults strike a cluster of processes on loopback under load and prints what became of the"
-                + " messages. Exit status 1: a promise was broken, or the cluster did not recover.")
+        description =
+                "Lets faults strike a cluster of processes on loopback under load and prints what became of the"
+                        + " messages. Exit status 1: a promise was broken, or the cluster did not recover. For queues on disk, see scripts/chaos backlog --help.")
 final class Chaos implements Callable<Integer> {
     @Parameters(paramLabel = "ROUNDS", description = "how many faults, one after the other")
     private int rounds;

@@ -4,11 +4,14 @@ import io.covey.testkit.LoopbackPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
 /** Several nodes on loopback that form a cluster, each a process. */
 final class ClusterProcesses implements AutoCloseable {
@@ -100,6 +103,19 @@ final class ClusterProcesses implements AutoCloseable {
         }
         launch(index);
         nodes[index].awaitReady();
+    }
+
+    /** Deletes the data directory of a node that does not run. */
+    void replaceDisk(int index) throws IOException {
+        try (Stream<Path> files = Files.walk(data[index])) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+
+    Path data(int index) {
+        return data[index];
     }
 
     /** SIGKILL for all of them, one right after the other. */

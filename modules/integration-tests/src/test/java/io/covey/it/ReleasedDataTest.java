@@ -72,7 +72,7 @@ class ReleasedDataTest {
         assertNothingIsMissing();
     }
 
-    private static String covey(String... arguments) throws IOException, InterruptedException {
+    static String covey(String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
