@@ -128,6 +128,7 @@
             <phase>package</phase>
             <configuration>
               <includeScope>runtime</includeScope>
+              <excludeArtifactIds>rocksdbjni</excludeArtifactIds>
               <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
             </configuration>
           </execution>
@@ -147,6 +148,37 @@
               </artifactItems>
               <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
               <overWriteSnapshots>true</overWriteSnapshots>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!--
+          RocksDB's jar has 92 MB of native libraries for 15 platforms. Keep four. Those for macOS get their own jar, which the image omits.
+          The jars are rebuilt only if they are missing from target/rocksdb.
+        -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>rocksdb</id>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <phase>package</phase>
+            <configuration>
+              <target>
+                <property name="jars" location="${project.build.directory}/rocksdb" />
+                <zip destfile="${jars}/rocksdbjni-${rocksdb.version}.jar" filesonly="true">
+                  <zipfileset src="${org.rocksdb:rocksdbjni:jar}" includes="META-INF/** org/** *-linux64.so *-linux-aarch64.so" />
+                </zip>
+                <zip destfile="${jars}/rocksdbjni-${rocksdb.version}-osx-all.jar" filesonly="true">
+                  <zipfileset src="${org.rocksdb:rocksdbjni:jar}" includes="*-osx-*.jnilib" />
+                </zip>
+                <copy todir="${project.build.directory}/dist/lib" preservelastmodified="true">
+                  <fileset dir="${jars}" includes="rocksdbjni-${rocksdb.version}*.jar" />
+                </copy>
+              </target>
             </configuration>
           </execution>
         </executions>

@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.testkit.LoopbackPorts;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -129,6 +133,27 @@ class ReleaseTest {
                     .contains("lib/covey-server.jar")
                     .doesNotContain("classes.jsa");
         }
+    }
+
+    @Test
+    void rocksDbIsPackagedForFourPlatforms() throws Exception {
+        List<String> entries = new ArrayList<>();
+        try (DirectoryStream<Path> jars = Files.newDirectoryStream(LIBRARIES, "rocksdbjni-*.jar")) {
+            for (Path jar : jars) {
+                try (ZipFile zip = new ZipFile(jar.toFile())) {
+                    zip.stream().map(ZipEntry::getName).forEach(entries::add);
+                }
+            }
+        }
+
+        assertThat(entries)
+                .contains("org/rocksdb/RocksDB.class")
+                .filteredOn(name -> name.startsWith("librocksdbjni"))
+                .containsExactlyInAnyOrder(
+                        "librocksdbjni-linux64.so",
+                        "librocksdbjni-linux-aarch64.so",
+                        "librocksdbjni-osx-x86_64.jnilib",
+                        "librocksdbjni-osx-arm64.jnilib");
     }
 
     @Test
