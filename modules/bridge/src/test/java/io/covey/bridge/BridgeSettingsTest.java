@@ -354,6 +354,18 @@ class BridgeSettingsTest {
         assertThat(plant("queue-messages=1_000_000", "queue-bytes=20000000", "queue-expiry=86400")
                         .queue())
                 .isEqualTo(new QueueLimits(1_000_000, 20_000_000, 86_400));
-        assertMistake("queue-bytes=100000000", "queue-bytes", "at most the 67108864 bytes of mqtt.bucket.bytes");
+        assertThat(plant("queue-bytes=100000000").queue().bytesMax()).isEqualTo(100_000_000);
+    }
+
+    @Test
+    void aQueueInMemoryMustFitIntoItsPartition() {
+        assertThatThrownBy(() -> bridges(
+                        "storage.spill=false",
+                        "bridges.plant.address=far:1999",
+                        "bridges.plant.topics=" + RULES,
+                        "bridges.plant.queue-bytes=100000000"))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageContainingAll(
+                        "bridges.plant.queue-bytes", "at most the 67108864 bytes of mqtt.bucket.bytes");
     }
 }

@@ -265,15 +265,15 @@ public final class MqttKeys {
             .duration(Unit.SECONDS, 10, 1, 3600);
 
     public static final Key<Integer> QUEUE_MESSAGES = KEYS.define("mqtt.queue.messages")
-            .describe(
-                    "maximum number of messages queued for one session; 0: no limit, or 100000 if queues cannot spill to disk")
+            .describe("maximum number of messages queued for one session; 0: no limit, or 100000 if queues cannot"
+                    + " spill to disk")
             .knownAs("mqtt.max_mqueue_len", "mqtt/queued-messages/max-queue-size", "max_queued_messages")
             .inVerneMq("max_offline_messages, max_online_messages")
             .integer(0, 0, 2_000_000_000);
 
     public static final Key<Long> QUEUE_BYTES = KEYS.define("mqtt.queue.bytes")
-            .describe(
-                    "maximum size of the messages queued for one session; 0: no limit, or 64 MiB if queues cannot spill to disk")
+            .describe("maximum size of the messages queued for one session; 0: no limit, or 64 MiB if queues cannot"
+                    + " spill to disk")
             .knownAs("", "", "max_queued_bytes")
             .size(0, 0, 1L << 50);
 
