@@ -114,7 +114,7 @@ groups:
           description: "Replicas from other nodes are used if available. The log names the files. The disk may be failing."
 
       - alert: CoveyStorageFails
-        expr: increase(covey_storage_failures_total{job="covey"}[10m]) > 0
+        expr: increase(covey_storage_failures_total{job="covey", operation!="corrupt"}[10m]) > 0
         labels:
           severity: page
         annotations:
@@ -126,8 +126,8 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "The disk of {{ $labels.instance }} is full; QoS 1 and 2 publishes are rejected"
-          description: "Delivery continues. Free disk space, and the node accepts publishes again automatically."
+          summary: "The disk of {{ $labels.instance }} is full or at storage.max-size; QoS 1 and 2 publishes are rejected"
+          description: "Delivery continues. Free disk space or shorten the queues, and the node accepts publishes again automatically."
 
       - alert: CoveyDiskFillsUp
         expr: predict_linear(covey_storage_usable_bytes{job="covey"}[1h], 4 * 3600) < 0
@@ -136,7 +136,43 @@ groups:
           severity: warning
         annotations:
           summary: "The disk of {{ $labels.instance }} will be full within four hours"
-          description: "QoS 1 and 2 publishes are rejected when free space falls to storage.reserve. Check for growing queues (mqtt_queue_bytes) first."
+          description: "QoS 1 and 2 publishes are rejected when free space falls to storage.reserve. Queue files (covey_spill_file_bytes) stop growing at about 1.5 times storage.max-size."
+
+      - alert: CoveyQueuesNearDiskLimit
+        expr: covey_spill_bytes{job="covey"} / covey_spill_limit_bytes{job="covey"} >= 0.7
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Queues use {{ $value | humanizePercentage }} of storage.max-size on {{ $labels.instance }}"
+          description: "{{ with printf `covey_spill_until_full_seconds{instance=%q} >= 0` $labels.instance | query }}Estimated time until full: {{ . | first | value | humanizeDuration }}. {{ end }}At the limit, messages are evicted or rejected. The dashboard and covey sessions --order queue list the largest queues."
+
+      - alert: CoveyQueueCopyStalled
+        expr: covey_spill_stalled_partitions{job="covey"} > 0
+        for: 2m
+        labels:
+          severity: page
+        annotations:
+          summary: "{{ $labels.instance }} cannot copy the queued messages of {{ $value }} partitions"
+          description: "These messages are under-replicated. Start the nodes that are down, and check this node's disk."
+
+      - alert: CoveyQueueReadsFail
+        expr: increase(covey_spill_failed_reads_total{job="covey"}[2m]) > 0
+        for: 3m
+        labels:
+          severity: page
+        annotations:
+          summary: "No reachable node has the next messages of a queue on {{ $labels.instance }}"
+          description: "Delivery from that queue waits; the log names it. Start the nodes that are down. storage.recovery=salvage drops the messages."
+
+      # The second term covers damage that was found at startup, before the first scrape.
+      - alert: CoveyQueueFilesDamaged
+        expr: increase(covey_storage_failures_total{job="covey", operation="corrupt"}[1h]) > 0 or (covey_storage_failures_total{job="covey", operation="corrupt"} > 0 unless covey_storage_failures_total{job="covey", operation="corrupt"} offset 1h)
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has found damaged queue files"
+          description: "The node copies the messages from another replica, if there is one. Check the log and the disk."
 
       - alert: CoveyMemoryNearlyUsed
         expr: covey_buckets_bytes{job="covey"} / covey_buckets_limit_bytes{job="covey"} > 0.9

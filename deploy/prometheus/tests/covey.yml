@@ -360,6 +360,100 @@ tests:
           - labels: 'ALERTS{alertname="CoveyDiskFillsUp", alertstate="firing", instance="a:8080", job="covey", severity="warning"}'
             value: 1
 
+  - name: CoveyQueuesNearDiskLimit
+    interval: 1m
+    input_series:
+      - series: 'covey_spill_bytes{job="covey",instance="a:8080"}'
+        values: '69x5 70x10'
+      - series: 'covey_spill_limit_bytes{job="covey",instance="a:8080"}'
+        values: '100x16'
+      - series: 'covey_spill_until_full_seconds{job="covey",instance="a:8080"}'
+        values: '5400x10 -1x5'
+    alert_rule_test:
+      - alertname: CoveyQueuesNearDiskLimit
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {instance: "a:8080", job: covey, severity: warning}
+            exp_annotations:
+              summary: "Queues use 70% of storage.max-size on a:8080"
+              description: "Estimated time until full: 1h 30m 0s. At the limit, messages are evicted or rejected. The dashboard and covey sessions --order queue list the largest queues."
+      - alertname: CoveyQueuesNearDiskLimit
+        eval_time: 13m
+        exp_alerts:
+          - exp_labels: {instance: "a:8080", job: covey, severity: warning}
+            exp_annotations:
+              summary: "Queues use 70% of storage.max-size on a:8080"
+              description: "At the limit, messages are evicted or rejected. The dashboard and covey sessions --order queue list the largest queues."
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="CoveyQueuesNearDiskLimit", alertstate="firing"}'
+        eval_time: 5m
+        exp_samples: []
+      - expr: 'ALERTS{alertname="CoveyQueuesNearDiskLimit", alertstate="firing"}'
+        eval_time: 8m
+        exp_samples:
+          - labels: 'ALERTS{alertname="CoveyQueuesNearDiskLimit", alertstate="firing", instance="a:8080", job="covey", severity="warning"}'
+            value: 1
+
+  - name: CoveyQueueCopyStalled
+    interval: 1m
+    input_series:
+      - series: 'covey_spill_stalled_partitions{job="covey",instance="a:8080"}'
+        values: '0x5 2x10'
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="CoveyQueueCopyStalled", alertstate="firing"}'
+        eval_time: 7m
+        exp_samples: []
+      - expr: 'ALERTS{alertname="CoveyQueueCopyStalled", alertstate="firing"}'
+        eval_time: 9m
+        exp_samples:
+          - labels: 'ALERTS{alertname="CoveyQueueCopyStalled", alertstate="firing", instance="a:8080", job="covey", severity="page"}'
+            value: 1
+
+  - name: CoveyQueueReadsFail
+    interval: 1m
+    input_series:
+      - series: 'covey_spill_failed_reads_total{job="covey",instance="a:8080"}'
+        values: '0 0 3x5 10+10x10'
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="CoveyQueueReadsFail", alertstate="firing"}'
+        eval_time: 7m
+        exp_samples: []
+      - expr: 'ALERTS{alertname="CoveyQueueReadsFail", alertstate="firing"}'
+        eval_time: 13m
+        exp_samples:
+          - labels: 'ALERTS{alertname="CoveyQueueReadsFail", alertstate="firing", instance="a:8080", job="covey", severity="page"}'
+            value: 1
+
+  - name: CoveyQueueFilesDamaged
+    interval: 1m
+    input_series:
+      - series: 'covey_storage_failures_total{job="covey",instance="a:8080",operation="corrupt"}'
+        values: '0x70 1x10'
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="CoveyQueueFilesDamaged", alertstate="firing"}'
+        eval_time: 70m
+        exp_samples: []
+      - expr: 'ALERTS{alertname="CoveyQueueFilesDamaged", alertstate="firing"}'
+        eval_time: 72m
+        exp_samples:
+          - labels: 'ALERTS{alertname="CoveyQueueFilesDamaged", alertstate="firing", instance="a:8080", job="covey", operation="corrupt", severity="warning"}'
+            value: 1
+
+  - name: CoveyQueueFilesDamaged at startup
+    interval: 1m
+    input_series:
+      - series: 'covey_storage_failures_total{job="covey",instance="a:8080",operation="corrupt"}'
+        values: '1x70'
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="CoveyQueueFilesDamaged", alertstate="firing"}'
+        eval_time: 65m
+        exp_samples: []
+      - expr: 'ALERTS{alertname="CoveyQueueFilesDamaged", alertstate="firing"}'
+        eval_time: 2m
+        exp_samples:
+          - labels: 'ALERTS{alertname="CoveyQueueFilesDamaged", alertstate="firing", instance="a:8080", job="covey", operation="corrupt", severity="warning"}'
+            value: 1
+
   - name: CoveyMemoryNearlyUsed
     interval: 1m
     input_series:

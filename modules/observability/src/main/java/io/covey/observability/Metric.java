@@ -140,8 +140,8 @@ public enum Metric {
             "mqtt_messages_dropped_total",
             "messages dropped for a subscriber without notifying the publisher",
             "The reason names the limit (see docs/limits.md). `queue_full`, `expired`: a subscriber was"
-                    + " offline or slow for too long. `absent_session`: evicted from an offline session; `covey"
-                    + " sessions` lists those. `slow_reader`, `channel_full`: QoS 0 only. `not_authorized`: the ACL"
+                    + " offline or slow for too long. `absent_session`: evicted at the memory limit or at"
+                    + " `storage.max-size`; `covey sessions` lists the offline sessions. `slow_reader`, `channel_full`: QoS 0 only. `not_authorized`: the ACL"
                     + " denies the subscriber. `publish_rate`: QoS 0 above the `mqtt.client.*` rate limits, with"
                     + " `too-fast: refuse`. `bridge_loop`: returned through a loop of bridges.",
             "reason"),
@@ -149,7 +149,7 @@ public enum Metric {
             Kind.COUNTER,
             "mqtt_publishes_refused_total",
             "rejected publishes; MQTT 5 publishers get a reason code, MQTT 3 publishers get no" + " acknowledgement",
-            "`storage_full`: free disk space. `bucket_full`, `node_full`: subscribers are offline or too"
+            "`storage_full`: free disk space, or raise `storage.max-size`. `bucket_full`, `node_full`: subscribers are offline or too"
                     + " slow. `publish_rate`: a client exceeds the `mqtt.client.*` rate limits, with `too-fast: refuse`.",
             "reason"),
     PUBLISH_ACKNOWLEDGE_SECONDS(
@@ -389,8 +389,8 @@ public enum Metric {
     STORAGE_FULL(
             Kind.GAUGE,
             "covey_storage_full",
-            "1 while messages are rejected because the disk is full",
-            "Free disk space, and the node resumes automatically."),
+            "1 while messages are rejected because the disk is full, or at storage.max-size with the refuse policy",
+            "Free disk space or shorten the queues, and the node resumes automatically."),
     STORAGE_WRITTEN_BYTES(
             Kind.COUNTER, "covey_storage_written_bytes_total", "bytes written to the write-ahead log", ""),
     STORAGE_WRITE_SECONDS(
@@ -413,9 +413,42 @@ public enum Metric {
     STORAGE_FAILURES(
             Kind.COUNTER,
             "covey_storage_failures_total",
-            "failed writes, syncs and snapshots; the affected data is rewritten",
-            "Check the log and the disk.",
+            "storage failures by operation: write, sync, snapshot, spill (a write of queue files) or corrupt",
+            "Check the log and the disk. Failed writes are retried. `corrupt`: damaged queue files were found.",
             "operation"),
+    SPILL_MESSAGES(Kind.GAUGE, "covey_spill_messages", "queued messages on disk in owned partitions", ""),
+    SPILL_BYTES(
+            Kind.GAUGE,
+            "covey_spill_bytes",
+            "size of the queued messages on this node's disk, including backups",
+            "At the limit, messages are evicted or rejected. `covey sessions --order queue` lists the largest queues."),
+    SPILL_LIMIT_BYTES(Kind.GAUGE, "covey_spill_limit_bytes", "the effective storage.max-size", ""),
+    SPILL_FILE_BYTES(
+            Kind.GAUGE,
+            "covey_spill_file_bytes",
+            "size of the queue files, including space that is not reclaimed yet",
+            "Usually at most 1.5 times covey_spill_bytes."),
+    SPILL_UNTIL_FULL_SECONDS(
+            Kind.GAUGE,
+            "covey_spill_until_full_seconds",
+            "time until storage.max-size is reached at the recent rate; -1 if the queues are not growing",
+            ""),
+    SPILL_MISSING_MESSAGES(
+            Kind.GAUGE,
+            "covey_spill_missing_messages",
+            "queued messages that this node has yet to copy from other nodes",
+            "Do not stop another node until it is 0."),
+    SPILL_STALLED_PARTITIONS(
+            Kind.GAUGE,
+            "covey_spill_stalled_partitions",
+            "partitions whose copy to this node makes no progress",
+            "Start the nodes that are down, and check this node's disk."),
+    SPILL_COPIED_BYTES(Kind.COUNTER, "covey_spill_copied_bytes_total", "bytes of queues copied to this node", ""),
+    SPILL_FAILED_READS(
+            Kind.COUNTER,
+            "covey_spill_failed_reads_total",
+            "reads of queued messages that no reachable node could serve",
+            "Delivery from that queue waits. The log names it. Start the nodes that are down."),
     RECOVERY_PARTITIONS(
             Kind.GAUGE,
             "covey_recovery_partitions",

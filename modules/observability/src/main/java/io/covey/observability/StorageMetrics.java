@@ -2,9 +2,11 @@ package io.covey.observability;
 
 import io.covey.storage.StorageEvents;
 import io.covey.storage.StorageStatistics;
+import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** The storage metrics of a node. Updated by storage threads and partition threads. */
@@ -54,6 +56,10 @@ public final class StorageMetrics implements StorageEvents {
         meters.register(Metric.STORAGE_FULL, () -> full ? 1 : 0);
         meters.register(Metric.STORAGE_RENEWING, () -> renewing ? 1 : 0);
         writtenBytes = meters.counter(Metric.STORAGE_WRITTEN_BYTES);
+        // Prometheus sees no increase in a series whose first sample is 1.
+        for (String operation : List.of("write", "sync", "snapshot", "spill", "corrupt")) {
+            meters.counter(Metric.STORAGE_FAILURES, operation);
+        }
     }
 
     /** Registers the gauges for the disk usage of the data directory. */
@@ -64,6 +70,20 @@ public final class StorageMetrics implements StorageEvents {
                 Metric.STORAGE_SNAPSHOT_AGE_SECONDS, () -> statistics.get().oldestSnapshotMillis() / 1000.0);
         meters.register(Metric.STORAGE_USABLE_BYTES, () -> statistics.get().usableBytes());
         meters.register(Metric.STORAGE_RESERVE_BYTES, () -> statistics.get().reserveBytes());
+    }
+
+    /** Registers the metrics for queues on disk. */
+    public void watchSpill(Supplier<SpillUsage> usage, LongSupplier failedReads) {
+        meters.register(Metric.SPILL_MESSAGES, () -> usage.get().messages());
+        meters.register(Metric.SPILL_BYTES, () -> usage.get().bytes());
+        meters.register(Metric.SPILL_LIMIT_BYTES, () -> usage.get().bytesMax());
+        meters.register(Metric.SPILL_FILE_BYTES, () -> usage.get().fileBytes());
+        meters.register(Metric.SPILL_UNTIL_FULL_SECONDS, () -> usage.get().secondsUntilFull());
+        meters.register(Metric.SPILL_MISSING_MESSAGES, () -> usage.get().copy().missingMessages());
+        meters.register(
+                Metric.SPILL_STALLED_PARTITIONS, () -> usage.get().copy().stalledPartitions());
+        meters.register(Metric.SPILL_COPIED_BYTES, () -> usage.get().copy().copiedBytes());
+        meters.register(Metric.SPILL_FAILED_READS, failedReads::getAsLong);
     }
 
     /** Registers the number of intact, damaged and missing partitions that recovery found on disk. */

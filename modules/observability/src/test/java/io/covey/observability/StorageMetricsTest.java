@@ -3,6 +3,7 @@ package io.covey.observability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.storage.StorageStatistics;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class StorageMetricsTest {
@@ -35,5 +36,28 @@ class StorageMetricsTest {
                 .contains("covey_recovery_waiting 1.0")
                 .contains("covey_recovery_lost_partitions 2.0")
                 .contains("covey_storage_reserve_bytes 500.0");
+    }
+
+    @Test
+    void reportsQueuesOnDisk() {
+        metrics.watchSpill(() -> new SpillUsage(1, 2, 3, 4, 5, List.of(), new SpillUsage.Copy(6, 99, 7, 8)), () -> 9);
+
+        assertThat(broker.scrape())
+                .contains("covey_spill_messages 1.0")
+                .contains("covey_spill_bytes 2.0")
+                .contains("covey_spill_limit_bytes 3.0")
+                .contains("covey_spill_file_bytes 4.0")
+                .contains("covey_spill_until_full_seconds 5.0")
+                .contains("covey_spill_missing_messages 6.0")
+                .contains("covey_spill_stalled_partitions 7.0")
+                .contains("covey_spill_copied_bytes_total 8.0")
+                .contains("covey_spill_failed_reads_total 9.0");
+    }
+
+    @Test
+    void failureCountersStartAtZero() {
+        assertThat(broker.scrape())
+                .contains("covey_storage_failures_total{operation=\"spill\"} 0.0")
+                .contains("covey_storage_failures_total{operation=\"corrupt\"} 0.0");
     }
 }
