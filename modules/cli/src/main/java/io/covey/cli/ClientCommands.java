@@ -3,6 +3,7 @@ package io.covey.cli;
 import io.covey.config.ConfigurationException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -11,6 +12,9 @@ import picocli.CommandLine.Parameters;
 
 /** The commands that inspect and manage the clients of a running cluster. */
 final class ClientCommands {
+    /** A move takes time in proportion to the queue, which only the disk limits. */
+    private static final Duration MOVE_TIMEOUT = Duration.ofDays(1);
+
     private static final String ALL = "/api/v1/clients";
 
     private ClientCommands() {}
@@ -251,7 +255,8 @@ final class ClientCommands {
     }
 
     private static int act(OperatorCommand command, String clientId, JsonObject action) throws InterruptedException {
-        JsonObject response = command.node.client().send("POST", path(clientId) + "/actions", action);
+        Duration timeout = action.containsKey("to") ? MOVE_TIMEOUT : ManagementClient.TIMEOUT;
+        JsonObject response = command.node.client().send("POST", path(clientId) + "/actions", action, timeout);
         if (command.json) {
             System.out.println(response.encodePrettily());
         }

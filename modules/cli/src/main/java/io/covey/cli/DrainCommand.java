@@ -26,7 +26,7 @@ final class DrainCommand implements Callable<Integer> {
     @Option(
             names = "--deadline",
             paramLabel = "SECONDS",
-            description = "the timeout of the drain (default: ${DEFAULT-VALUE})")
+            description = "the timeout of the drain, including the copy of queues on disk (default: ${DEFAULT-VALUE})")
     int deadlineSeconds = 60;
 
     private String shown = "";

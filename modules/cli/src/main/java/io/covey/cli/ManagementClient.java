@@ -49,6 +49,12 @@ final class ManagementClient {
 
     /** Sends a request and returns the JSON response. The body may be null. */
     JsonObject send(String method, String path, @Nullable JsonObject body) throws InterruptedException {
+        return send(method, path, body, TIMEOUT);
+    }
+
+    /** Sends a request that may take longer than {@link #TIMEOUT}, and returns the JSON response. */
+    JsonObject send(String method, String path, @Nullable JsonObject body, Duration timeout)
+            throws InterruptedException {
         try {
             HttpRequest request = request(path)
                     .method(
@@ -56,7 +62,7 @@ final class ManagementClient {
                             body == null
                                     ? HttpRequest.BodyPublishers.noBody()
                                     : HttpRequest.BodyPublishers.ofString(body.encode()))
-                    .timeout(TIMEOUT)
+                    .timeout(timeout)
                     .build();
             HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
             return read(response.statusCode(), response.body());

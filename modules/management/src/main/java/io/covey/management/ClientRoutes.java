@@ -29,6 +29,9 @@ public final class ClientRoutes implements Routes {
     /** The maximum number of clients per bulk action. The response indicates whether more clients match. */
     private static final int SELECTED_MAX = 10_000;
 
+    /** Shorter than the CLI's response timeout. */
+    private static final long KEEP_ALIVE_MILLIS = 2_000;
+
     private static final int UNAVAILABLE = 503;
 
     private final ClientPages pages;
@@ -155,6 +158,7 @@ public final class ClientRoutes implements Routes {
         if (dryRun || clientIds.isEmpty()) {
             respond.accept(new ClientActions.Outcome(0, List.of(), List.of()));
         } else {
+            Responses.keepAlive(context, KEEP_ALIVE_MILLIS); // moving a queue on disk can take minutes
             actions.act(action, clientIds, respond);
         }
     }

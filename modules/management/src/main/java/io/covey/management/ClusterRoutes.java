@@ -7,6 +7,7 @@ import io.covey.observability.BuildInfo;
 import io.covey.observability.Health;
 import io.covey.observability.Meters;
 import io.covey.observability.Metric;
+import io.covey.observability.SpillUsage;
 import io.covey.rpc.ClusterRpc;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
@@ -38,6 +39,7 @@ public final class ClusterRoutes implements Routes {
     private final Drain drain;
     private final LoadHistory history;
     private final Supplier<List<BridgeStatus>> bridges;
+    private final Supplier<SpillUsage> spill;
     private final long startedNanos = System.nanoTime();
 
     /** @param vertx provides the management event loop */
@@ -49,7 +51,8 @@ public final class ClusterRoutes implements Routes {
             BrokerMetrics metrics,
             Health health,
             Drain drain,
-            Supplier<List<BridgeStatus>> bridges) {
+            Supplier<List<BridgeStatus>> bridges,
+            Supplier<SpillUsage> spill) {
         this.clusterName = clusterName;
         this.broker = broker;
         this.clusterRpc = clusterRpc;
@@ -58,6 +61,7 @@ public final class ClusterRoutes implements Routes {
         this.drain = drain;
         this.history = new LoadHistory(metrics);
         this.bridges = bridges;
+        this.spill = spill;
         vertx.setPeriodic(TimeUnit.SECONDS.toMillis(LoadHistory.SECONDS_PER_POINT), timer -> history.sample());
         clusterRpc.on("nodes", (asked, answer) -> answer.accept(describe()));
         clusterRpc.on("history", (asked, answer) -> answer.accept(history.last(asked.getInteger("minutes"))));
@@ -95,6 +99,10 @@ public final class ClusterRoutes implements Routes {
                 .put("heapBytesMax", Runtime.getRuntime().maxMemory())
                 .put("memoryBytes", (long) meters.sum(Metric.BUCKETS_BYTES))
                 .put("memoryBytesMax", (long) meters.sum(Metric.BUCKETS_LIMIT_BYTES));
+        SpillUsage onDisk = spill.get();
+        if (onDisk.bytesMax() > 0) {
+            json.put("queuesOnDisk", SpillJson.of(onDisk));
+        }
         history.putNewest(json);
         // Override these with current values, since the history is sampled only every few seconds.
         return json.put("connections", (long) meters.sum(Metric.CONNECTIONS))

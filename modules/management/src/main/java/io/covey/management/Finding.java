@@ -87,7 +87,8 @@ enum Finding {
             Result.PROBLEM,
             "{waiting} messages are queued for {client} and its in-flight window has capacity, but none is"
                     + " being sent.",
-            "The broker retries every few seconds. If this persists, disconnect the client and report a bug."),
+            "The broker retries every few seconds. If this persists, check the log for messages that cannot be read"
+                    + " from disk. If there are none, disconnect the client and report a bug."),
     NOT_READING(
             Result.PROBLEM,
             "{client} is not reading from its connection. Queued messages: {waiting}.",
@@ -110,9 +111,10 @@ enum Finding {
     // Messages dropped since the session or connection started. The drops may be old, so current problems rank higher.
     QUEUE_FULL(
             Result.PROBLEM,
-            "{dropped} messages for {client} were dropped because its queue was full.",
-            "Make the client connect more often or consume faster, or raise mqtt.queue.messages and"
-                    + " mqtt.queue.bytes."),
+            "{dropped} messages for {client} were dropped because its queue was full, or evicted because the broker"
+                    + " was out of space.",
+            "Make the client connect more often or consume faster, or raise the limit that the log names, such as"
+                    + " storage.max-size, mqtt.memory-limit or mqtt.queue.messages."),
     EXPIRED(
             Result.PROBLEM,
             "{dropped} messages for {client} expired before they could be sent.",

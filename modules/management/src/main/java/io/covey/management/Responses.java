@@ -2,6 +2,7 @@ package io.covey.management;
 
 import io.covey.rpc.ClusterRpc.RpcResult;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
@@ -23,10 +24,28 @@ final class Responses {
         if (context.response().closed() || context.response().ended()) {
             return; // the client has closed its connection
         }
-        context.response()
-                .setStatusCode(status)
-                .putHeader("content-type", "application/json")
-                .end(json.encodePrettily() + "\n");
+        if (!context.response().headWritten()) {
+            context.response().setStatusCode(status).putHeader("content-type", "application/json");
+        }
+        context.response().end(json.encodePrettily() + "\n");
+    }
+
+    /**
+     * Sends a newline periodically until the JSON response follows, so that a long action runs into no idle timeout of
+     * the client, a proxy or this port. The first newline commits the response to status 200.
+     */
+    static void keepAlive(RoutingContext context, long periodMillis) {
+        HttpServerResponse response = context.response();
+        context.vertx().setPeriodic(periodMillis, timer -> {
+            if (response.closed() || response.ended()) {
+                context.vertx().cancelTimer(timer);
+                return;
+            }
+            if (!response.headWritten()) {
+                response.setChunked(true).putHeader("content-type", "application/json");
+            }
+            response.write("\n");
+        });
     }
 
     static void error(RoutingContext context, int status, String why) {

@@ -110,8 +110,9 @@ final class CoveyServer implements Drain, Reload.Reloadable {
         this.running =
                 new RunningNode(settings.node().membership().minimumMembers(), load::setObserver, this::clusterMillis);
         this.passwords = AuthCacheSync.passwords(settings.cluster());
-        this.management = new ManagementPort(managementVertx, settings, metrics, passwords);
         this.backend = environment.backend(settings, load, metrics);
+        this.management = new ManagementPort(
+                managementVertx, settings, metrics, passwords, () -> NodeStorage.usage(backend.spill()));
         this.gracefulLeave = new GracefulLeave(backend, gate::connections, environment::logProgress);
         this.health = new NodeHealth(running, backend, gracefulLeave, readinessProbe);
         this.statistics = new NodeStatistics(settings, metrics, load, gate, running, backend);

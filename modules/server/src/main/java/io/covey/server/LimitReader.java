@@ -181,7 +181,8 @@ final class LimitReader {
         return configured > 0 ? configured : Runtime.getRuntime().maxMemory() / 2;
     }
 
-    private static boolean spills(Configuration configuration) {
+    /** Returns whether the configuration and the platform let queues move to disk. */
+    static boolean spills(Configuration configuration) {
         return StorageKeys.spills(configuration) && ChunkStore.isSupported();
     }
 

@@ -24,6 +24,7 @@ import io.covey.management.TopicRoutes;
 import io.covey.management.TraceRoutes;
 import io.covey.observability.BrokerMetrics;
 import io.covey.observability.Health;
+import io.covey.observability.SpillUsage;
 import io.covey.rpc.ClusterRpc;
 import io.covey.rpc.ExpectedNodes;
 import io.covey.wire.ListenerFailure;
@@ -44,6 +45,7 @@ final class ManagementPort {
     private final ServerSettings settings;
     private final BrokerMetrics metrics;
     private final VerifiedPasswordCache passwords;
+    private final Supplier<SpillUsage> spill;
     private final LocalToken localToken;
     private volatile @Nullable ManagementUsers users;
     private volatile @Nullable RunningSettings changeable;
@@ -53,7 +55,13 @@ final class ManagementPort {
      * @param vertx the Vert.x instance that serves the port
      * @param passwords the node's cache of verified passwords
      */
-    ManagementPort(Vertx vertx, ServerSettings settings, BrokerMetrics metrics, VerifiedPasswordCache passwords) {
+    ManagementPort(
+            Vertx vertx,
+            ServerSettings settings,
+            BrokerMetrics metrics,
+            VerifiedPasswordCache passwords,
+            Supplier<SpillUsage> spill) {
+        this.spill = spill;
         this.passwords = passwords;
         this.vertx = vertx;
         this.settings = settings;
@@ -145,7 +153,7 @@ final class ManagementPort {
                 new TraceRoutes(vertx, rpc, node, settings.nodeName()),
                 new ExplainRoutes(vertx, rpc, histories, node, node, metrics),
                 new OpenApiRoutes(settings.nodeName(), cluster),
-                new ClusterRoutes(vertx, cluster, node, rpc, metrics, health, drain, bridges),
+                new ClusterRoutes(vertx, cluster, node, rpc, metrics, health, drain, bridges, spill),
                 new TopicRoutes(vertx, node, rpc),
                 new BackupRoutes(vertx, backup),
                 new ClientRoutes(vertx, node, rpc, metrics.history(), histories, health),

@@ -41,11 +41,11 @@ final class NodeBackup implements BackupRoutes.Source {
 
     @Override
     public BackupRoutes.@Nullable Part part(int partition) throws InterruptedException {
-        QueueSpill spill = backend.spill();
-        if (spill == null) {
-            return null;
-        }
         try {
+            QueueSpill spill = backend.spill();
+            if (spill == null) {
+                return null;
+            }
             List<ChunkSupplier> suppliers = spill.suppliers(partition);
             hold(partition, suppliers); // before the bucket is copied, since consumers continue meanwhile
             BackupSection section = backend.backupOf(partition);

@@ -9,7 +9,9 @@ import io.covey.config.StorageKeys;
 import io.covey.local.ProcessClock;
 import io.covey.local.QueueSpill;
 import io.covey.local.SpillSettings;
+import io.covey.local.SpillStatistics;
 import io.covey.observability.BrokerMetrics;
+import io.covey.observability.SpillUsage;
 import io.covey.observability.StorageMetrics;
 import io.covey.storage.DiskJournal;
 import io.covey.storage.RecoveredReplica;
@@ -230,9 +232,35 @@ final class NodeStorage implements StorageEvents, AutoCloseable {
         return spill;
     }
 
-    /** Connects the queues on disk to the disk-full state. */
+    /** Connects the queues on disk to the metrics and the disk-full state, and logs their effective limit. */
     void watch(QueueSpill spill) {
         spill.onFull(this::queuesFull);
+        metrics.watchSpill(() -> usage(spill), spill::failedReads);
+        if (LimitReader.spills(settings.configuration())) {
+            LOG.info(
+                    "long queues move to disk; storage.max-size={}",
+                    spill.statistics().bytesMax());
+        }
+    }
+
+    /** Returns the usage of the queues on disk; {@code spill} is null while the node is starting. */
+    static SpillUsage usage(@Nullable QueueSpill spill) {
+        if (spill == null) {
+            return SpillUsage.NONE;
+        }
+        SpillStatistics now = spill.statistics();
+        return new SpillUsage(
+                now.ownedMessages(),
+                now.bytes(),
+                now.bytesMax(),
+                now.fileBytes(),
+                now.secondsUntilFull(),
+                now.largest(),
+                new SpillUsage.Copy(
+                        now.missingMessages(),
+                        now.incompletePartitions(),
+                        now.stalledPartitions(),
+                        spill.copiedBytes()));
     }
 
     /** Registers the metric that shows whether startup is still waiting for buckets. */

@@ -25,8 +25,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -150,14 +148,23 @@ record ServerSettings(
 
     /** Returns the most commonly reached limits as key=value pairs, for the startup log. */
     String limits() {
-        return Stream.<Key<?>>of(
-                        MqttKeys.CONNECTIONS,
-                        MqttKeys.MAX_PACKET_SIZE,
-                        MqttKeys.QUEUE_MESSAGES,
-                        MqttKeys.QUEUE_BYTES,
-                        MqttKeys.SESSION_EXPIRY_MAX)
-                .map(key -> key + "=" + configuration.text(key))
-                .collect(Collectors.joining(" ", "", " mqtt.memory-limit=" + bucketMemoryBytes));
+        boolean spills = LimitReader.spills(configuration);
+        return String.join(
+                " ",
+                assignment(MqttKeys.CONNECTIONS),
+                assignment(MqttKeys.MAX_PACKET_SIZE),
+                // With queues in memory, 0 stands for a default limit.
+                spills
+                        ? assignment(MqttKeys.QUEUE_MESSAGES)
+                        : MqttKeys.QUEUE_MESSAGES + "=" + buckets.queueMessagesMax(),
+                spills ? assignment(MqttKeys.QUEUE_BYTES) : MqttKeys.QUEUE_BYTES + "=" + buckets.queueBytesMax(),
+                assignment(MqttKeys.SESSION_EXPIRY_MAX),
+                MqttKeys.MEMORY_LIMIT + "=" + bucketMemoryBytes,
+                StorageKeys.SPILL + "=" + spills);
+    }
+
+    private String assignment(Key<?> key) {
+        return key + "=" + configuration.text(key);
     }
 
     /** Returns the policy for evicting messages of offline clients when memory is low. */

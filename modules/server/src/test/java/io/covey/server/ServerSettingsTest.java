@@ -11,6 +11,7 @@ import io.covey.config.ConfigurationLoader;
 import io.covey.config.MqttKeys;
 import io.covey.connection.ClientIdPatterns;
 import io.covey.connection.SessionSettings;
+import io.covey.local.SpillSettings;
 import io.covey.management.ManagementAccess.LocalTrust;
 import io.covey.storage.Durability;
 import io.covey.storage.StorageSettings;
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every configuration key reaches the settings of the part that uses it. */
 class ServerSettingsTest {
@@ -219,6 +221,9 @@ class ServerSettingsTest {
                 to("mqtt.queue.bytes", "2000", s -> s.buckets().queueBytesMax(), 2000L),
                 to("mqtt.queue.messages", "9", s -> s.node().queue().messagesMax(), 9),
                 to("mqtt.queue.bytes", "2000", s -> s.node().queue().bytesMax(), 2000L),
+                to("storage.spill", "false", s -> spill(s).enabled(), false),
+                to("storage.max-size", "20GiB", s -> spill(s).diskBytesMax(), 20L << 30),
+                to("storage.copy-rate", "1000000", s -> spill(s).copyBytesPerSecond(), 1_000_000L),
                 to("mqtt.queue.overflow", "drop-oldest", s -> s.buckets().queueOverflow(), QueueOverflow.DROP_OLDEST),
                 to("mqtt.sessions", "100", s -> s.buckets().sessionsMax(), 4),
                 to("mqtt.retained.messages", "31", s -> s.buckets().retainedMessagesMax(), 1),
@@ -303,6 +308,33 @@ class ServerSettingsTest {
                 }
             }
         }
+    }
+
+    @Test
+    void queuesSpillAndHaveNoLimitByDefault() {
+        ServerSettings settings = settings(List.of());
+
+        assertThat(spill(settings).enabled()).isTrue();
+        assertThat(spill(settings).diskBytesMax()).isZero();
+        assertThat(settings.buckets().queueMessagesMax()).isEqualTo(2_000_000_000);
+        assertThat(settings.buckets().queueBytesMax()).isEqualTo(1L << 50);
+        assertThat(settings.limits()).contains("mqtt.queue.messages=0 mqtt.queue.bytes=0 ", "storage.spill=true");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"storage.spill=false", "storage.durability=memory"})
+    void queuesInMemoryHaveDefaultLimits(String assignment) {
+        ServerSettings settings = settings(List.of(assignment));
+
+        assertThat(spill(settings).enabled()).isFalse();
+        assertThat(settings.buckets().queueMessagesMax()).isEqualTo(100_000);
+        assertThat(settings.buckets().queueBytesMax()).isEqualTo(64L << 20);
+        assertThat(settings.limits())
+                .contains("mqtt.queue.messages=100000 mqtt.queue.bytes=67108864 ", "storage.spill=false");
+    }
+
+    private static SpillSettings spill(ServerSettings settings) {
+        return LimitReader.spill(settings.configuration());
     }
 
     @Test

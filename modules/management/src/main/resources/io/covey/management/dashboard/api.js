@@ -24,7 +24,8 @@ export function withQuery(path, parameters) {
 }
 
 export async function ask(path, {method = 'GET', body, signal} = {}) {
-  const limit = AbortSignal.timeout(PATIENCE_MILLIS);
+  const limit = new AbortController();
+  const timeout = setTimeout(() => limit.abort(), PATIENCE_MILLIS);
   let response;
   try {
     response = await fetch(`api/v1/${path}`, {
@@ -32,13 +33,16 @@ export async function ask(path, {method = 'GET', body, signal} = {}) {
       // The header passes the CSRF check behind a proxy that rewrites Host.
       headers: {'x-covey-dashboard': '1', ...(body && {'content-type': 'application/json'})},
       body: body && JSON.stringify(body),
-      signal: signal ? AbortSignal.any([signal, limit]) : limit,
+      signal: signal ? AbortSignal.any([signal, limit.signal]) : limit.signal,
     });
   } catch (failure) {
     if (signal?.aborted) {
       throw failure;
     }
     throw new Refused(0, t('api.nodeNotResponding'));
+  }
+  if (method !== 'GET') {
+    clearTimeout(timeout); // a long action sends its headers early, and its result when it is done
   }
   const text = await response.text();
   let answer;

@@ -1,12 +1,52 @@
 // What is wrong, in words, the worst first.
-import {number, t} from './text.js';
-import {Said, address} from './parts.js';
+import {bytes, duration, number, percent, t} from './text.js';
+import {ClientLink, Said, address} from './parts.js';
 import {html} from './page.js';
 import {why} from './reasons.js';
 
 const LATELY_MILLIS = 15 * 60_000;
 const RIVALS_MAX = 3;
 const FULL = 0.9;
+const DISK_WARNING = 0.7;
+
+/**
+ * @param {{name: string, shared: boolean, bytes: number}} queue one of a node's largest queues
+ * @returns {object} its list item
+ */
+function largeQueue(queue) {
+  const name = queue.shared ? html`<${Said} text=${queue.name} />` : html`<${ClientLink} id=${queue.name} />`;
+  return html`<li>${name} (${bytes(queue.bytes)})</li>`;
+}
+
+/**
+ * @param {{name: string, queuesOnDisk?: {bytes: number, bytesMax: number, secondsUntilFull?: number, missingMessages: number,
+ *     stalledPartitions: number, largest: {name: string, shared: boolean, bytes: number}[]}}} node an entry of GET /api/v1/nodes
+ * @returns {object[]} the findings about its queues on disk
+ */
+function ofDisk(node) {
+  const disk = node.queuesOnDisk;
+  if (!disk) {
+    return [];
+  }
+  const name = html`<${Said} text=${node.name} />`;
+  const found = [];
+  const share = disk.bytes / disk.bytesMax;
+  if (share >= DISK_WARNING) {
+    const forecast = disk.secondsUntilFull ? t('findings.fullIn', {time: duration(disk.secondsUntilFull)}) : '';
+    found.push({key: `disk ${node.name}`, kind: share > FULL ? 'bad' : 'warning',
+      title: t('findings.nodeNearDiskLimit', {name, share: percent(share)}),
+      text: html`${forecast} ${t('findings.atDiskLimit')} ${t('findings.largestQueues')}<ul>${disk.largest.map(largeQueue)}</ul>`,
+      link: t('findings.clientsQueuedMessages'), href: address('clients', {queued: 'true'})});
+  }
+  if (disk.stalledPartitions > 0) {
+    found.push({key: `copy ${node.name}`, kind: 'bad', title: t('findings.nodeCopyStalled', {name, n: disk.stalledPartitions}),
+      text: t('findings.startNodesCheckDisk')});
+  } else if (disk.missingMessages > 0) {
+    found.push({key: `copy ${node.name}`, kind: 'warning', title: t('findings.nodeCopying', {name, n: disk.missingMessages}),
+      text: t('findings.doNotStop')});
+  }
+  return found;
+}
 
 function ofNode(node) {
   const name = html`<${Said} text=${node.name} />`;
@@ -92,7 +132,7 @@ function ofRefusals(refusals) {
 }
 
 export function findings(nodes, refusals, bridges) {
-  const found = [...nodes.nodes.flatMap(ofNode), ...bridges.flatMap(ofBridge)];
+  const found = [...nodes.nodes.flatMap(ofNode), ...nodes.nodes.flatMap(ofDisk), ...bridges.flatMap(ofBridge)];
   const ready = nodes.nodes.filter((node) => node.state === 'ready').length;
   if (ready < nodes.nodesNeeded) {
     found.unshift({key: 'few', kind: 'bad', title: t('findings.clusterNoQuorum'),

@@ -74,6 +74,7 @@ function Nodes({nodes}) {
     [t('overview.cpu'), (node) => node.processorLoad === undefined ? '–' : percent(node.processorLoad), 'number'],
     [t('overview.heap'), (node) => node.heapBytes === undefined ? '–' : t('overview.usedOfMax', {used: bytes(node.heapBytes), max: bytes(node.heapBytesMax)}), 'number'],
     [t('overview.sessionMemory'), (node) => node.memoryBytes === undefined ? '–' : t('overview.usedOfMax', {used: bytes(node.memoryBytes), max: bytes(node.memoryBytesMax)}), 'number'],
+    [t('overview.queuesOnDisk'), ({queuesOnDisk: disk}) => disk ? t('overview.usedOfMax', {used: bytes(disk.bytes), max: bytes(disk.bytesMax)}) : '–', 'number'],
   ];
   return html`<${Card} title=${t('overview.nodes')}><${Table} label=${t('overview.nodes')} columns=${columns} rows=${nodes} keyOf=${(node) => node.name} /><//>`;
 }

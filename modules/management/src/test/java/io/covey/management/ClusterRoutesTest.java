@@ -1,0 +1,85 @@
+package io.covey.management;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.covey.broker.Node;
+import io.covey.bucket.QueueName;
+import io.covey.bucket.SpillPlanner.Summary;
+import io.covey.control.EventLoop;
+import io.covey.observability.SpillUsage;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class ClusterRoutesTest {
+    private final TestPort port = new TestPort();
+
+    private static final class StartingBroker implements RunningBroker {
+        @Override
+        public @Nullable Node serving() {
+            return null;
+        }
+
+        @Override
+        public EventLoop firstLoop() {
+            throw new IllegalStateException("not serving");
+        }
+
+        @Override
+        public int shards() {
+            return 0;
+        }
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        port.close();
+    }
+
+    private JsonObject node(SpillUsage usage) throws Exception {
+        port.open(
+                new NamedOperators(),
+                new ClusterRoutes(
+                        port.vertx,
+                        "covey",
+                        new StartingBroker(),
+                        port.clusterRpc,
+                        port.metrics,
+                        port.health,
+                        (Drain) port.health,
+                        List::of,
+                        () -> usage));
+        return port.get("/api/v1/nodes").getJsonArray("nodes").getJsonObject(0);
+    }
+
+    @Test
+    void reportsQueuesOnDisk() throws Exception {
+        Summary largest = new Summary(new QueueName("backend", false), 0, 7, 700, 600);
+
+        JsonObject node =
+                node(new SpillUsage(9, 800, 1_000, 900, 60, List.of(largest), new SpillUsage.Copy(4, 2, 1, 50)));
+
+        assertThat(node.getJsonObject("queuesOnDisk"))
+                .isEqualTo(
+                        new JsonObject(
+                                """
+                        {"messages": 9, "bytes": 800, "bytesMax": 1000, "fileBytes": 900, "secondsUntilFull": 60,
+                         "largest": [{"name": "backend", "shared": false, "messages": 7, "bytes": 700}],
+                         "missingMessages": 4, "incompletePartitions": 2, "stalledPartitions": 1, "copiedBytes": 50}
+                        """));
+    }
+
+    @Test
+    void omitsTheForecastIfQueuesAreNotGrowing() throws Exception {
+        JsonObject node = node(new SpillUsage(0, 0, 1_000, 0, -1, List.of(), SpillUsage.NONE.copy()));
+
+        assertThat(node.getJsonObject("queuesOnDisk").fieldNames()).doesNotContain("secondsUntilFull");
+    }
+
+    @Test
+    void omitsQueuesOnDiskWithoutADisk() throws Exception {
+        assertThat(node(SpillUsage.NONE).fieldNames()).contains("memoryBytes").doesNotContain("queuesOnDisk");
+    }
+}
