@@ -137,7 +137,8 @@ persistence:
   storageClass: ""
   # The access modes of the volumes.
   accessModes: [ReadWriteOnce]
-  # Size of each node's volume.
+  # Size of each node's volume. Queued messages may use half of it (storage.max-size). It cannot be changed by an
+  # upgrade.
   size: 8Gi
   # Annotations of the volume claims.
   annotations: {}
@@ -297,7 +298,8 @@ drain:
   # Whether to drain a node before its pod terminates: clients are disconnected gradually, data migrates to the other
   # nodes, and the node leaves the quorum. Has no effect with replicaCount 1.
   enabled: true
-  # The drain timeout in seconds. The pod then terminates even if the drain is incomplete.
+  # The drain timeout in seconds. The pod then terminates even if the drain is incomplete. Allow at least 16 s per GiB
+  # of queued messages on a node.
   deadlineSeconds: 90
 # The time until a terminating pod is killed: the drain timeout plus 30 s.
 terminationGracePeriodSeconds: 150
