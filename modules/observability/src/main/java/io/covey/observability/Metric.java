@@ -141,7 +141,8 @@ public enum Metric {
             "messages dropped for a subscriber without notifying the publisher",
             "The reason names the limit (see docs/limits.md). `queue_full`, `expired`: a subscriber was"
                     + " offline or slow for too long. `absent_session`: evicted at the memory limit or at"
-                    + " `storage.max-size`; `covey sessions` lists the offline sessions. `slow_reader`, `channel_full`: QoS 0 only. `not_authorized`: the ACL"
+                    + " `storage.max-size`; `covey sessions` lists the offline sessions."
+                    + " `slow_reader`, `channel_full`: QoS 0 only. `not_authorized`: the ACL"
                     + " denies the subscriber. `publish_rate`: QoS 0 above the `mqtt.client.*` rate limits, with"
                     + " `too-fast: refuse`. `bridge_loop`: returned through a loop of bridges.",
             "reason"),
@@ -149,7 +150,8 @@ public enum Metric {
             Kind.COUNTER,
             "mqtt_publishes_refused_total",
             "rejected publishes; MQTT 5 publishers get a reason code, MQTT 3 publishers get no" + " acknowledgement",
-            "`storage_full`: free disk space, or raise `storage.max-size`. `bucket_full`, `node_full`: subscribers are offline or too"
+            "`storage_full`: free disk space, or raise `storage.max-size`."
+                    + " `bucket_full`, `node_full`: subscribers are offline or too"
                     + " slow. `publish_rate`: a client exceeds the `mqtt.client.*` rate limits, with `too-fast: refuse`.",
             "reason"),
     PUBLISH_ACKNOWLEDGE_SECONDS(

@@ -115,7 +115,8 @@ final class NodeHealth implements Health {
      */
     private static String storage(@Nullable Node current) {
         return current != null && current.state().storageFull()
-                ? "all buckets are available; a node's disk is full or at storage.max-size, so QoS 1 and 2 messages are rejected"
+                ? "all buckets are available; a node's disk is full or at storage.max-size,"
+                        + " so QoS 1 and 2 messages are rejected"
                 : "all buckets are available";
     }
 
