@@ -126,7 +126,7 @@ final class BackupReader {
     private byte[] readChecked(int partition) throws IOException {
         int length = in.readInt();
         int crc = in.readInt();
-        if (length < 0) {
+        if (length < 1) { // a zeroed block would pass as an empty body with a valid checksum
             throw new StorageException(name + " is corrupt at partition " + partition);
         }
         byte[] bytes = in.readNBytes(length); // grows with the data, so a corrupt length allocates nothing

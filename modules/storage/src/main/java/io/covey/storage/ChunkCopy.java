@@ -120,6 +120,19 @@ public final class ChunkCopy {
             if (range.to() <= range.from() || requested.reach(range) == range.from()) {
                 throw new IOException("received " + range + ", which was not requested");
             }
+            checkHeader(chunk);
+        }
+    }
+
+    private static void checkHeader(Chunk chunk) throws IOException {
+        ChunkRange range = chunk.range();
+        try {
+            if (Chunk.of(range.run(), range.to(), chunk.bytes()).range().from() > range.from()) {
+                throw new IOException("received other messages instead of " + range);
+            }
+            var unused = range.run().isShared() ? chunk.referrers() : chunk.dependencies();
+        } catch (RuntimeException invalid) {
+            throw new IOException("cannot decode " + range + ": " + invalid, invalid);
         }
     }
 
