@@ -44,6 +44,16 @@ interface ChunkDatabases {
     /** Opens a database. Creates it if it is missing, unless it is opened read-only. */
     ChunkDatabase open(String name, boolean readOnly) throws IOException;
 
+    /** Opens as much of a damaged database as possible, read-only. That may be its state after an earlier write. */
+    default ChunkDatabase openDamaged(String name) throws IOException {
+        return open(name, true);
+    }
+
+    /** Returns whether a crash has interrupted the creation of this database, so that it cannot be opened read-only. */
+    default boolean isBlank(String name) throws IOException {
+        return false;
+    }
+
     /** Returns the size of a database's files, or 0 if it does not exist. */
     long fileBytes(String name) throws IOException;
 

@@ -28,6 +28,11 @@ final class ChunkInventory {
 
     private long writtenChanges;
 
+    /** The value of {@link #changes} after the last spilled chunk, and after the last copied one. */
+    private long spilledChanges;
+
+    private long copiedChanges;
+
     /** Counts the changes that the partition's own batches have not caused. */
     private long revision;
 
@@ -48,7 +53,7 @@ final class ChunkInventory {
     }
 
     /** Adds the chunks that are not held yet. Shared chunks must precede the chunks that reference them. */
-    synchronized void add(List<Chunk> chunks) {
+    private void add(List<Chunk> chunks) {
         for (Chunk chunk : chunks) {
             if (!held.covers(chunk.range()) && chunk.dependencies().stream().allMatch(held::covers)) {
                 held.add(chunk.range());
@@ -61,8 +66,22 @@ final class ChunkInventory {
         }
     }
 
+    synchronized void addSpilled(List<Chunk> chunks) {
+        add(chunks);
+        spilledChanges = changes;
+    }
+
+    synchronized boolean isSpillWritten() {
+        return writtenChanges >= spilledChanges;
+    }
+
+    synchronized boolean areCopiesWritten() {
+        return writtenChanges >= copiedChanges;
+    }
+
     synchronized void addCopies(List<Chunk> chunks) {
         add(chunks);
+        copiedChanges = changes;
         revision++;
     }
 

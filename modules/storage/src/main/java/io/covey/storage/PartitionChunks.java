@@ -45,8 +45,6 @@ public final class PartitionChunks implements ChunkSource {
 
     private volatile @Nullable ChunkDatabase database;
     private volatile long heldUntilNanos = System.nanoTime();
-    private volatile long spilledChanges;
-    private volatile long copiedChanges;
 
     /** How many of {@link #damaged} are to be deleted once the pending changes are written. */
     private volatile int obsoleteDamaged;
@@ -54,7 +52,7 @@ public final class PartitionChunks implements ChunkSource {
     /** Whether {@link #database} may be written without reopening it. Guarded by {@link #files}. */
     private boolean writable;
 
-    /** A database that was set aside. It is null if it cannot be opened. */
+    /** A database that was set aside. It is null if it cannot be opened, and has no ranges if its index is lost. */
     private record Damaged(String name, @Nullable ChunkDatabase database, ChunkRanges ranges) {}
 
     PartitionChunks(int partition, ChunkDatabases databases, ChunkStore store) {
@@ -71,7 +69,7 @@ public final class PartitionChunks implements ChunkSource {
                 damaged.add(openDamaged(each));
             }
         }
-        if (names.contains(name)) {
+        if (names.contains(name) && !databases.isBlank(name)) {
             try {
                 ChunkDatabase opened = databases.open(name, true);
                 database = opened;
@@ -90,7 +88,7 @@ public final class PartitionChunks implements ChunkSource {
     private Damaged openDamaged(String damagedName) throws IOException {
         ChunkDatabase opened = null;
         try {
-            opened = databases.open(damagedName, true);
+            opened = databases.openDamaged(damagedName);
             return new Damaged(damagedName, opened, opened.index().ranges());
         } catch (CorruptFileException corrupt) {
             LOG.warn("cannot open damaged queue files; name={} cause={}", damagedName, corrupt.getMessage());
@@ -100,31 +98,29 @@ public final class PartitionChunks implements ChunkSource {
 
     /** Adds the chunks that a batch has spilled. They are written in the background. */
     void add(List<Chunk> chunks) {
-        inventory.add(chunks);
-        spilledChanges = inventory.changes();
+        inventory.addSpilled(chunks);
         store.wake();
     }
 
     /** Returns whether all chunks from {@link #add} are synced, so that their records in the log are not needed. */
     public boolean isSpillWritten() {
-        return inventory.writtenChanges() >= spilledChanges;
+        return inventory.isSpillWritten();
     }
 
     /** Adds chunks from another source. They are written in the background. */
     void addCopies(List<Chunk> chunks) {
         inventory.addCopies(chunks);
-        copiedChanges = inventory.changes();
         store.wake();
     }
 
     /** Returns whether all chunks from {@link #addCopies} are synced. Unlike spilled chunks, they are not in the log. */
     public boolean areCopiesWritten() {
-        return inventory.writtenChanges() >= copiedChanges;
+        return inventory.areCopiesWritten();
     }
 
     /** Deletes chunks in the background. Returns false, and does nothing, during a {@link #hold}. */
     public boolean release(ChunkRanges garbage) {
-        if (System.nanoTime() - heldUntilNanos < 0) {
+        if (isHeld()) {
             return false;
         }
         inventory.release(garbage);
@@ -144,6 +140,10 @@ public final class PartitionChunks implements ChunkSource {
     /** Prevents {@link #release} for a minute, so that a backup can read the chunks of an earlier state. */
     public void hold() {
         heldUntilNanos = System.nanoTime() + HOLD_NANOS;
+    }
+
+    private boolean isHeld() {
+        return System.nanoTime() - heldUntilNanos < 0;
     }
 
     /** Returns the wanted positions that this node does not have intact. */
@@ -172,6 +172,11 @@ public final class PartitionChunks implements ChunkSource {
     /** Returns whether this node has no chunks of the partition, not even damaged ones. */
     public boolean isEmpty() {
         return inventory.isEmpty() && damaged.isEmpty();
+    }
+
+    /** Returns whether a damaged database is set aside. */
+    public boolean hasDamaged() {
+        return !damaged.isEmpty();
     }
 
     /** Returns a number that changes when chunks are copied or found damaged. */
@@ -266,8 +271,7 @@ public final class PartitionChunks implements ChunkSource {
     private List<Chunk> readDamaged(ChunkRange range, long bytesMax) {
         for (Damaged each : damaged) {
             try {
-                List<Chunk> chunks =
-                        each.ranges.reach(range) > range.from() ? readFrom(each.database, range, bytesMax) : List.of();
+                List<Chunk> chunks = readFrom(each.database, range, bytesMax);
                 if (!chunks.isEmpty()) {
                     return chunks;
                 }
@@ -382,12 +386,12 @@ public final class PartitionChunks implements ChunkSource {
     }
 
     /**
-     * Deletes the damaged databases in the background.
+     * Deletes the damaged databases in the background, except during a {@link #hold}.
      *
      * @param completeAtRevision the {@link #revision} at which nothing in them was needed; ignored if it is outdated
      */
     public void deleteDamaged(long completeAtRevision) {
-        if (!damaged.isEmpty() && files.tryLock()) {
+        if (hasDamaged() && !isHeld() && files.tryLock()) {
             try {
                 obsoleteDamaged = revision() == completeAtRevision ? damaged.size() : obsoleteDamaged;
             } finally {
@@ -442,6 +446,9 @@ public final class PartitionChunks implements ChunkSource {
         files.lock();
         try {
             current = inventory.isEmpty() || store.isClosed() ? null : openForWriting();
+        } catch (CorruptFileException corrupt) {
+            setAside(database, corrupt);
+            return;
         } finally {
             files.unlock();
         }

@@ -80,15 +80,24 @@ final class RocksChunkDatabase implements ChunkDatabase {
         T run() throws RocksDBException, IOException;
     }
 
-    RocksChunkDatabase(Path path, boolean readOnly) throws IOException {
+    enum Mode {
+        WRITE,
+        READ,
+        /** Reads the latest state of which all files are left. */
+        SALVAGE
+    }
+
+    RocksChunkDatabase(Path path, Mode mode) throws IOException {
         this.path = path;
+        options.setBestEffortsRecovery(mode == Mode.SALVAGE);
         try {
-            database =
-                    readOnly ? RocksDB.openReadOnly(options, path.toString()) : RocksDB.open(options, path.toString());
+            database = mode == Mode.WRITE
+                    ? RocksDB.open(options, path.toString())
+                    : RocksDB.openReadOnly(options, path.toString());
         } catch (RocksDBException failure) {
             compaction.close();
             options.close();
-            throw translate(failure);
+            throw mode == Mode.SALVAGE ? corrupt(failure) : translate(failure);
         }
     }
 
@@ -145,9 +154,13 @@ final class RocksChunkDatabase implements ChunkDatabase {
         boolean damaged = status != null && status.getCode() == Status.Code.Corruption
                 || message.contains("No such file")
                 || message.contains("pread") && message.contains("Input/output error");
-        IOException translated = damaged ? new CorruptFileException(message) : new IOException(message);
-        translated.initCause(failure);
-        return translated;
+        return damaged ? corrupt(failure) : new IOException(message, failure);
+    }
+
+    private static CorruptFileException corrupt(RocksDBException failure) {
+        CorruptFileException corrupt = new CorruptFileException(String.valueOf(failure.getMessage()));
+        corrupt.initCause(failure);
+        return corrupt;
     }
 
     private static byte[] key(byte kind, RunId run, long end) {

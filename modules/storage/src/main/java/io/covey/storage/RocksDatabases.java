@@ -1,5 +1,6 @@
 package io.covey.storage;
 
+import io.covey.storage.RocksChunkDatabase.Mode;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -63,10 +64,29 @@ final class RocksDatabases implements ChunkDatabases {
             createDirectory(path);
         }
         // RocksDB would take a directory without this file for a new database, and delete its data files.
-        if (!Files.exists(path.resolve("CURRENT")) && (readOnly || hasData(path))) {
+        if (!hasCurrent(path) && (readOnly || hasData(path))) {
             throw new CorruptFileException(path + " has no file CURRENT");
         }
-        return new RocksChunkDatabase(path, readOnly);
+        return new RocksChunkDatabase(path, readOnly ? Mode.READ : Mode.WRITE);
+    }
+
+    @Override
+    public ChunkDatabase openDamaged(String name) throws IOException {
+        try {
+            return open(name, true);
+        } catch (CorruptFileException corrupt) {
+            return new RocksChunkDatabase(directory.resolve(name), Mode.SALVAGE);
+        }
+    }
+
+    @Override
+    public boolean isBlank(String name) throws IOException {
+        Path path = directory.resolve(name);
+        return !hasCurrent(path) && !hasData(path);
+    }
+
+    private static boolean hasCurrent(Path path) {
+        return Files.exists(path.resolve("CURRENT"));
     }
 
     private static boolean hasData(Path path) throws IOException {
