@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Compares a replica's bucket with its chunks on this node, to find those that are missing and those that are garbage.
  *
- * <p>Garbage is deleted only after the batches that released it are confirmed by every replica and synced to this
- * node's log. Until then, a failover or a power loss could bring back a bucket that references it.
+ * <p>Garbage and damaged files are deleted only after the batches that released them are confirmed by every replica and synced to this
+ * node's log. Until then, a failover or a power loss could bring back a bucket that references them.
  */
 final class SpilledPartition {
     private static final ChunkRanges NONE = new ChunkRanges();
@@ -27,6 +27,7 @@ final class SpilledPartition {
     private long comparedChanges;
     private long comparedRevision;
     private @Nullable Garbage condemned;
+    private @Nullable Repair repair;
 
     // Written by the partition's thread. The sets are not modified after they are published.
     private volatile long inlineBytes;
@@ -37,23 +38,36 @@ final class SpilledPartition {
     private volatile ChunkRanges garbage = NONE;
     private volatile long retainedBytes;
 
-    /** The {@link PartitionChunks#revision} at which no intact chunk was missing, or -1. */
-    private volatile long completeAtRevision = -1;
+    /** The {@link PartitionChunks#revision} at which the damaged files were no longer needed, or -1. */
+    private volatile long repairedAtRevision = -1;
 
     private final AtomicBoolean sharedMayBeUnused = new AtomicBoolean(true);
 
     /** The size of the shared chunks that only garbage references. Written by the maintenance thread. */
     private volatile long unusedSharedBytes;
 
-    /** Chunks that the bucket did not reference after the batch with this number. */
-    private static final class Garbage {
-        private final ChunkRanges ranges;
+    /** Chunks that the bucket did not reference at the checkpoint. */
+    private record Garbage(ChunkRanges ranges, Checkpoint checkpoint) {}
+
+    /** The bucket needed nothing from the damaged files at the checkpoint. */
+    private record Repair(long revision, Checkpoint checkpoint) {}
+
+    /** The state of a bucket after one of its batches. */
+    private final class Checkpoint {
         private final long batchNumber;
         private volatile boolean synced;
 
-        Garbage(ChunkRanges ranges, long batchNumber) {
-            this.ranges = ranges;
-            this.batchNumber = batchNumber;
+        Checkpoint(Bucket bucket) {
+            batchNumber = bucket.version().number();
+        }
+
+        /** Returns whether no earlier state can come back. Requests a sync if only that is missing. */
+        boolean isFinal(Bucket bucket) {
+            boolean wasSynced = synced;
+            if (!wasSynced && bucket.confirmedNumber() >= batchNumber) {
+                journal.whenSynced(now -> synced = now);
+            }
+            return wasSynced;
         }
     }
 
@@ -82,7 +96,7 @@ final class SpilledPartition {
             inlineBytes = 0;
             ownedMessages = 0;
             publish(NONE, NONE);
-            completeAtRevision = -1;
+            repairedAtRevision = -1;
             return;
         }
         Bucket bucket = replica.bucket();
@@ -91,6 +105,7 @@ final class SpilledPartition {
         if (replaced) {
             compared = new WeakReference<>(bucket);
             condemned = null;
+            repair = null;
         }
         long revision = chunks.revision();
         if (replaced
@@ -103,12 +118,23 @@ final class SpilledPartition {
             collect(bucket, referenced);
             publish(chunks.lacking(referenced), chunks.unreferenced(referenced));
             if (condemned == null && !garbage.isEmpty()) {
-                condemned = new Garbage(garbage, bucket.version().number());
+                condemned = new Garbage(garbage, new Checkpoint(bucket));
             }
-            completeAtRevision = missing.isEmpty() ? revision : -1;
             sharedMayBeUnused.set(true);
         }
+        trackRepair(bucket, revision);
         retainedBytes = garbage.isEmpty() ? inlineBytes : Math.max(retainedBytes, inlineBytes);
+    }
+
+    private void trackRepair(Bucket bucket, long revision) {
+        Repair current = repair;
+        if (!chunks.hasDamaged() || !missing.isEmpty()) {
+            current = null;
+        } else if (current == null || current.revision != revision) {
+            current = new Repair(revision, new Checkpoint(bucket));
+        }
+        repair = current;
+        repairedAtRevision = current != null && current.checkpoint.isFinal(bucket) ? revision : -1;
     }
 
     private void publish(ChunkRanges lacking, ChunkRanges unreferenced) {
@@ -119,12 +145,7 @@ final class SpilledPartition {
 
     private void collect(Bucket bucket, ChunkRanges referenced) {
         Garbage due = condemned;
-        if (due == null || bucket.confirmedNumber() < due.batchNumber) {
-            return;
-        }
-        if (!due.synced) {
-            journal.whenSynced(synced -> due.synced = synced);
-        } else if (chunks.release(due.ranges.minus(referenced))) {
+        if (due != null && due.checkpoint.isFinal(bucket) && chunks.release(due.ranges.minus(referenced))) {
             condemned = null;
             retainedBytes = inlineBytes;
         }
@@ -132,10 +153,15 @@ final class SpilledPartition {
 
     /** Deletes shared chunks and damaged files that are no longer needed. Blocks on the disk. */
     void releaseUnused() throws IOException {
-        chunks.deleteDamaged(completeAtRevision);
+        chunks.deleteDamaged(repairedAtRevision);
         boolean isWriting = chunks.unwrittenBytes() > 0;
         if (sharedMayBeUnused.getAndSet(isWriting)) { // the scan does not see unwritten chunks
-            unusedSharedBytes = chunks.releaseUnusedShared(garbage);
+            try {
+                unusedSharedBytes = chunks.releaseUnusedShared(garbage);
+            } catch (IOException failure) {
+                sharedMayBeUnused.set(true);
+                throw failure;
+            }
         }
     }
 
