@@ -13,6 +13,7 @@ import java.util.TreeMap;
 final class MemoryDisk implements Disk {
     private final Map<String, File> names = new TreeMap<>();
     private Map<String, File> durableNames = new TreeMap<>();
+    final MemoryDatabases databases = new MemoryDatabases(this);
     private long bytesUntilCrash = Long.MAX_VALUE;
     private long bytesUntilFull = Long.MAX_VALUE;
     private boolean crashed;
@@ -107,6 +108,7 @@ final class MemoryDisk implements Disk {
     synchronized MemoryDisk afterKill() {
         MemoryDisk next = new MemoryDisk();
         next.boot = boot;
+        databases.copyTo(next.databases);
         names.forEach((name, file) -> {
             File copy = new File();
             copy.bytes = file.bytes.clone();
@@ -122,6 +124,7 @@ final class MemoryDisk implements Disk {
     synchronized MemoryDisk afterPowerLoss(Random random) {
         MemoryDisk next = new MemoryDisk();
         next.boot = boot + "'";
+        databases.copyTo(next.databases);
         durableNames.forEach((name, file) -> {
             File copy = new File();
             copy.bytes = file.synced;
@@ -189,6 +192,16 @@ final class MemoryDisk implements Disk {
         if (reached < length) {
             throw new IOException("No space left on device");
         }
+    }
+
+    /** Counts bytes of a chunk database towards a crash and a full disk. */
+    void charge(int bytes) throws IOException {
+        append(new File(), new byte[bytes], 0, bytes);
+    }
+
+    @Override
+    public ChunkDatabases chunkDatabases() {
+        return databases;
     }
 
     private void givenBack(File replaced) {

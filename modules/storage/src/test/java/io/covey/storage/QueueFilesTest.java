@@ -1,0 +1,245 @@
+package io.covey.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.covey.bucket.Chunk;
+import io.covey.bucket.ChunkRanges;
+import io.covey.bucket.Spill;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Spilled queues in RocksDB: restarts, damaged files, and the reclaiming of space. */
+@Timeout(120)
+class QueueFilesTest {
+    private static final StorageSettings SETTINGS = new StorageSettings(Durability.OS, 0, 1L << 30, 1 << 20);
+
+    /** The first makes chunks that are stored in table files, the second in blob files. */
+    private static final int SMALL_CHUNK = 2 << 10;
+
+    private static final int LARGE_CHUNK = 32 << 10;
+
+    @TempDir
+    Path directory;
+
+    private final ExpectedChunks expected = new ExpectedChunks();
+    private SpillNode node;
+    private long incarnation;
+
+    @BeforeEach
+    void start() {
+        node = new SpillNode(NioDisk.open(directory), 1, SETTINGS, ++incarnation, expected);
+        node.subscribe(0);
+    }
+
+    @AfterEach
+    void stop() {
+        node.close();
+    }
+
+    /** Makes three writes, each of which adds a table file and, with large chunks, a blob file. */
+    private void fill(int chunkBytes) {
+        for (int write = 0; write < 3; write++) {
+            node.publish(0, SpillNode.ALL, 10, 1_000, null);
+            node.publish(0, "a", 100, 1_000, null);
+            node.publish(0, "b", 10, 1_000, new Spill(0, chunkBytes));
+            node.awaitWritten(0);
+        }
+        node.checkpoint(0);
+    }
+
+    private List<Path> files(String pattern) throws IOException {
+        try (Stream<Path> files = Files.list(directory.resolve("queues/p0"))) {
+            return files.filter(file -> file.toFile().getName().matches(pattern))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    private String[] databases() {
+        return directory.resolve("queues").toFile().list();
+    }
+
+    @Test
+    void chunksSurviveRestartsWithoutTheLog() {
+        fill(LARGE_CHUNK);
+        node.assertReadable(0);
+        stop();
+        start();
+        assertThat(node.chunks(0).unwrittenBytes()).isZero();
+        node.assertReadable(0);
+
+        fill(LARGE_CHUNK);
+        stop();
+        start();
+
+        assertThat(node.referenced(0).messages()).isGreaterThan(800);
+        node.assertReadable(0);
+        assertThat(node.journal.chunks().damage()).isEmpty();
+    }
+
+    /** The expected share of readable messages is low where RocksDB needs the damaged file for all later ones. */
+    @ParameterizedTest
+    @CsvSource({
+        "flip, .*sst, 0, 90",
+        "flip, .*sst, 2, 90",
+        "flip, .*blob, 1, 90",
+        "flip, MANIFEST.*, 0, 0",
+        "truncate, .*sst, 2, 60",
+        "delete, .*sst, 2, 60",
+        "delete, .*sst, 0, 0",
+        "delete, .*blob, 1, 60",
+        "delete, CURRENT, 0, 100",
+        "delete, MANIFEST.*, 0, 0"
+    })
+    void damageIsDetectedAndRepairedFromAPeer(String action, String pattern, int index, int readablePercent)
+            throws IOException {
+        fill(pattern.endsWith("sst") ? SMALL_CHUNK : LARGE_CHUNK);
+        stop();
+        damage(action, files(pattern).get(index));
+        StorageCheck doctor = StorageCheck.examine(directory);
+        start();
+        ChunkRanges referenced = node.referenced(0);
+
+        long unreadable =
+                expected.unreadable(0, referenced, node.journal.chunks()).messages();
+
+        assertThat(100 - 100 * unreadable / referenced.messages()).isGreaterThanOrEqualTo(readablePercent);
+        assertThat(node.journal.chunks().damage()).hasSize(1);
+        assertThat(doctor.faults()).hasSize(1);
+        assertThat(doctor.isIntact()).isEqualTo(unreadable == 0);
+        assertThat(node.chunks(0).lacking(referenced).list()).isEqualTo(referenced.list());
+
+        repair();
+        stop();
+        start();
+        node.assertReadable(0);
+        assertThat(node.journal.chunks().damage()).isEmpty();
+    }
+
+    private static void damage(String action, Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        switch (action) {
+            case "flip" -> {
+                bytes[bytes.length / 2] ^= 0x10;
+                Files.write(file, bytes);
+            }
+            case "truncate" -> Files.write(file, Arrays.copyOf(bytes, bytes.length / 2));
+            default -> Files.delete(file);
+        }
+    }
+
+    private void repair() {
+        ChunkStore store = node.journal.chunks();
+        PartitionChunks chunks = node.chunks(0);
+        ChunkCopy copy = new ChunkCopy(0, chunks.lacking(node.referenced(0)), List.of(store, expected), chunks::has);
+        for (List<Chunk> next = copy.next(1 << 20); !next.isEmpty(); next = copy.next(1 << 20)) {
+            assertThat(store.addAndThrottle(0, next)).isTrue();
+        }
+        assertThat(chunks.lacking(node.referenced(0)).list()).isEmpty();
+        Awaitility.await().pollInterval(Duration.ofMillis(5)).until(() -> {
+            chunks.deleteDamaged(chunks.revision()); // does nothing while a write is in progress
+            return !chunks.hasDamaged();
+        });
+        assertThat(databases()).containsExactly("p0");
+    }
+
+    @Test
+    void damagedFilesAreKeptAcrossARestartAndDuringAHold() throws IOException {
+        fill(LARGE_CHUNK);
+        stop();
+        damage("delete", files("CURRENT").get(0));
+        start();
+        stop();
+        start();
+        node.assertReadable(0);
+        PartitionChunks chunks = node.chunks(0);
+
+        chunks.deleteDamaged(chunks.revision() - 1);
+        chunks.hold();
+        chunks.deleteDamaged(chunks.revision());
+        fill(LARGE_CHUNK);
+
+        assertThat(chunks.hasDamaged()).isTrue();
+        assertThat(chunks.absent(node.referenced(0)).list()).isEmpty();
+        node.assertReadable(0);
+    }
+
+    @Test
+    void aCrashWhileADatabaseIsCreatedIsNotDamage() throws IOException {
+        node.publish(0, "a", 10, 100, new Spill(0, SMALL_CHUNK));
+        node.awaitWritten(0);
+        stop();
+        for (Path file : files("CURRENT|.*sst|.*log")) {
+            Files.delete(file);
+        }
+
+        start();
+
+        node.awaitWritten(0);
+        node.assertReadable(0);
+        assertThat(node.journal.chunks().damage()).isEmpty();
+    }
+
+    @Test
+    void aSharedChunkIsStoredOnceAndDeletedWithItsLastReferrer() throws IOException {
+        node.publish(0, SpillNode.ALL, 100, 10_000, new Spill(0, LARGE_CHUNK));
+        node.publish(0, "c", 1, 10, new Spill(0, LARGE_CHUNK));
+        node.awaitWritten(0);
+        PartitionChunks chunks = node.chunks(0);
+        long sharedBytes = chunks.sharedBytes();
+        assertThat(chunks.fileBytes()).isBetween(1_000_000L, 1_200_000L);
+
+        consumeAndCollect("a", Long.MAX_VALUE);
+        consumeAndCollect("b", Long.MAX_VALUE);
+        assertThat(chunks.sharedBytes()).isEqualTo(sharedBytes);
+
+        consumeAndCollect("c", 500_000);
+        assertThat(chunks.sharedBytes()).isBetween(sharedBytes * 45 / 100, sharedBytes * 55 / 100);
+
+        consumeAndCollect("c", Long.MAX_VALUE);
+        assertThat(chunks.isEmpty()).isTrue();
+        assertThat(databases()).isEmpty();
+    }
+
+    private void consumeAndCollect(String client, long bytes) throws IOException {
+        node.consume(0, client, bytes);
+        node.collectGarbage(0);
+        node.awaitWritten(0);
+        node.assertReadable(0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {SMALL_CHUNK, LARGE_CHUNK})
+    void spaceComesBackAlthoughAStaleQueueSharesFilesWithAConsumedOne(int chunkBytes) throws IOException {
+        for (int write = 0; write < 6; write++) {
+            node.publish(0, "a", 64, 1_000, null);
+            node.publish(0, "b", 512, 1_000, new Spill(0, chunkBytes));
+            node.awaitWritten(0);
+        }
+        PartitionChunks chunks = node.chunks(0);
+        assertThat(chunks.fileBytes()).isGreaterThan(3_400_000);
+
+        for (long consumedBytes : new long[] {1_500_000, Long.MAX_VALUE}) {
+            consumeAndCollect("b", consumedBytes);
+            long liveBytes = node.bucket(0).spilled().diskBytes();
+            chunks.compact(liveBytes * 12 / 10);
+
+            assertThat(chunks.fileBytes()).isBetween(liveBytes, liveBytes * 12 / 10 + 100_000);
+            node.assertReadable(0);
+        }
+    }
+}
