@@ -23,6 +23,9 @@ final class DiskBudget {
     /** The most queues that are evicted from before the disk use is measured again. */
     private static final int VICTIMS_MAX = 2_000;
 
+    /** About how much more a message counts towards {@link Summary#queueBytes} than it takes on disk. */
+    private static final int MEMORY_OVERHEAD_BYTES = 128;
+
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     /** The time constant of the moving average of the growth rate. */
@@ -40,7 +43,12 @@ final class DiskBudget {
     private volatile List<Summary> largest = List.of();
 
     /** A queue with messages on this node's disk. */
-    record Queue(int partition, Summary summary) {}
+    record Queue(int partition, Summary summary) {
+        /** Estimates the size of the queue's messages on disk, including those that it shares with other queues. */
+        long storedBytes() {
+            return Math.max(summary.diskBytes(), summary.queueBytes() - summary.messages() * MEMORY_OVERHEAD_BYTES);
+        }
+    }
 
     /** How much to evict from a queue, measured like {@link Summary#queueBytes}. */
     record Victim(int partition, QueueName queue, long queueBytes) {}
@@ -115,12 +123,16 @@ final class DiskBudget {
      */
     List<Victim> victims(long bytes, List<Queue> queues) {
         long excess = bytes - bytesMax / 100 * EVICT_TO_PERCENT;
-        for (Queue queue : queues) {
-            long beyondShare = queue.summary.diskBytes() - bytesMax / 2;
-            if (beyondShare > 0) {
-                return List.of(victim(queue, Math.min(excess, beyondShare)));
-            }
-        }
+        List<Victim> huge = queues.stream() // several if they share their messages
+                .filter(queue -> queue.storedBytes() > bytesMax / 2)
+                .limit(VICTIMS_MAX)
+                .map(queue -> victim(queue, Math.min(excess, queue.storedBytes() - bytesMax / 2)))
+                .toList();
+        return huge.isEmpty() ? longestOffline(excess, queues) : huge;
+    }
+
+    private static List<Victim> longestOffline(long excessBytes, List<Queue> queues) {
+        long excess = excessBytes;
         List<Queue> ordered = new ArrayList<>(queues);
         ordered.sort(Comparator.comparingLong((Queue queue) -> queue.summary.offlineSinceMillis())
                 .thenComparingLong(queue -> -queue.summary.queueBytes()));
@@ -129,14 +141,14 @@ final class DiskBudget {
             Queue queue = ordered.get(i);
             victims.add(victim(queue, excess));
             // Counts shared messages as freed, although others may still need them. The next round corrects that.
-            excess -= Math.max(queue.summary.diskBytes(), queue.summary.queueBytes() / 2);
+            excess -= queue.storedBytes();
         }
         return victims;
     }
 
     private static Victim victim(Queue queue, long diskBytes) {
         Summary summary = queue.summary;
-        double ratio = Math.min(2, (double) summary.queueBytes() / Math.max(1, summary.diskBytes()));
+        double ratio = Math.min(2, (double) summary.queueBytes() / Math.max(1, queue.storedBytes()));
         return new Victim(queue.partition, summary.queue(), Math.max(1, (long) (diskBytes * ratio)));
     }
 
