@@ -24,9 +24,6 @@ import org.slf4j.LoggerFactory;
  * the other methods are thread-safe. Its threads start when the first message is on disk.
  */
 public final class QueueSpill implements AutoCloseable {
-    private static final long MAINTENANCE_MILLIS = 2_000;
-    private static final long IDLE_MILLIS = 1_000;
-
     /** A backup accepts this many times the unwritten chunks of an owner, since it cannot postpone a spill. */
     private static final int BACKUP_TOLERANCE = 2;
 
@@ -82,7 +79,7 @@ public final class QueueSpill implements AutoCloseable {
         budget = new DiskBudget(chunks == null ? Long.MAX_VALUE : budgetBytes(settings, chunks.volume()));
         maintenance = new SpillMaintenance(host, partitions, policy, loader, budget, load.evicts());
         copier = new ChunkCopier(store, partitions, reader, settings.copyBytesPerSecond());
-        reclaimer = new SpaceReclaimer(store, partitions);
+        reclaimer = new SpaceReclaimer(store, partitions, settings.maintenanceMillis());
         load.evictUnless(this::isActive);
         // One busy partition can write gigabytes of log while compaction waits for the ticks of the idle ones.
         journal.onSnapshotNeeded(partition -> {
@@ -217,14 +214,14 @@ public final class QueueSpill implements AutoCloseable {
             if (!load.evicts()) {
                 reportFull();
             }
-            if (!evicting && overBudget.tryAcquire(MAINTENANCE_MILLIS, TimeUnit.MILLISECONDS)) {
+            if (!evicting && overBudget.tryAcquire(settings.maintenanceMillis(), TimeUnit.MILLISECONDS)) {
                 LOG.debug("queues on disk have reached their limit");
             }
         });
-        loop("covey-spill-copy", () -> Thread.sleep(copier.runOnce() ? 0 : IDLE_MILLIS));
+        loop("covey-spill-copy", () -> Thread.sleep(copier.runOnce() ? 0 : settings.maintenanceMillis() / 2));
         loop("covey-spill-compact", () -> {
             reclaimer.runOnce();
-            Thread.sleep(MAINTENANCE_MILLIS);
+            Thread.sleep(settings.maintenanceMillis());
         });
         started = true;
     }
@@ -244,7 +241,7 @@ public final class QueueSpill implements AutoCloseable {
                     if (!closed) {
                         LOG.error("background work on queue files failed, retrying", failure);
                     }
-                    Thread.sleep(MAINTENANCE_MILLIS);
+                    Thread.sleep(settings.maintenanceMillis());
                 }
             }
         } catch (InterruptedException stopping) {

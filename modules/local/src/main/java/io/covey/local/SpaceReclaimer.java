@@ -21,8 +21,8 @@ final class SpaceReclaimer {
     /** Less garbage than this in a partition is not worth a compaction. */
     private static final long SLACK_BYTES = 2 << 20;
 
-    /** The pause between compactions of a partition, which would otherwise run constantly while it is consumed. */
-    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(15);
+    /** The maintenance intervals between compactions of a partition, which would otherwise run while it is consumed. */
+    private static final double PAUSE_INTERVALS = 7.5;
 
     private static final Logger LOG = LoggerFactory.getLogger(SpaceReclaimer.class);
 
@@ -30,9 +30,11 @@ final class SpaceReclaimer {
     private final List<SpilledPartition> partitions;
     private final long[] compactedDeletions;
     private final long[] compactedNanos;
+    private final long pauseNanos;
     private volatile long fileBytes;
 
-    SpaceReclaimer(ChunkStore store, List<SpilledPartition> partitions) {
+    SpaceReclaimer(ChunkStore store, List<SpilledPartition> partitions, long maintenanceMillis) {
+        this.pauseNanos = (long) (PAUSE_INTERVALS * TimeUnit.MILLISECONDS.toNanos(maintenanceMillis));
         this.store = store;
         this.partitions = partitions;
         this.compactedDeletions = new long[partitions.size()];
@@ -61,7 +63,7 @@ final class SpaceReclaimer {
         long bytes = partitions.get(partition).retainedBytes();
         if (partitions.get(partition).isPresent()
                 && deletions != compactedDeletions[partition]
-                && System.nanoTime() - compactedNanos[partition] >= PAUSE_NANOS
+                && System.nanoTime() - compactedNanos[partition] >= pauseNanos
                 && chunks.fileBytes() > bytes / 100 * TRIGGER_PERCENT + SLACK_BYTES) {
             try {
                 chunks.compact(bytes / 100 * TARGET_PERCENT + SLACK_BYTES);

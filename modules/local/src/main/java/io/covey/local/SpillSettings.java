@@ -9,6 +9,7 @@ package io.covey.local;
  * @param diskBytesMax the limit for the queued messages on this node's disk, or 0 for a share of the volume
  * @param copyBytesPerSecond the rate at which missing messages are copied from other nodes
  * @param salvage whether to drop messages that no node can read, instead of waiting for them
+ * @param maintenanceMillis the interval of garbage collection and of the other background work
  */
 public record SpillSettings(
         boolean enabled,
@@ -16,12 +17,26 @@ public record SpillSettings(
         long bucketBytesMax,
         long diskBytesMax,
         long copyBytesPerSecond,
-        boolean salvage) {
+        boolean salvage,
+        long maintenanceMillis) {
     /** The settings of a node that keeps its queues in memory. */
     public static final SpillSettings OFF = new SpillSettings(false, 1 << 20, 1 << 20, 0, 64L << 20, false);
 
     /** A spill pauses its partition for about a millisecond per MiB. */
     private static final long SPILL_BYTES_MAX = 16L << 20;
+
+    private static final long MAINTENANCE_MILLIS = 2_000;
+
+    /** Creates settings with the default maintenance interval. */
+    public SpillSettings(
+            boolean enabled,
+            long ownedBytesMax,
+            long bucketBytesMax,
+            long diskBytesMax,
+            long copyBytesPerSecond,
+            boolean salvage) {
+        this(enabled, ownedBytesMax, bucketBytesMax, diskBytesMax, copyBytesPerSecond, salvage, MAINTENANCE_MILLIS);
+    }
 
     /**
      * Derives the memory thresholds from the node's limits. Waiting messages may take half of the node's memory,
@@ -33,6 +48,6 @@ public record SpillSettings(
     public SpillSettings withMemory(long nodeBytes, long bucketBytes, int replicas, long packetBytesMax) {
         long owned = nodeBytes / 2 / replicas;
         long bucket = Math.min(Math.min(bucketBytes / 4, nodeBytes / 8), Math.max(SPILL_BYTES_MAX, 2 * packetBytesMax));
-        return new SpillSettings(enabled, owned, bucket, diskBytesMax, copyBytesPerSecond, salvage);
+        return new SpillSettings(enabled, owned, bucket, diskBytesMax, copyBytesPerSecond, salvage, maintenanceMillis);
     }
 }

@@ -1,0 +1,94 @@
+package io.covey.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.covey.bucket.QueueName;
+import io.covey.bucket.SpillPlanner.Summary;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class DiskBudgetTest {
+    private final DiskBudget budget = new DiskBudget(10_000);
+
+    private static DiskBudget.Queue queue(String name, long offlineSinceMillis, long bytes) {
+        return new DiskBudget.Queue(0, new Summary(new QueueName(name, false), offlineSinceMillis, 1, bytes, bytes));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "an empty volume,                  10000,    0, 5000",
+        "a volume with other data,          2000,    0, 1200",
+        "the same volume after a restart,   1000, 1000, 1200",
+        "a volume that others have filled,     0, 1000, 1000",
+        "queues beyond half of the volume,  1000, 9000, 5000"
+    })
+    void theDefaultIsHalfOfTheVolumeUnlessOtherDataHasTakenIt(String volume, long usable, long queues, long limit) {
+        assertThat(DiskBudget.defaultBytes(10_000, usable, queues)).as(volume).isEqualTo(limit);
+    }
+
+    @Test
+    void aQueueAboveHalfOfTheLimitIsEvictedFirstButOnlyDownToHalf() {
+        List<DiskBudget.Queue> queues = List.of(queue("old", 1, 4_900), queue("huge", Summary.CONNECTED, 5_200));
+
+        assertThat(budget.victims(10_100, queues))
+                .containsExactly(new DiskBudget.Victim(0, new QueueName("huge", false), 200));
+    }
+
+    @Test
+    void hugeQueuesThatShareTheirMessagesAreTrimmedTogetherAndByNoMoreThanTheExcess() {
+        List<DiskBudget.Queue> queues = List.of(queue("old", 1, 1_000), sharing("a"), sharing("b"));
+
+        assertThat(budget.victims(10_100, queues)).hasSize(2).allSatisfy(victim -> assertThat(victim.queueBytes())
+                .isBetween(600L, 700L));
+    }
+
+    private static DiskBudget.Queue sharing(String name) {
+        return new DiskBudget.Queue(0, new Summary(new QueueName(name, false), 2, 9, 10_300, 45));
+    }
+
+    @Test
+    void sessionsAreEvictedByTimeOfflineThenGroupsThenTheLargestConnectedQueues() {
+        List<DiskBudget.Queue> queues = List.of(
+                queue("small", Summary.CONNECTED, 4_000),
+                queue("large", Summary.CONNECTED, 5_000),
+                queue("group", Summary.GROUP_OFFLINE, 300),
+                queue("recent", 2, 200),
+                queue("old", 1, 100));
+
+        assertThat(budget.victims(10_500, queues))
+                .extracting(victim -> victim.queue().name(), DiskBudget.Victim::queueBytes)
+                .containsExactly(
+                        tuple("old", 1_000L), tuple("recent", 900L), tuple("group", 700L), tuple("large", 400L));
+    }
+
+    @Test
+    void theTimeUntilFullFollowsTheRecentGrowth() {
+        budget.sample(0, 0);
+        assertThat(budget.secondsUntilFull()).isEqualTo(-1);
+
+        for (int second = 1; second <= 10; second++) {
+            budget.sample(100L * second, TimeUnit.SECONDS.toNanos(second));
+        }
+        assertThat(budget.secondsUntilFull()).isBetween(89L, 90L);
+
+        budget.sample(0, TimeUnit.SECONDS.toNanos(11));
+        assertThat(budget.secondsUntilFull()).isEqualTo(-1);
+    }
+
+    @Test
+    void theLargestQueuesAreListedFromSeventyPercent() {
+        assertThat(budget.isNearlyFull(6_999)).isFalse();
+        assertThat(budget.isNearlyFull(7_000)).isTrue();
+
+        budget.warn(
+                7_000, List.of(queue("d", 1, 500), queue("a", 1, 3_000), queue("c", 1, 1_500), queue("b", 1, 2_000)));
+        assertThat(budget.largest()).extracting(each -> each.queue().name()).containsExactly("a", "b", "c");
+
+        budget.sample(6_999, 0);
+        assertThat(budget.largest()).isEmpty();
+    }
+}

@@ -1,0 +1,335 @@
+package io.covey.local;
+
+import static io.covey.bucket.DropReport.Cause.EVICTED_FOR_DISK;
+import static io.covey.bucket.DropReport.Cause.UNREADABLE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.covey.bucket.Batch;
+import io.covey.bucket.Bucket;
+import io.covey.bucket.BucketLimits;
+import io.covey.bucket.Command;
+import io.covey.bucket.MaintenanceCommand;
+import io.covey.storage.ChunkJournal;
+import io.covey.storage.DiskJournal;
+import io.covey.storage.Durability;
+import io.covey.storage.RecoveredReplica;
+import io.covey.storage.StorageDirectory;
+import io.covey.storage.StorageEvents;
+import io.covey.storage.StorageSettings;
+import io.covey.testkit.GatewayResponse;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A standalone node with RocksDB, and thresholds so small that a few hundred messages spill. */
+@Timeout(120)
+class QueueSpillTest {
+    private static final int PARTITIONS = 2;
+    private static final long MEMORY_BYTES = 1 << 20;
+    private static final long UNLIMITED = 1L << 30;
+    private static final long MAINTENANCE_MILLIS = 20;
+
+    @TempDir
+    Path directory;
+
+    private final Deque<Runnable> closing = new ArrayDeque<>();
+
+    @AfterEach
+    void stop() {
+        while (!closing.isEmpty()) {
+            closing.pop().run();
+        }
+    }
+
+    private static SpillSettings settings(long diskBytesMax, boolean salvage) {
+        return new SpillSettings(true, 512 << 10, 128 << 10, diskBytesMax, UNLIMITED, salvage, MAINTENANCE_MILLIS);
+    }
+
+    private SpillingNode start(long diskBytesMax, boolean evicts, boolean salvage) {
+        StorageDirectory opened = StorageDirectory.open(directory, "n", "", PARTITIONS);
+        List<RecoveredReplica> replicas = opened.recover(BucketLimits.DEFAULT);
+        DiskJournal journal =
+                opened.begin(new StorageSettings(Durability.OS, 0, 1 << 20, 256 << 10), StorageEvents.NONE);
+        closing.push(journal::close);
+        List<Bucket> buckets = new ArrayList<>();
+        for (RecoveredReplica replica : replicas) {
+            buckets.add(Objects.requireNonNullElseGet(replica.bucket(), () -> new Bucket(BucketLimits.DEFAULT)));
+            if (replica.isIntact()) {
+                journal.adopt(replica.partition(), buckets.get(replica.partition()));
+            }
+        }
+        SpillingNode node = new SpillingNode(buckets, journal, settings(diskBytesMax, salvage), MEMORY_BYTES, evicts);
+        closing.push(node::close);
+        return node;
+    }
+
+    private SpillingNode start() {
+        return start(UNLIMITED, true, false);
+    }
+
+    private SpillingNode start(ChunkJournal journal) {
+        closing.push(journal::close);
+        List<Bucket> empty = List.of(new Bucket(BucketLimits.DEFAULT));
+        SpillingNode node = new SpillingNode(empty, journal, settings(UNLIMITED, false), MEMORY_BYTES, true);
+        closing.push(node::close);
+        node.subscribe(0, "a");
+        return node;
+    }
+
+    private static List<Integer> numbers(int from, int to) {
+        return IntStream.range(from, to).boxed().toList();
+    }
+
+    /** Waits for enough maintenance rounds to delete garbage that is not protected. */
+    private static void pause(SpillingNode node) {
+        long begun = System.nanoTime();
+        node.await(() -> System.nanoTime() - begun > 15 * MAINTENANCE_MILLIS * 1_000_000);
+    }
+
+    @Test
+    void queuesLargerThanMemoryDrainInOrderAfterARestartAndFreeTheDisk() {
+        SpillingNode node = start();
+        node.subscribe(0, "a");
+        node.subscribe(0, "b");
+        node.subscribe(1, "c");
+        node.publish(0, "all", 0, 2_000);
+        node.publish(1, "c", 0, 2_000);
+        assertThat(node.spill.statistics().ownedMessages()).isGreaterThan(5_500);
+        assertThat(node.load.bytes()).isLessThan(MEMORY_BYTES / 2);
+        stop();
+
+        SpillingNode restarted = start();
+        restarted.publish(0, "a", 2_000, 2_500);
+
+        assertThat(restarted.drain(0, "a", 2_499)).isEqualTo(numbers(0, 2_500));
+        assertThat(restarted.drain(0, "b", 1_999)).isEqualTo(numbers(0, 2_000));
+        assertThat(restarted.drain(1, "c", 1_999)).isEqualTo(numbers(0, 2_000));
+        restarted.await(() -> restarted.spill.statistics().fileBytes() == 0);
+        assertThat(restarted.spill.statistics().bytes()).isZero();
+        assertThat(restarted.spill.failedReads()).isZero();
+        assertThat(restarted.drops).isEmpty();
+    }
+
+    @Test
+    void theSpaceOfAConsumedQueueComesBackBesideAStaleOne() throws IOException {
+        SpillingNode node = start();
+        node.subscribe(0, "stale");
+        node.subscribe(0, "busy");
+        for (int round = 0; round < 10; round++) {
+            node.publish(0, "stale", 50 * round, 50 * (round + 1));
+            node.publish(0, "busy", 600 * round, 600 * (round + 1));
+        }
+        assertThat(node.store.awaitWritten(0)).isTrue();
+        assertThat(node.store.fileBytes()).isGreaterThan(6_000_000);
+
+        node.drain(0, "busy", 5_999);
+
+        node.await(() -> node.store.fileBytes() < 500_000 * 3 / 2 + (2 << 20));
+        assertThat(node.drain(0, "stale", 499)).isEqualTo(numbers(0, 500));
+    }
+
+    @Test
+    void aStalledDiskPostponesPublishersInsteadOfRejectingOrEvictingMessages() {
+        ChunkJournal journal = new ChunkJournal(directory, 1, 256 << 10);
+        SpillingNode node = start(journal);
+        journal.stall();
+        int published = 0;
+        Batch batch = node.batch(0, SpillingNode.appends("a", published));
+        while (node.attempt(0, batch) instanceof GatewayResponse.Confirmed) {
+            published += SpillingNode.BATCH_MESSAGES;
+            assertThat(published).as("accepted while the disk stalls").isLessThan(2_000);
+            batch = node.batch(0, SpillingNode.appends("a", published));
+        }
+        assertThat(node.attempt(0, batch)).isInstanceOf(GatewayResponse.Unknown.class);
+        assertThat(node.load.bytes()).isBetween(MEMORY_BYTES / 2, MEMORY_BYTES);
+        assertThat(node.load.excessBytes(0)).isZero();
+
+        journal.resume();
+        node.confirm(0, batch);
+        node.publish(0, "a", published + SpillingNode.BATCH_MESSAGES, 3_000);
+
+        assertThat(node.drain(0, "a", 2_999)).isEqualTo(numbers(0, 3_000));
+    }
+
+    @Test
+    void garbageIsDeletedOnlyAfterItsBatchIsSynced() {
+        ChunkJournal journal = new ChunkJournal(directory, 1, UNLIMITED);
+        SpillingNode node = start(journal);
+        node.publish(0, "a", 0, 500);
+        var referenced = node.read(0, bucket -> bucket.spilled().referenced());
+        journal.syncs(false);
+
+        node.drain(0, "a", 499);
+        pause(node);
+        assertThat(node.store.of(0).lacking(referenced).list()).isEmpty();
+
+        journal.syncs(true);
+        node.await(() -> node.store.of(0).isEmpty());
+    }
+
+    @Test
+    void garbageIsDeletedOnlyAfterItsBatchIsConfirmed() throws InterruptedException {
+        SpillingNode node = start(new ChunkJournal(directory, 1, UNLIMITED));
+        node.publish(0, "a", 0, 500);
+
+        node.confirm(0, new MaintenanceCommand.PurgeQueue("a", List.of()));
+        for (int round = 0; round < 5; round++) {
+            node.spill.refresh();
+        }
+        assertThat(node.spill.statistics().ownedMessages()).isZero();
+        assertThat(node.store.of(0).isEmpty()).isFalse();
+
+        node.confirm(0, new Command.Tick()); // a sender's next batch confirms its previous one
+        node.await(() -> node.store.of(0).isEmpty());
+    }
+
+    @Test
+    void damagedFilesAreDeletedOnlyAfterTheBatchThatMadeThemUnnecessaryIsSynced() throws IOException {
+        ChunkJournal journal = new ChunkJournal(directory, 1, UNLIMITED);
+        SpillingNode node = start(journal);
+        node.publish(0, "a", 0, 500);
+        assertThat(node.store.awaitWritten(0)).isTrue();
+        journal.syncs(false);
+        flipByteInOldestBlobFile();
+        node.open(0, "a");
+        node.await(() -> node.store.of(0).hasDamaged());
+
+        node.confirm(0, new MaintenanceCommand.PurgeQueue("a", List.of()));
+        pause(node);
+        assertThat(node.store.of(0).hasDamaged()).isTrue();
+
+        journal.syncs(true);
+        node.await(() -> node.store.of(0).isEmpty());
+    }
+
+    @Test
+    void garbageIsNotDeletedDuringAHold() {
+        SpillingNode node = start(new ChunkJournal(directory, 1, UNLIMITED));
+        node.publish(0, "a", 0, 500);
+        node.store.hold(0);
+        var referenced = node.read(0, bucket -> bucket.spilled().referenced());
+
+        node.drain(0, "a", 499);
+        pause(node);
+
+        assertThat(referenced.messages()).isPositive();
+        assertThat(node.store.of(0).lacking(referenced).list()).isEmpty();
+    }
+
+    @Test
+    void atTheLimitTheSessionThatHasBeenOfflineLongestLosesItsOldestMessages() {
+        SpillingNode node = start(2_000_000, true, false);
+        node.subscribe(1, "abandoned");
+        node.subscribe(0, "recent");
+        node.subscribe(0, "latest");
+        node.publish(0, "recent", 0, 850);
+        node.publish(1, "abandoned", 0, 850);
+        node.await(() -> !node.spill.statistics().largest().isEmpty());
+        assertThat(node.spill.statistics().isNearlyFull()).isTrue();
+        assertThat(node.drops).isEmpty();
+
+        node.publish(0, "latest", 0, 700);
+        node.await(() -> node.spill.statistics().bytes() <= 2_000_000);
+        pause(node);
+
+        int evicted = (int) node.dropped("abandoned", EVICTED_FOR_DISK);
+        assertThat(evicted).isBetween(100, 600);
+        assertThat(node.drain(1, "abandoned", 849)).isEqualTo(numbers(evicted, 850));
+        assertThat(node.drain(0, "recent", 849)).hasSize(850);
+        assertThat(node.drain(0, "latest", 699)).hasSize(700);
+    }
+
+    @Test
+    void aHugeQueueDoesNotEvictTheOthers() {
+        SpillingNode node = start(2_000_000, true, false);
+        node.subscribe(1, "abandoned");
+        node.subscribe(0, "huge");
+        node.publish(1, "abandoned", 0, 500);
+
+        node.publish(0, "huge", 0, 5_000);
+        node.await(() -> node.spill.statistics().bytes() <= 2_000_000);
+
+        assertThat(node.drain(1, "abandoned", 499)).isEqualTo(numbers(0, 500));
+        assertThat(node.drain(0, "huge", 4_999)).isSorted().hasSizeBetween(1_000, 1_700);
+    }
+
+    @Test
+    void evictionFreesMessagesThatSeveralSessionsShareAndStopsAtTheTarget() {
+        SpillingNode node = start(2_000_000, true, false);
+        node.subscribe(0, "a");
+        node.subscribe(0, "b");
+        node.subscribe(0, "c");
+
+        node.publish(0, "all", 0, 3_000);
+        node.await(() -> node.spill.statistics().bytes() <= 2_000_000 && !node.drops.isEmpty());
+        pause(node);
+
+        for (String client : List.of("a", "b", "c")) {
+            assertThat(node.drain(0, client, 2_999).size()).as(client).isBetween(1_500, 2_200);
+        }
+    }
+
+    @Test
+    void withoutEvictionPublishersAreRejectedUntilTheQueuesShrink() {
+        SpillingNode node = start(1_000_000, false, false);
+        List<Boolean> full = new CopyOnWriteArrayList<>();
+        node.spill.onFull(full::add);
+        node.subscribe(0, "a");
+
+        node.publish(0, "a", 0, 1_300);
+        assertThat(full).containsExactly(false, true);
+
+        assertThat(node.drain(0, "a", 1_299)).isEqualTo(numbers(0, 1_300));
+        node.await(() -> !full.get(full.size() - 1));
+    }
+
+    @Test
+    void unreadableMessagesAreAwaitedUnlessTheOperatorSalvagesTheRest() throws IOException {
+        SpillingNode node = start();
+        node.subscribe(0, "a");
+        node.publish(0, "a", 0, 2_000);
+        node.subscribe(0, "other");
+        node.publish(0, "other", 0, 3_000);
+        node.await(() -> node.logBytes() < 2_000_000); // or recovery would spill the messages again
+        stop();
+        flipByteInOldestBlobFile();
+
+        SpillingNode waiting = start();
+        waiting.open(0, "a");
+        waiting.await(() -> waiting.spill.failedReads() > 0);
+        assertThat(waiting.drops).isEmpty();
+        stop();
+
+        SpillingNode salvaging = start(UNLIMITED, true, true);
+        List<Integer> received = salvaging.drain(0, "a", 1_999);
+        int lost = (int) salvaging.dropped("a", UNREADABLE);
+        assertThat(lost).as("the messages of one chunk").isBetween(1, 70);
+        assertThat(received).isEqualTo(numbers(lost, 2_000));
+        salvaging.await(() -> !salvaging.store.of(0).hasDamaged());
+        assertThat(salvaging.drain(0, "other", 2_999)).isEqualTo(numbers(0, 3_000));
+    }
+
+    private void flipByteInOldestBlobFile() throws IOException {
+        try (Stream<Path> files = Files.list(directory.resolve("queues/p0"))) {
+            Path oldest = files.filter(file -> file.toString().endsWith(".blob"))
+                    .min(Comparator.naturalOrder())
+                    .orElseThrow();
+            byte[] bytes = Files.readAllBytes(oldest);
+            bytes[1_000] ^= 0x10;
+            Files.write(oldest, bytes);
+        }
+    }
+}
