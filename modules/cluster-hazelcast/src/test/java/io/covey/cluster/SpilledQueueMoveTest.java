@@ -1,0 +1,212 @@
+package io.covey.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.covey.bucket.BucketLimits;
+import io.covey.bucket.ChunkRanges;
+import io.covey.bucket.Command;
+import io.covey.bucket.QueueEntry;
+import io.covey.bucket.Result;
+import io.covey.local.SpillSettings;
+import io.covey.storage.DiskJournal;
+import io.covey.storage.Durability;
+import io.covey.storage.PartitionChunks;
+import io.covey.storage.StorageDirectory;
+import io.covey.storage.StorageEvents;
+import io.covey.storage.StorageSettings;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A member with an empty disk joins a cluster whose queues are on disk. */
+@Timeout(180)
+@Tag("slow")
+class SpilledQueueMoveTest {
+    private static final int BATCH_MESSAGES = 200;
+    private static final SpillSettings NORMAL = new SpillSettings(true, 64 << 20, 128 << 10, 0, 1L << 30, false, 100);
+
+    /** Copies one chunk, and then pauses for longer than the test runs. */
+    private static final SpillSettings STUCK_AND_DISABLED =
+            new SpillSettings(false, 64 << 20, 128 << 10, 0, 1, false, 100);
+
+    @TempDir
+    Path disks;
+
+    private final List<ClusterSettings> settings = TestMember.settings(3, 2, 1);
+    private final List<TestMember> members = new ArrayList<>();
+
+    @AfterEach
+    void close() {
+        members.forEach(TestMember::close);
+    }
+
+    @Test
+    void theNewOwnerReadsFromPeersWhichKeepTheirChunksUntilItHasCopiedThem() throws InterruptedException {
+        members.addAll(TestMember.startAll(settings.subList(0, 2), each -> start(each, NORMAL)));
+        List<TestMember> holders = List.copyOf(members);
+        for (int partition = 0; partition < TestMember.PARTITIONS; partition++) {
+            subscribeAndDisconnect(holders.get(0), partition);
+            publishUntilSpilled(partition);
+        }
+
+        TestMember joined = join(STUCK_AND_DISABLED);
+        int moved = joined.owned[0];
+        ChunkRanges referenced = referenced(moved);
+        holders.forEach(SpilledQueueMoveTest::deleteStaleFiles);
+
+        joined.node.spill().refresh();
+        assertThat(joined.node.underReplicatedPartitions()).isPositive();
+        assertThat(chunks(joined, moved).lacking(referenced).messages()).isPositive();
+        for (TestMember holder : holders) {
+            assertThat(partitionsWithChunks(holder)).hasSize(TestMember.PARTITIONS);
+        }
+        assertOwnerLoadsFromPeers(joined, moved);
+        assertNoSpill(holders.get(0).owned[0]);
+
+        members.remove(joined);
+        joined.crash();
+        TestMember restarted = join(NORMAL);
+
+        restarted.await(() -> {
+            replicatedBy(restarted).forEach(partition -> restarted.confirm(partition, new Command.Tick()));
+            holders.forEach(SpilledQueueMoveTest::deleteStaleFiles);
+            return members.stream()
+                    .allMatch(member -> partitionsWithChunks(member).equals(replicatedBy(member)));
+        });
+        for (int partition : replicatedBy(restarted)) {
+            assertThat(chunks(restarted, partition)
+                            .lacking(referenced(partition))
+                            .list())
+                    .isEmpty();
+        }
+        publishUntilSpilled(restarted.owned[0]);
+    }
+
+    /** Drains the first 200 messages, which span several chunks, through the owner's loader. */
+    private void assertOwnerLoadsFromPeers(TestMember owner, int partition) {
+        BlockingQueue<Runnable> loads = new LinkedBlockingQueue<>();
+        owner.node
+                .spill()
+                .attach((loaded, command, confirmed) -> loads.add(() -> {
+                    owner.confirm(loaded, command);
+                    confirmed.run();
+                }));
+        var opened = (Result.SessionOpened)
+                owner.confirm(partition, TestCluster.open(owner, "c")).results().get(0);
+        List<QueueEntry> received = new ArrayList<>();
+        owner.await(() -> {
+            for (Runnable load = loads.poll(); load != null; load = loads.poll()) {
+                load.run();
+            }
+            Command fetch = new Command.Fetch("c", opened.epoch(), received.size() + 1);
+            var fetched = (Result.Dispatched)
+                    owner.confirm(partition, fetch).results().get(0);
+            received.addAll(fetched.entries());
+            long[] released =
+                    fetched.entries().stream().mapToLong(QueueEntry::sequence).toArray();
+            owner.confirm(partition, new Command.Acknowledge("c", opened.epoch(), released, new long[0]));
+            return received.size() >= BATCH_MESSAGES;
+        });
+        assertThat(received)
+                .extracting(entry -> new String(entry.message().payload(), StandardCharsets.UTF_8))
+                .startsWith(IntStream.range(0, BATCH_MESSAGES)
+                        .mapToObj(SpilledQueueMoveTest::payload)
+                        .toArray(String[]::new));
+        assertThat(owner.node.spill().copiedBytes()).as("one chunk at most").isLessThan(70_000);
+    }
+
+    private void assertNoSpill(int partition) {
+        long before = referenced(partition).messages();
+        for (int i = 0; i < 3; i++) {
+            publish(partition);
+        }
+        assertThat(referenced(partition).messages()).isEqualTo(before);
+    }
+
+    private TestMember start(ClusterSettings each, SpillSettings spill) {
+        String name = "n" + each.address().port();
+        StorageDirectory directory =
+                StorageDirectory.open(disks.resolve(name), name, each.clusterName(), TestMember.PARTITIONS);
+        var replicas = directory.recover(BucketLimits.DEFAULT);
+        DiskJournal journal = directory.begin(StorageSettings.of(Durability.OS), StorageEvents.NONE);
+        return new TestMember(
+                each, new ClusterStorage(directory, journal, replicas, Durability.OS, 0, false, spill), journal::close);
+    }
+
+    private TestMember join(SpillSettings spill) {
+        TestMember member = start(settings.get(2), spill);
+        members.add(member);
+        member.awaitFormed();
+        member.await(() -> member.owned.length >= TestMember.PARTITIONS / members.size());
+        TestMember.atRest(members);
+        return member;
+    }
+
+    private static void subscribeAndDisconnect(TestMember member, int partition) {
+        TestCluster.session(member, partition, "c", "t");
+        var resumed = (Result.SessionOpened) member.confirm(partition, TestCluster.open(member, "c"))
+                .results()
+                .get(0);
+        member.confirm(partition, new Command.CloseSession("c", resumed.epoch(), -1, false, -1));
+    }
+
+    private static String payload(int number) {
+        return number + " " + "x".repeat(1_000);
+    }
+
+    private void publish(int partition) {
+        Command[] appends = IntStream.range(0, BATCH_MESSAGES)
+                .mapToObj(number -> TestCluster.append("t/a", payload(number)))
+                .toArray(Command[]::new);
+        members.get(0).confirm(partition, appends);
+    }
+
+    private void publishUntilSpilled(int partition) {
+        long before = referenced(partition).messages();
+        publish(partition);
+        publish(partition);
+        members.get(0).await(() -> {
+            members.get(0).confirm(partition, new Command.Tick());
+            return referenced(partition).messages() > before;
+        });
+    }
+
+    private ChunkRanges referenced(int partition) {
+        return Replicas.of(members, partition, 0, bucket -> bucket.spilled().referenced());
+    }
+
+    private static PartitionChunks chunks(TestMember member, int partition) {
+        return member.node.spill().store().of(partition);
+    }
+
+    private static List<Integer> partitionsWithChunks(TestMember member) {
+        return partitions(partition -> !chunks(member, partition).isEmpty());
+    }
+
+    private static List<Integer> replicatedBy(TestMember member) {
+        return partitions(
+                partition -> Replicas.isReplica(member, partition, 0) || Replicas.isReplica(member, partition, 1));
+    }
+
+    private static List<Integer> partitions(IntPredicate test) {
+        return IntStream.range(0, TestMember.PARTITIONS).filter(test).boxed().toList();
+    }
+
+    /** Runs the member's cleaner once, and waits for the partition threads to do what it has asked for. */
+    private static void deleteStaleFiles(TestMember member) {
+        new StaleFileCleaner(member.node.buckets(), PartitionHost.of(Replicas.hazelcast(member)), () -> true).runOnce();
+        for (int partition = 0; partition < TestMember.PARTITIONS; partition++) {
+            Replicas.at(member, partition, holder -> true);
+        }
+    }
+}
