@@ -75,13 +75,7 @@ final class ChunkExchange implements SpillHost {
             return List.of();
         }
         GridMember here = locator.member();
-        Set<Member> members = new LinkedHashSet<>();
-        for (int index = 0; index <= host.backupCount(); index++) {
-            Member replica = here.replica(partition, index);
-            if (replica != null) {
-                members.add(replica);
-            }
-        }
+        Set<Member> members = replicas(here, partition);
         members.addAll(here.original().getCluster().getMembers());
         return members.stream()
                 .filter(member -> !member.localMember() && HazelcastConfiguration.servesChunks(member))
@@ -89,15 +83,42 @@ final class ChunkExchange implements SpillHost {
                 .toList();
     }
 
-    /** Handles a {@link ChunkQuery}. */
+    private Set<Member> replicas(GridMember here, int partition) {
+        Set<Member> members = new LinkedHashSet<>();
+        for (int index = 0; index <= host.backupCount(); index++) {
+            Member replica = here.replica(partition, index);
+            if (replica != null) {
+                members.add(replica);
+            }
+        }
+        return members;
+    }
+
+    /** Returns whether each assigned replica reports that it has all its chunks. Blocks. */
+    boolean areReplicasComplete(GridMember here, int partition) throws IOException {
+        ChunkQuery.Kind kind = ChunkQuery.Kind.IS_COMPLETE;
+        for (Member replica : replicas(here, partition)) {
+            if (!HazelcastConfiguration.servesChunks(replica)
+                    || !Boolean.TRUE.equals(new Peer(here, replica).query(new ChunkQuery(kind, partition)))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Responds with whether this member has a replica of the partition with all its chunks. */
+    void reportCompleteness(int partition, Consumer<Object> respond) {
+        var unused = onReplica(
+                        partition, replica -> replica != null && host.spill().hasStored(partition, replica.bucket()))
+                .whenComplete((complete, failure) -> respond.accept(failure == null ? complete : failure.toString()));
+    }
+
+    /** Responds with chunks from this member's disk. */
     void serve(int partition, List<ChunkRange> ranges, long bytesMax, Consumer<Object> respond) {
         ChunkSupplier store = host.spill().store();
         try {
             threads.execute(() -> {
                 try {
-                    if (ranges.isEmpty()) {
-                        store.hold(partition);
-                    }
                     respond.accept(ChunkCodec.encode(store.fetch(partition, ranges, bytesMax)));
                 } catch (IOException | RuntimeException failure) {
                     respond.accept(failure.toString());
@@ -116,26 +137,30 @@ final class ChunkExchange implements SpillHost {
     private record Peer(GridMember here, Member member) implements ChunkSupplier {
         @Override
         public List<Chunk> fetch(int partition, List<ChunkRange> ranges, long bytesMax) throws IOException {
+            return ChunkCodec.decode(
+                    (byte[]) query(new ChunkQuery(ChunkQuery.Kind.FETCH, partition, ranges, bytesMax)));
+        }
+
+        private Object query(ChunkQuery query) throws IOException {
             Object response;
             try {
-                response =
-                        here.toObject(here.invokeOnce(member.getAddress(), new ChunkQuery(partition, ranges, bytesMax))
-                                .get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+                response = here.toObject(
+                        here.invokeOnce(member.getAddress(), query).get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
             } catch (ExecutionException | TimeoutException | RuntimeException failure) {
                 throw new IOException("node " + MemberNames.of(member) + " did not respond: " + failure, failure);
             } catch (InterruptedException ending) {
                 Thread.currentThread().interrupt();
                 throw new IOException("interrupted", ending);
             }
-            if (response instanceof byte[] chunks) {
-                return ChunkCodec.decode(chunks);
+            if (response instanceof byte[] || response instanceof Boolean) {
+                return response;
             }
             throw new IOException("node " + MemberNames.of(member) + " cannot read its disk: " + response);
         }
 
         @Override
         public void hold(int partition) throws IOException {
-            fetch(partition, List.of(), 0);
+            query(new ChunkQuery(ChunkQuery.Kind.HOLD, partition));
         }
     }
 }

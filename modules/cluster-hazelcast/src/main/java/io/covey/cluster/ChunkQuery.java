@@ -11,23 +11,38 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Requests spilled messages from a member's disk, whether or not it still replicates the partition. A request without
- * ranges holds the partition's chunks for a backup. The response is encoded by {@link io.covey.storage.ChunkCodec}, or
- * is a string that describes a failure.
+ * Requests spilled messages from a member's disk, whether or not it still replicates the partition. The response is a
+ * string if the request has failed.
  */
 final class ChunkQuery extends MemberQuery {
     private static final int CAPACITY = 256;
 
+    private Kind kind;
     private int partition;
     private List<ChunkRange> ranges;
     private long bytesMax;
 
-    /** For deserialization. */
-    ChunkQuery() {
-        this(0, List.of(), 0);
+    /** The ordinals are serialized, so do not reorder the constants. */
+    enum Kind {
+        /** Responds with chunks, encoded by {@link io.covey.storage.ChunkCodec}. */
+        FETCH,
+        /** Holds the partition's chunks for a backup file, and responds with no chunks. */
+        HOLD,
+        /** Responds with whether the member has a replica with all its chunks. */
+        IS_COMPLETE
     }
 
-    ChunkQuery(int partition, List<ChunkRange> ranges, long bytesMax) {
+    /** For deserialization. */
+    ChunkQuery() {
+        this(Kind.FETCH, 0);
+    }
+
+    ChunkQuery(Kind kind, int partition) {
+        this(kind, partition, List.of(), 0);
+    }
+
+    ChunkQuery(Kind kind, int partition, List<ChunkRange> ranges, long bytesMax) {
+        this.kind = kind;
         this.partition = partition;
         this.ranges = ranges;
         this.bytesMax = bytesMax;
@@ -35,7 +50,15 @@ final class ChunkQuery extends MemberQuery {
 
     @Override
     protected void begin() {
-        PartitionHost.of(localMember()).chunkExchange().serve(partition, ranges, bytesMax, this::respond);
+        PartitionHost host = PartitionHost.of(localMember());
+        if (kind == Kind.IS_COMPLETE) {
+            host.chunkExchange().reportCompleteness(partition, this::respond);
+            return;
+        }
+        if (kind == Kind.HOLD) {
+            host.spill().store().hold(partition);
+        }
+        host.chunkExchange().serve(partition, ranges, bytesMax, this::respond);
     }
 
     @Override
@@ -50,7 +73,8 @@ final class ChunkQuery extends MemberQuery {
 
     @Override
     protected void writeInternal(ObjectDataOutput out) throws IOException {
-        ByteWriter encoded = new ByteWriter(CAPACITY).varInt(partition).varLong(bytesMax);
+        ByteWriter encoded =
+                new ByteWriter(CAPACITY).u8(kind.ordinal()).varInt(partition).varLong(bytesMax);
         ListCodec.write(ranges, (to, range) -> range.write(to), encoded);
         out.writeInt(encoded.size());
         out.write(encoded.array(), 0, encoded.size());
@@ -59,6 +83,7 @@ final class ChunkQuery extends MemberQuery {
     @Override
     protected void readInternal(ObjectDataInput in) throws IOException {
         ByteReader encoded = new ByteReader(BucketSerializer.bytes(in));
+        kind = Kind.values()[encoded.u8()];
         partition = encoded.varInt();
         bytesMax = encoded.varLong();
         ranges = ListCodec.read(encoded, ChunkRange::read);

@@ -2,7 +2,9 @@ package io.covey.cluster;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
+import io.covey.grid.GridMember;
 import io.covey.storage.PartitionChunks;
+import java.io.IOException;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -100,7 +102,7 @@ final class StaleFileCleaner {
     }
 
     private void dropChunks(int partition) {
-        if (!confirms(partition, EnsureReplicaProcessor.checkWithChunks(partition))) {
+        if (!areCopied(partition) || !confirms(partition, EnsureReplicaProcessor.checkWithChunks(partition))) {
             return;
         }
         buckets.onPartitionThread(partition, () -> {
@@ -109,6 +111,16 @@ final class StaleFileCleaner {
                 chunks(partition).releaseAll();
             }
         });
+    }
+
+    /** Polls the replicas first, because Hazelcast sends the whole bucket again to a backup that fails a check. */
+    private boolean areCopied(int partition) {
+        try {
+            return host.chunkExchange().areReplicasComplete(GridMember.of(hazelcast), partition);
+        } catch (IOException unknown) {
+            LOG.debug("a replica did not report its progress; partition={} cause={}", partition, unknown.getMessage());
+            return false;
+        }
     }
 
     private boolean confirms(int partition, EnsureReplicaProcessor check) {
