@@ -97,7 +97,9 @@ final class Compactor {
     void offer(int partition, Bucket bucket, Function<Bucket, DiskJournal.Snapshot> write) {
         DiskJournal.SnapshotRequest wanted = request;
         if (wanted != null && wanted.partition == partition && wanted.claim()) {
-            wanted.fulfil(write.apply(bucket));
+            DiskJournal.Snapshot snapshot = write.apply(bucket);
+            filesOf[partition].markTaken(snapshot.position());
+            wanted.fulfil(snapshot);
             wake();
         }
     }

@@ -190,11 +190,17 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
         }
         PartitionFiles files = filesOf[partition];
         files.trust(); // clear the flag before writing, since another fsync may fail meanwhile
+        if (files.isTaken(log.end())) {
+            // A file is named by its position, so the earlier snapshot could replace this one. The marker has no
+            // effect.
+            var unused = log.appendSynced(0);
+        }
         Snapshot snapshot = snapshot(bucket);
         SnapshotFile file = new SnapshotFile(partition, snapshot.position(), false);
         try {
             reserve.writeLog(snapshot.bytes().length(), () -> file.write(disk, snapshot.version(), snapshot.bytes()));
             long bytes = file.bytes(snapshot.bytes().length());
+            files.markTaken(snapshot.position());
             files.advanceTo(bucket.version(), bucket.owner());
             synchronizer.addFile(file.name(), () -> compactor.snapshotSynced(file, bytes));
             return true;

@@ -25,6 +25,9 @@ final class PartitionFiles {
 
     private boolean snapshotRequired;
 
+    /** The log position of the last snapshot that was taken, even if it is not written yet, or -1. */
+    private long takenPosition = -1;
+
     /** Whether startup found files of this partition that no bucket on this node has adopted yet. */
     private volatile boolean leftOver;
 
@@ -52,6 +55,15 @@ final class PartitionFiles {
 
     long snapshotBytes() {
         return snapshotBytes;
+    }
+
+    /** Returns whether the last snapshot was taken at this log position. */
+    boolean isTaken(long position) {
+        return position == takenPosition;
+    }
+
+    void markTaken(long position) {
+        takenPosition = position;
     }
 
     /** Records that startup found files of this partition. */

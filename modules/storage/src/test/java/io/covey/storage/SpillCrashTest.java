@@ -9,6 +9,8 @@ import io.covey.storage.MemoryDatabases.Fault;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,7 +53,7 @@ class SpillCrashTest {
             MemoryDisk running = disk;
             running.databases.inject(random.nextBoolean() ? Fault.NONE : Fault.SLOW);
             try (SpillNode node = new SpillNode(running, PARTITIONS, settings(durability), life + 1, expected)) {
-                spilled += verify(node, durable);
+                spilled += verify(node, durable, powerLoss);
                 try {
                     work(node, running, random, life == LIVES ? 0 : random.nextInt(150));
                     disk = powerLoss ? running.afterPowerLoss(random) : running.afterKill();
@@ -64,10 +66,12 @@ class SpillCrashTest {
         return spilled;
     }
 
-    private static long verify(SpillNode node, BucketVersion[] durable) {
+    private static long verify(SpillNode node, BucketVersion[] durable, boolean powerLoss) {
         long spilled = 0;
         for (int partition = 0; partition < PARTITIONS; partition++) {
-            assertThat(node.recovered.get(partition).damage()).isNull();
+            if (!powerLoss) { // which may keep unsynced records, but not the unsynced snapshot that they build on
+                assertThat(node.recovered.get(partition).damage()).isNull();
+            }
             assertThat(node.bucket(partition).version()).isGreaterThanOrEqualTo(durable[partition]);
             node.assertReadable(partition);
             spilled += node.referenced(partition).messages();
@@ -142,6 +146,37 @@ class SpillCrashTest {
             await().until(() -> !node.journal.isFull() && !node.journal.chunks().isFailing());
             assertThat(node.chunks(0).unwrittenBytes()).isZero();
             node.assertReadable(0);
+        }
+    }
+
+    @Test
+    void aDelayedSnapshotOfTheCompactorDoesNotReplaceANewerOne() {
+        MemoryDisk disk = new MemoryDisk();
+        ExpectedChunks expected = new ExpectedChunks();
+        StorageSettings settings = settings(Durability.OS);
+        CompletableFuture<Integer> requested = new CompletableFuture<>();
+        CompletableFuture<Boolean> superseded = new CompletableFuture<>();
+        try (SpillNode node = new SpillNode(disk, 1, settings, 1, expected)) {
+            node.subscribe(0);
+            node.sync();
+            node.journal.onSnapshotNeeded(requested::complete);
+            node.publish(0, "a", 20, 1_000, null);
+            disk.onSync(() -> {
+                if (Thread.currentThread().getName().equals("covey-snapshots")) {
+                    superseded.orTimeout(30, TimeUnit.SECONDS).join();
+                }
+            });
+            node.journal.offerSnapshot(requested.join(), node.bucket(0));
+
+            node.skipLog(0);
+            node.publish(0, "a", 1, 10, null);
+            superseded.complete(node.sync());
+            await().pollInterval(Duration.ofMillis(5))
+                    .until(() -> node.journal.statistics().logBytes() < 8_000);
+
+            try (SpillNode restarted = new SpillNode(disk.afterKill(), 1, settings, 2, expected)) {
+                assertThat(restarted.bucket(0).version()).isEqualTo(node.synced[0]);
+            }
         }
     }
 
