@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Compares a replica's bucket with its chunks on this node, to find those that are missing and those that are garbage.
  *
- * <p>Garbage and damaged files are deleted only after the batches that released them are confirmed by every replica and synced to this
- * node's log. Until then, a failover or a power loss could bring back a bucket that references them.
+ * <p>Garbage and damaged files are deleted only after the batches that released them are confirmed by every replica
+ * and synced to this node's log. Until then, a failover or a power loss could bring back a bucket that references them.
  */
 final class SpilledPartition {
     private static final ChunkRanges NONE = new ChunkRanges();
