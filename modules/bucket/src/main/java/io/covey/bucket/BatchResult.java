@@ -30,8 +30,8 @@ public record BatchResult(List<Result> results, RouteDelta routes, List<OutboxEn
 
     private static Result forRetryCache(Result result) {
         return switch (result.type()) {
-            case SESSION_LIST, SUBSCRIPTION_LIST, QUEUE_CONTENTS, RETAINED_PAGES -> NO_SESSION;
-            case MESSAGES_DROPPED, SESSIONS_DELETED, QUEUE_ON_DISK -> EmptyResults.DONE;
+            case SESSION_LIST, SUBSCRIPTION_LIST, QUEUE_CONTENTS, QUEUE_ON_DISK, RETAINED_PAGES -> NO_SESSION;
+            case MESSAGES_DROPPED, SESSIONS_DELETED -> EmptyResults.DONE;
             case DONE,
                     FENCED,
                     QUOTA_EXCEEDED,
