@@ -17,10 +17,17 @@ import org.jspecify.annotations.Nullable;
  * to return to their group; they may therefore overtake messages of other subscriptions.
  */
 final class Backlog {
+    // The flags in a snapshot.
+    private static final int SPILLED = 1;
+    private static final int PINNED = 2;
+
     private final MemoryAccount memoryAccount;
     private final EntryRing head = new EntryRing();
     private long headBytes;
     private @Nullable SpilledQueue spilled;
+
+    /** Until this time, the head stays in memory for an operator. It outlasts the runs, which a load may empty. */
+    private long pinnedUntilMillis;
 
     Backlog(MemoryAccount memoryAccount) {
         this.memoryAccount = memoryAccount;
@@ -128,6 +135,15 @@ final class Backlog {
         return spilled == null ? head.size() : head.size() + spilled.tail().size();
     }
 
+    boolean isPinned(long nowMillis) {
+        return nowMillis < pinnedUntilMillis;
+    }
+
+    void pinUntil(long millis) {
+        pinnedUntilMillis = millis;
+        requestRead();
+    }
+
     /** Requests a check of whether messages must be read from disk. */
     void requestRead() {
         if (spilled != null) {
@@ -204,7 +220,11 @@ final class Backlog {
         snapshot.out().varInt(head.size());
         head.forEach(snapshot::entry);
         if (snapshot.hasSpilledQueues()) {
-            snapshot.out().bool(spilled != null);
+            boolean pinned = isPinned(snapshot.timeMillis());
+            snapshot.out().u8((spilled != null ? SPILLED : 0) | (pinned ? PINNED : 0));
+            if (pinned) {
+                snapshot.out().varLong(pinnedUntilMillis);
+            }
         }
         if (spilled != null) {
             spilled.write(snapshot);
@@ -222,7 +242,9 @@ final class Backlog {
         for (int i = ListCodec.count(snapshot.in()); i > 0; i--) {
             add.accept(Objects.requireNonNull(snapshot.entry()));
         }
-        if (!snapshot.hasSpilledQueues() || !snapshot.in().bool()) {
+        int flags = snapshot.hasSpilledQueues() ? snapshot.in().u8() : 0;
+        pinnedUntilMillis = (flags & PINNED) == 0 ? 0 : snapshot.in().varLong();
+        if ((flags & SPILLED) == 0) {
             return 0;
         }
         SpilledQueue queue = new SpilledQueue(name, memoryAccount);

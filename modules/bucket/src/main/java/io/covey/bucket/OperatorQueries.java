@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
 
 /** Runs the management API's session searches, queue reads and queue purges. */
@@ -92,11 +93,33 @@ final class OperatorQueries {
                 && backlog.headBytes() < MaintenanceCommand.ReadQueue.BYTES_MAX;
     }
 
+    /** Returns the size of the shortest part of the head that is not {@linkplain #isHeadShort short}, or of all of it. */
+    static long pinnedBytes(Backlog backlog) {
+        int count = Math.min(HEAD_MESSAGES, backlog.head().size());
+        long bytes = 0;
+        for (int i = 0; i < count && bytes < MaintenanceCommand.ReadQueue.BYTES_MAX; i++) {
+            bytes += Objects.requireNonNull(backlog.head().at(i)).queueBytes();
+        }
+        return bytes;
+    }
+
     /** Returns whether the head has a message for each fingerprint. */
     private static boolean isInHead(Map<Long, Integer> wanted, Backlog backlog) {
         Map<Long, Integer> left = new HashMap<>(wanted);
         backlog.head().forEach(entry -> take(left, fingerprint(entry.held().message())));
         return left.values().stream().allMatch(count -> count == 0);
+    }
+
+    /** Returns whether the head has a message other than the wanted ones. If so, none of those is on disk. */
+    private static boolean hasLaterMessage(Map<Long, Integer> wanted, Backlog backlog) {
+        for (int i = 0; i < backlog.head().size(); i++) {
+            QueuedMessage entry = Objects.requireNonNull(backlog.head().at(i));
+            if (entry.share() == null
+                    && !wanted.containsKey(fingerprint(entry.held().message()))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     Result remove(MaintenanceCommand.PurgeQueue remove) {
@@ -109,7 +132,9 @@ final class OperatorQueries {
         remove.fingerprints().forEach(each -> wanted.merge(each, 1, Integer::sum));
         boolean all = remove.fingerprints().isEmpty();
         Backlog backlog = durable.queue().backlog();
-        if (session.owner() == null && isHeadShort(backlog) && !isInHead(wanted, backlog)) {
+        if (isHeadShort(backlog)
+                && !isInHead(wanted, backlog)
+                && (session.owner() == null || !hasLaterMessage(wanted, backlog))) {
             return new Result.QueueOnDisk(); // the head was spilled after the operator had read it
         }
         int removed = all ? durable.queue().clearSpilled() : 0;

@@ -60,10 +60,11 @@ final class QueueSpiller {
         SharedChunks shared = writer().shared();
         List<Backlog.Outgoing> outgoing = new ArrayList<>(candidates.size());
         for (Candidate candidate : candidates) {
-            SpilledQueue spilled = candidate.backlog.spilled();
             long keepBytes = candidate.consumed ? spill.keepBytes() / consumers : 0;
-            boolean pinned = spilled != null && spilled.isPinned(nowMillis);
-            Backlog.Outgoing taken = candidate.backlog.takeForSpill(pinned ? Long.MAX_VALUE : keepBytes);
+            if (candidate.backlog.isPinned(nowMillis)) {
+                keepBytes = Math.max(keepBytes, OperatorQueries.pinnedBytes(candidate.backlog));
+            }
+            Backlog.Outgoing taken = candidate.backlog.takeForSpill(keepBytes);
             int index = outgoing.size();
             taken.fromHead().forEach(entry -> shared.count(entry.held(), index));
             taken.fromTail().forEach(entry -> shared.count(entry.held(), index));
@@ -99,11 +100,8 @@ final class QueueSpiller {
 
     Result pin(MaintenanceCommand.PinQueue pin, long nowMillis) {
         DurableState durable = durable(pin.clientId());
-        SpilledQueue spilled =
-                durable == null ? null : durable.queue().backlog().spilled();
-        if (spilled != null) {
-            spilled.pinUntil(nowMillis + PIN_MILLIS);
-            memoryAccount.spilled().urgent().add(spilled);
+        if (durable != null) {
+            durable.queue().backlog().pinUntil(nowMillis + PIN_MILLIS);
         }
         return EmptyResults.DONE;
     }

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotWriter {
     /**
-     * The newest format version, used only while messages are on disk or the retry cache refers to them. Older versions
-     * remain readable.
+     * The newest format version, used only while messages are on disk, a queue is pinned, or the retry cache refers to
+     * spilling. Older versions remain readable.
      */
     static final int FORMAT = 6;
 
@@ -30,6 +30,7 @@ final class SnapshotWriter {
     private final long pass;
     private int messages;
     private int format;
+    private long timeMillis;
 
     SnapshotWriter(ByteWriter out, long pass) {
         this.out = out;
@@ -41,6 +42,7 @@ final class SnapshotWriter {
     }
 
     void write(BucketVersion version, long owner, long timeMillis, BatchRetryCache senders, BucketState state) {
+        this.timeMillis = timeMillis;
         format = usesSpill(senders, state) ? FORMAT : oldestSufficientFormat(state);
         out.u8(format);
         version.write(out);
@@ -65,6 +67,11 @@ final class SnapshotWriter {
         state.memoryAccount().write(out);
     }
 
+    /** Returns the time of the bucket's last batch. */
+    long timeMillis() {
+        return timeMillis;
+    }
+
     /** Returns whether each queue states if it has messages on disk. */
     boolean hasSpilledQueues() {
         return format >= FORMAT;
@@ -80,10 +87,15 @@ final class SnapshotWriter {
     private static int oldestSufficientFormat(BucketState state) {
         int format = FORMAT_WITHOUT_QUEUE_LIMITS;
         for (SessionState session : state.sessions().sessions()) {
-            if (session.user() != null) {
-                return FORMAT_WITH_REFERENCES;
+            DurableState durable = session.durable();
+            if (durable != null && durable.queue().backlog().isPinned(state.timeMillis())) {
+                return FORMAT;
             }
-            format = hasQueueLimits(session) ? FORMAT_WITH_QUEUE_LIMITS : format;
+            if (session.user() != null) {
+                format = FORMAT_WITH_REFERENCES;
+            } else if (hasQueueLimits(session)) {
+                format = Math.max(format, FORMAT_WITH_QUEUE_LIMITS);
+            }
         }
         return format;
     }

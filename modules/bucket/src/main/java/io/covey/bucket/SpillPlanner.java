@@ -96,7 +96,7 @@ public final class SpillPlanner {
     public void review(Budget budget) {
         for (SpilledQueue queue : index.all()) {
             if (offlineSince(queue) == Summary.CONNECTED
-                    || queue.isPinned(state.timeMillis())
+                    || queueOf(queue).backlog().isPinned(state.timeMillis())
                     || !queueOf(queue).excess(state.memoryAccount().limits()).isEmpty()) {
                 index.urgent().add(queue);
             } else {
@@ -164,7 +164,7 @@ public final class SpillPlanner {
         } else {
             index.consumed().remove(spilled);
         }
-        if (spilled.isPinned(state.timeMillis()) && OperatorQueries.isHeadShort(queue.backlog())) {
+        if (queue.backlog().isPinned(state.timeMillis()) && OperatorQueries.isHeadShort(queue.backlog())) {
             keepBytes = Math.min(budget.bytesMax, WINDOW_BYTES_MAX);
         }
         QueueRead.Excess excess = queue.excess(state.memoryAccount().limits());

@@ -20,9 +20,6 @@ final class SpilledQueue {
     private @Nullable OutdatedRetainedFilter retained;
     private long messages;
 
-    /** Until this time, the head stays in memory for an operator. */
-    private long pinnedUntilMillis;
-
     SpilledQueue(QueueName name, MemoryAccount memoryAccount) {
         this.name = name;
         this.memoryAccount = memoryAccount;
@@ -54,14 +51,6 @@ final class SpilledQueue {
 
     long diskBytes() {
         return runs.stream().mapToLong(run -> run.size().diskBytes()).sum();
-    }
-
-    boolean isPinned(long nowMillis) {
-        return nowMillis < pinnedUntilMillis;
-    }
-
-    void pinUntil(long millis) {
-        pinnedUntilMillis = millis;
     }
 
     OutdatedRetainedFilter retained() {
@@ -126,7 +115,7 @@ final class SpilledQueue {
     }
 
     void write(SnapshotWriter snapshot) {
-        ListCodec.write(runs, (out, run) -> run.write(out), snapshot.out().varLong(pinnedUntilMillis));
+        ListCodec.write(runs, (out, run) -> run.write(out), snapshot.out());
         if (retained == null) {
             snapshot.out().varInt(0);
         } else {
@@ -140,7 +129,6 @@ final class SpilledQueue {
 
     /** Reads what {@link #write} wrote, and returns the entries of the tail for the caller to add. */
     List<QueuedMessage> read(SnapshotReader snapshot) {
-        pinnedUntilMillis = snapshot.in().varLong();
         for (SpilledRun run : ListCodec.read(snapshot.in(), SpilledRun::read)) {
             runs.add(run);
             memoryAccount.add(SpilledRun.BYTES);
