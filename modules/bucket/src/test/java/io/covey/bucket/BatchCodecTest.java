@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
+import io.covey.protocol.Message;
 import io.covey.routing.ShardAddress;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -48,7 +50,7 @@ class BatchCodecTest {
                     : command;
             model.begin(i);
             command = i % 7 == 0 ? random.shared(i) : command;
-            command = i % 53 == 0 ? random.upkeep() : command;
+            command = i % 23 == 0 ? random.upkeep() : command;
             if (!(command instanceof Command.ReadRoutes)
                     && !(command instanceof Command.Reconcile)
                     && !(command instanceof SharedCommand)
@@ -79,6 +81,7 @@ class BatchCodecTest {
         all.addAll(List.of(MaintenanceCommand.class.getPermittedSubclasses()));
         assertThat(commands).isEqualTo(all);
         results.add(Result.QuotaExceeded.class); // needs a full bucket; written below
+        results.add(Result.QueueOnDisk.class); // needs a spilled queue; written below
         Set<Class<?>> answers = new HashSet<>(List.of(Result.class.getPermittedSubclasses()));
         answers.remove(Result.MaintenanceResult.class);
         answers.addAll(List.of(Result.MaintenanceResult.class.getPermittedSubclasses()));
@@ -121,6 +124,9 @@ class BatchCodecTest {
                         new Result.QueueStatistics(0, Long.MAX_VALUE, -1, 0, 1, 2),
                         3)),
                 new Result.SessionDescribed(null),
+                new Result.QueueOnDisk(),
+                new Result.QueuesLoaded(
+                        List.of(new Result.QueuesLoaded.Consumer(TestBucket.SHARD_B, "c", Long.MAX_VALUE))),
                 new Result.NodeList(List.of(Long.MIN_VALUE, Long.MAX_VALUE)),
                 new Result.ConnectedElsewhere(new ShardAddress(-1, 65_535), Long.MAX_VALUE, Long.MAX_VALUE),
                 new Result.SessionOpened(
@@ -135,6 +141,48 @@ class BatchCodecTest {
         assertThat(BatchCodec.readResult(new ByteReader(bytes(result))))
                 .usingRecursiveComparison()
                 .isEqualTo(result);
+    }
+
+    @Test
+    void aLoadIsReadAsItWasWritten() {
+        SpilledEntry entry = new SpilledEntry(new RandomCommands(SEED).message(5, 2), 14, new int[] {1, 268_435_455});
+        QueuePart part = new QueuePart(
+                new QueueName("$share/g/a", true),
+                new RunId(Long.MIN_VALUE, 1L << 50),
+                1L << 40,
+                Arrays.stream(QueuePart.Reason.values())
+                        .map(reason -> new QueuePart.Drop(reason, 7, "t", 8))
+                        .toList(),
+                List.of(entry, entry),
+                new RunSize(1L << 41, 10, 11),
+                new RunFront(12, Message.NEVER, 13),
+                true);
+        Batch batch = new Batch(
+                TestBucket.SHARD_A,
+                1,
+                1,
+                List.of(new MaintenanceCommand.LoadSpilled(List.of(part, part)), new MaintenanceCommand.PinQueue("c")));
+
+        assertThat(TestBucket.throughCodec(batch)).usingRecursiveComparison().isEqualTo(batch);
+    }
+
+    @Test
+    void aStepWithASpillIsReadAsItWasWritten() {
+        for (MemoryPressure pressure : MemoryPressure.values()) {
+            ReplicationStep step = new ReplicationStep(
+                    1,
+                    2,
+                    new BucketVersion(3, 4),
+                    new BucketVersion(3, 5),
+                    BucketLimits.DEFAULT,
+                    6,
+                    pressure,
+                    new Spill(1L << 40, Integer.MAX_VALUE));
+            ByteWriter out = new ByteWriter(16);
+            step.write(out);
+
+            assertThat(ReplicationStep.read(new ByteReader(out.toByteArray()))).isEqualTo(step);
+        }
     }
 
     /** Reads a batch that a release with format 2 wrote. The bucket must apply it as that release did. */

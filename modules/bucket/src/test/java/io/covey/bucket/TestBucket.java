@@ -28,7 +28,21 @@ final class TestBucket {
     static final long NEVER_EXPIRES = 0xFFFF_FFFFL;
     static final long START_MILLIS = 1_000_000;
 
+    static final SpillPlanner.Budget BUDGET = new SpillPlanner.Budget(0, 1 << 20, 0);
+
     final BucketLimits limits;
+    final TestDisk disk = new TestDisk();
+
+    /** The outbox entries that all batches have created. */
+    final List<OutboxEntry> outbox = new ArrayList<>();
+
+    /** The owner's incarnation. */
+    long self = 1;
+
+    /** The owner's decision for each batch. */
+    @Nullable
+    Spill spill;
+
     Bucket owner;
     Bucket backup;
     MemoryPressure room = MemoryPressure.ALL;
@@ -52,7 +66,7 @@ final class TestBucket {
     }
 
     ApplyContext applyContext() {
-        return new ApplyContext(1, ApplyContext.STANDALONE_TERM, true, node -> true, nowMillis, room, watch);
+        return new ApplyContext(self, ApplyContext.STANDALONE_TERM, true, node -> true, nowMillis, room, watch, spill);
     }
 
     /** Applies a batch on both replicas, and compares them with each other and with a copy. */
@@ -61,6 +75,7 @@ final class TestBucket {
         Batch batch = new Batch(sender, sequence, nowMillis, List.of(commands));
         BatchOutcome.Applied applied = (BatchOutcome.Applied) owner.apply(batch, applyContext());
         assertThat(backup.replicate(throughCodec(batch), applied.step())).isTrue();
+        record(applied.result());
         assertThat(backup.digest()).isEqualTo(owner.digest());
         assertThat(copy(owner, limits).digest()).isEqualTo(owner.digest());
         lastResult = applied.result();
@@ -74,7 +89,33 @@ final class TestBucket {
         Batch batch = new Batch(sender, sequence, nowMillis, List.of(command));
         BatchOutcome.Applied applied = (BatchOutcome.Applied) owner.apply(batch, applyContext());
         assertThat(backup.replicate(batch, applied.step())).isTrue();
+        record(applied.result());
         return (T) applied.result().results().get(0);
+    }
+
+    private void record(BatchResult result) {
+        disk.store(owner, backup);
+        outbox.addAll(result.outbox());
+    }
+
+    /** Moves all waiting messages to disk. */
+    void spillAll(int chunkBytes) {
+        spill = new Spill(0, chunkBytes);
+        batch(new Command.ReadNodes());
+        spill = null;
+    }
+
+    /** Loads until the planner requests nothing that can be read, and returns the number of loads. */
+    int loadAll() {
+        owner.spilled().review(BUDGET);
+        for (int loads = 0; loads < 1_000; loads++) {
+            List<QueuePart> parts = disk.execute(owner.spilled().plan(BUDGET));
+            if (parts.isEmpty()) {
+                return loads;
+            }
+            batch(new MaintenanceCommand.LoadSpilled(parts));
+        }
+        throw new AssertionError("the planner never stops reading");
     }
 
     Result.SessionOpened openQuietly(String clientId, long expirySeconds) {

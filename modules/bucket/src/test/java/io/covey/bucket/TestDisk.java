@@ -1,0 +1,80 @@
+package io.covey.bucket;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.covey.protocol.PayloadReader;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps every chunk that a bucket has written. */
+final class TestDisk implements ChunkSource {
+    private final Map<RunId, NavigableMap<Long, Chunk>> runs = new HashMap<>();
+    long writtenBytes;
+    int reads;
+
+    /** Selects the chunks that cannot be read. */
+    Predicate<ChunkRange> damaged = range -> false;
+
+    /** Stores the chunks of the last batch, and checks that the backup has written the same. */
+    void store(Bucket owner, Bucket backup) {
+        List<Chunk> chunks = owner.takeChunks();
+        List<Chunk> copies = backup.takeChunks();
+        assertThat(copies).hasSameSizeAs(chunks);
+        for (int i = 0; i < chunks.size(); i++) {
+            Chunk chunk = chunks.get(i);
+            ChunkRange range = chunk.range();
+            assertThat(copies.get(i).range()).isEqualTo(range);
+            assertThat(Arrays.equals(copies.get(i).bytes(), chunk.bytes()))
+                    .as("equal chunks")
+                    .isTrue();
+            NavigableMap<Long, Chunk> run = runs.computeIfAbsent(range.run(), id -> new TreeMap<>());
+            assertThat(run.higherKey(range.from()))
+                    .as("no position is written twice")
+                    .isNull();
+            run.put(range.to(), chunk);
+            writtenBytes += chunk.bytes().length;
+        }
+    }
+
+    @Override
+    public List<Chunk> read(ChunkRange range, long bytesMax) {
+        reads++;
+        List<Chunk> found = new ArrayList<>();
+        long bytes = 0;
+        for (Chunk chunk : Objects.requireNonNull(runs.get(range.run()))
+                .tailMap(range.from(), false)
+                .values()) {
+            if (bytes >= bytesMax || chunk.range().from() >= range.to() || damaged.test(chunk.range())) {
+                break;
+            }
+            found.add(chunk);
+            bytes += chunk.bytes().length;
+        }
+        return found;
+    }
+
+    /** Returns the parts of the reads that succeed. */
+    List<QueuePart> execute(List<QueueRead> planned) {
+        return planned.stream()
+                .map(read -> read.execute(this, TestDisk::payloads))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    @Nullable
+    QueuePart skipUnreadable(QueueRead read) {
+        return read.skipUnreadable(this, TestDisk::payloads);
+    }
+
+    private static PayloadReader payloads() {
+        return new PayloadReader(Arrays::copyOfRange);
+    }
+}
