@@ -8,11 +8,14 @@ import io.covey.bucket.BatchResult;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketLimits;
 import io.covey.bucket.BucketStatistics;
+import io.covey.bucket.Chunk;
 import io.covey.bucket.Command;
+import io.covey.bucket.Spill;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Real buckets, each with an owner's and a backup's replica, behind gateways in virtual time whose faults a test writes. */
 final class TestBuckets {
@@ -29,6 +32,12 @@ final class TestBuckets {
     final List<Submission> submissions = new ArrayList<>();
     /** Decides about each submission; null lets it pass. */
     Script script = submission -> Fault.NONE;
+
+    /** The owners' decision for each batch. */
+    @Nullable
+    Spill spill;
+    /** The chunks that each partition's owner has written. */
+    final List<List<Chunk>> chunks = new ArrayList<>();
 
     /** One attempt of a batch. */
     record Submission(int partition, Batch batch) {
@@ -59,6 +68,7 @@ final class TestBuckets {
         for (int partition = 0; partition < partitions; partition++) {
             owners.add(new Bucket(limits));
             backups.add(new Bucket(limits));
+            chunks.add(new ArrayList<>());
         }
     }
 
@@ -118,7 +128,8 @@ final class TestBuckets {
                 true,
                 members::contains,
                 time.loop().clusterMillis());
-        BatchOutcome outcome = owners.get(submission.partition).apply(submission.batch, standing);
+        BatchOutcome outcome = owners.get(submission.partition).apply(submission.batch, standing.with(spill));
+        chunks.get(submission.partition).addAll(owner(submission.partition).takeChunks());
         if (outcome instanceof BatchOutcome.Applied applied
                 && !backups.get(submission.partition).replicate(submission.batch, applied.step())) {
             throw new AssertionError("the backup differs");
@@ -131,6 +142,10 @@ final class TestBuckets {
         List<Runnable> all = List.copyOf(held);
         held.clear();
         all.forEach(this::answer);
+    }
+
+    Bucket owner(int partition) {
+        return owners.get(partition);
     }
 
     /** What a partition's owner shows. */
