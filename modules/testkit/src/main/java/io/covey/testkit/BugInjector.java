@@ -4,13 +4,16 @@ import io.covey.broker.ShardMessage;
 import io.covey.bucket.ApplyContext;
 import io.covey.bucket.Batch;
 import io.covey.bucket.BatchResult;
+import io.covey.bucket.Bucket;
 import io.covey.bucket.Command;
 import io.covey.bucket.DeduplicationId;
 import io.covey.bucket.OutboxEffect;
 import io.covey.bucket.OutboxEntry;
 import io.covey.bucket.QueueEntry;
+import io.covey.bucket.QueuePart;
 import io.covey.bucket.Result;
 import io.covey.bucket.SharedCommand;
+import io.covey.bucket.SpilledEntry;
 import io.covey.control.ControlMessage;
 import io.covey.control.NodeLink;
 import io.covey.control.NodeMessage;
@@ -121,6 +124,47 @@ final class BugInjector {
     /** Returns a node's cluster time. */
     long clusterMillis(SteadyClock clock, long wallMillis) {
         return tampering == Tampering.WALL_CLOCK_FOLLOWED ? wallMillis : clock.millis();
+    }
+
+    /** Returns whether a replica counts as having all its chunks. */
+    boolean hasChunks(boolean complete) {
+        return complete || tampering == Tampering.REPLICA_WITHOUT_CHUNKS;
+    }
+
+    /** Returns the batch number up to which a replica's garbage may be deleted. */
+    long confirmedNumber(Bucket replica) {
+        return tampering == Tampering.GARBAGE_DELETED_EARLY ? replica.version().number() : replica.confirmedNumber();
+    }
+
+    /** Returns the possibly altered parts of a load. */
+    List<QueuePart> loaded(List<QueuePart> parts) {
+        return tampering == Tampering.LOAD_SKIPS_MESSAGE
+                ? parts.stream().map(BugInjector::withoutFirst).toList()
+                : parts;
+    }
+
+    private static QueuePart withoutFirst(QueuePart part) {
+        if (part.kept().size() < 2) {
+            return part;
+        }
+        List<QueuePart.Drop> drops = new ArrayList<>(part.drops());
+        drops.add(new QueuePart.Drop(QueuePart.Reason.MESSAGE_EXPIRED, 0, "", 1));
+        List<SpilledEntry> kept = part.kept().subList(1, part.kept().size());
+        return new QueuePart(
+                part.queue(), part.run(), part.from(), drops, kept, part.size(), part.next(), part.rewrite());
+    }
+
+    /** Returns the possibly altered parts of a load that is submitted for the second time. */
+    List<QueuePart> loadedAgain(List<QueuePart> parts) {
+        return tampering == Tampering.STALE_LOAD_APPLIED
+                ? parts.stream().map(BugInjector::atNewFront).toList()
+                : parts;
+    }
+
+    private static QueuePart atNewFront(QueuePart part) {
+        long from = part.from() + part.messages();
+        return new QueuePart(
+                part.queue(), part.run(), from, part.drops(), part.kept(), part.size(), part.next(), part.rewrite());
     }
 
     Batch batch(Batch batch) {

@@ -62,6 +62,9 @@ final class ClientPopulation {
                 subscriber.toggle();
             } else if (subscriber.id.startsWith("visitor")) {
                 disconnectSometimes(subscriber);
+            } else if (scenario.spill() != null
+                    && (subscriber.id.startsWith("sub") || subscriber.id.startsWith("kept"))) {
+                accumulateBacklogs(subscriber);
             }
         }
         publishers.forEach(SimulatedPublisher::run);
@@ -188,6 +191,18 @@ final class ClientPopulation {
                     visitor.disconnectFor(events.chance(0.2) ? 27_000_000 : events.between(100_000, 8_000_000));
                 }
                 disconnectSometimes(visitor);
+            }
+        });
+    }
+
+    /** Takes a persistent subscriber offline now and then, so that its queue on disk outlasts faults. */
+    private void accumulateBacklogs(SimulatedSubscriber subscriber) {
+        events.after(events.between(2_000_000, 20_000_000), () -> {
+            if (!calm) {
+                if (subscriber.isConnected()) {
+                    subscriber.disconnectFor(events.between(500_000, 10_000_000));
+                }
+                accumulateBacklogs(subscriber);
             }
         });
     }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A deterministic simulation of a whole cluster, on one thread and in virtual time. The nodes run the real core;
@@ -20,6 +21,7 @@ public final class ClusterSimulation {
      * @param acknowledged the number of acknowledged publishes
      * @param deliveries the number of messages that subscribers received
      * @param faults the log of injected faults and host events
+     * @param spill what happened to queues on disk
      * @param events the number of executed events
      * @param digest a digest of all packets between clients and nodes, with their times
      */
@@ -29,6 +31,7 @@ public final class ClusterSimulation {
             int acknowledged,
             long deliveries,
             List<String> faults,
+            SpillCounts spill,
             long events,
             long digest) {}
 
@@ -45,10 +48,15 @@ public final class ClusterSimulation {
 
     /** @param tampering the bug to inject into this run, or NONE */
     public ClusterSimulation(long seed, Tampering tampering) {
+        this(seed, tampering, tampering == Tampering.NONE || tampering.concernsDisks() ? SpillScenario.of(seed) : null);
+    }
+
+    /** @param spill how queues spill to disk, or null to keep them in memory */
+    ClusterSimulation(long seed, Tampering tampering, @Nullable SpillScenario spill) {
         this.seed = seed;
         this.tampering = tampering;
         events = new EventQueue(new SplittableRandom(seed));
-        scenario = Scenario.draw(events);
+        scenario = Scenario.draw(events, spill);
         SimulatedNetwork network = new SimulatedNetwork(events, scenario.hosts(), 0.02, 0.02);
         history = new History(events, scenario);
         hosts = new SimulatedHosts(events, network, scenario, tampering, history, this::note);
@@ -92,6 +100,7 @@ public final class ClusterSimulation {
                 history.acknowledgedCount(),
                 history.deliveries(),
                 List.copyOf(faults),
+                hosts.spill().counts(),
                 events.executed(),
                 hosts.packetDigest());
     }
@@ -114,11 +123,12 @@ public final class ClusterSimulation {
         throw new History.InvariantViolated(
                 "not settled after " + QuiescenceWait.TIMEOUT_MICROS / 1_000_000 + " s: missing "
                         + missing.size() + " " + missing.subList(0, Math.min(5, missing.size())) + "; clients "
-                        + population.unsettled() + "; in sync and serving: " + hosts.allServe());
+                        + population.unsettled() + "; in sync and serving: " + hosts.allServe()
+                        + "; chunks copied and collected: " + hosts.spill().isSettled());
     }
 
     private boolean isSettled() {
-        if (!population.isSettled() || !hosts.allServe()) {
+        if (!population.isSettled() || !hosts.allServe() || !hosts.spill().isSettled()) {
             return false;
         }
         List<Missing> missing = history.missing();

@@ -61,7 +61,7 @@ final class ClusterTraffic {
 
     ClusterTraffic(int nodes, int partitions) {
         this.nodes = nodes;
-        Scenario quiet = new Scenario(nodes, 1, 100_000, QueueOverflow.DROP_NEWEST, Set.of());
+        Scenario quiet = new Scenario(nodes, 1, 100_000, QueueOverflow.DROP_NEWEST, Set.of(), null);
         network = new SimulatedNetwork(events, nodes, 0, 0);
         hosts = new SimulatedHosts(
                 events, network, quiet, Tampering.NONE, new History(events, quiet), line -> {}, partitions);

@@ -42,6 +42,9 @@ final class FaultInjector {
         if (scenario.has(Scenario.Feature.SLOW_BACKUPS)) {
             slowBackups();
         }
+        if (scenario.spill() != null) {
+            damageDisks();
+        }
         poll();
     }
 
@@ -112,7 +115,11 @@ final class FaultInjector {
         }
     }
 
+    /** Kills a host, which returns with its chunks or with an empty disk. */
     private void kill(int host) {
+        if (scenario.spill() != null && events.chance(0.5)) {
+            hosts.loseDisk(host);
+        }
         hosts.kill(host);
         events.after(events.between(500_000, 4_000_000), () -> hosts.join(host));
     }
@@ -132,6 +139,16 @@ final class FaultInjector {
         events.after(events.between(0, millis * 1000), () -> {
             if (hosts.member(host) != null && !ownerIsolated) {
                 kill(host);
+            }
+        });
+    }
+
+    /** Damages the disks of running hosts at random times, independently of other faults. */
+    private void damageDisks() {
+        events.after(events.between(200_000, 6_000_000), () -> {
+            if (!over) {
+                hosts.loseDisk((int) events.between(0, hosts.count() - 1));
+                damageDisks();
             }
         });
     }

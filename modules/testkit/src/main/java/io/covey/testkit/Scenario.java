@@ -5,6 +5,7 @@ import io.covey.bucket.QueueOverflow;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The features and limits of one run, derived from its seed. Each run enables only some features, so that each is
@@ -14,8 +15,15 @@ import java.util.SplittableRandom;
  * @param backups the backup replicas per bucket, and the maximum number of hosts with concurrent faults
  * @param queueMessagesMax the capacity of a session's or group's queue
  * @param overflow the policy for a full queue
+ * @param spill how queues spill to disk, or null if they stay in memory
  */
-record Scenario(int hosts, int backups, int queueMessagesMax, QueueOverflow overflow, Set<Scenario.Feature> features) {
+record Scenario(
+        int hosts,
+        int backups,
+        int queueMessagesMax,
+        QueueOverflow overflow,
+        Set<Scenario.Feature> features,
+        @Nullable SpillScenario spill) {
     /** An optional feature of a run, in addition to persistent subscribers, publishers and single-host faults. */
     enum Feature {
         /** Subscribers whose sessions end with their connections. */
@@ -62,10 +70,10 @@ record Scenario(int hosts, int backups, int queueMessagesMax, QueueOverflow over
 
     /** Returns the scenario of a seed. */
     static Scenario of(long seed) {
-        return draw(new EventQueue(new SplittableRandom(seed)));
+        return draw(new EventQueue(new SplittableRandom(seed)), SpillScenario.of(seed));
     }
 
-    static Scenario draw(EventQueue events) {
+    static Scenario draw(EventQueue events, @Nullable SpillScenario spill) {
         int draw = (int) events.between(0, 9);
         int hosts = draw < 6 ? 3 : draw < 8 ? 4 : 5;
         int backups = hosts == 5 && events.chance(0.6) ? 2 : 1;
@@ -78,19 +86,20 @@ record Scenario(int hosts, int backups, int queueMessagesMax, QueueOverflow over
         if (!features.contains(Feature.SMALL_QUEUES) || events.chance(0.5)) {
             features.remove(Feature.SMALL_QUEUES);
             BucketLimits limits = BucketLimits.DEFAULT;
-            return new Scenario(hosts, backups, limits.queueMessagesMax(), limits.queueOverflow(), features);
+            return new Scenario(hosts, backups, limits.queueMessagesMax(), limits.queueOverflow(), features, spill);
         }
         features.remove(Feature.WILLS);
         features.remove(Feature.RETAINED);
         features.remove(Feature.HASTE);
         QueueOverflow[] rules = QueueOverflow.values();
         QueueOverflow rule = rules[(int) events.between(0, rules.length - 1)];
-        return new Scenario(hosts, backups, (int) events.between(5, 60), rule, features);
+        return new Scenario(hosts, backups, (int) events.between(5, 60), rule, features, spill);
     }
 
     BucketLimits limits() {
         BucketLimits limits = BucketLimits.DEFAULT;
-        return new BucketLimits(queueMessagesMax, limits.queueBytesMax(), limits.bucketBytesMax(), limits.prefetchMin())
+        int prefetchMin = spill == null ? limits.prefetchMin() : spill.prefetchMin();
+        return new BucketLimits(queueMessagesMax, limits.queueBytesMax(), limits.bucketBytesMax(), prefetchMin)
                 .withQueueOverflow(overflow);
     }
 

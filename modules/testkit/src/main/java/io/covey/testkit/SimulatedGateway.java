@@ -37,6 +37,7 @@ final class SimulatedGateway implements BucketGateway {
     private final ToLongFunction<GridMember> clusterMillis;
     private final BugInjector bugInjector;
     private final InFlightBatches calls;
+    private final SpillModel spill;
 
     /** The sequence number and attempt count of the newest batch for each partition. */
     private final long[] sequences;
@@ -55,7 +56,8 @@ final class SimulatedGateway implements BucketGateway {
             SimulatedProcess process,
             ToLongFunction<GridMember> clusterMillis,
             BugInjector bugInjector,
-            InFlightBatches calls) {
+            InFlightBatches calls,
+            SpillModel spill) {
         this.events = events;
         this.network = network;
         this.grid = grid;
@@ -64,6 +66,7 @@ final class SimulatedGateway implements BucketGateway {
         this.clusterMillis = clusterMillis;
         this.bugInjector = bugInjector;
         this.calls = calls;
+        this.spill = spill;
         this.sequences = new long[grid.partitions()];
         this.attempts = new int[grid.partitions()];
     }
@@ -187,13 +190,15 @@ final class SimulatedGateway implements BucketGateway {
         }
         Batch batch = bugInjector.batch(BatchCodec.readBatch(new ByteReader(bytes)));
         BucketVersion before = bucket.version();
-        BatchOutcome outcome = bucket.apply(batch, applyContext(owner, partition, bucket));
+        BatchOutcome outcome =
+                bucket.apply(batch, applyContext(owner, partition, bucket).with(spill.decide(owner, bucket)));
         if (outcome instanceof BatchOutcome.Rejected refused) {
             reply(owner, () -> call.refuse(refused.rejection()));
         } else if (outcome instanceof BatchOutcome.Applied applied) {
             ReplicationStep step = applied.step();
             if (!bucket.version().equals(before)) {
                 grid.lineage().applied(partition, batch, step);
+                spill.applied(owner, partition, bucket);
                 if (step.ownerBefore() != 0 && step.owner() != step.ownerBefore()) {
                     grid.ownerChanges(owner);
                 }
@@ -263,6 +268,7 @@ final class SimulatedGateway implements BucketGateway {
             GridMember target, int partition, Batch batch, ReplicationStep step, byte @Nullable [] snapshot) {
         Bucket replica = target.replicas.get(partition);
         if (replica != null && replica.replicate(batch, step)) {
+            spill.applied(target, partition, replica);
             return true;
         }
         Bucket owners = snapshot == null ? null : grid.restore(snapshot);

@@ -38,6 +38,7 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
     private final SimulatedNetwork network;
     private final SimulatedGrid grid;
     private final BugInjector bugInjector;
+    private final SpillModel spill;
     private final History history;
     private final Consumer<String> note;
     private @Nullable Consumer<String> trace;
@@ -77,6 +78,10 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
                 new SimulatedGrid(events, network, partitions, scenario.backups(), scenario.limits(), this, lineage);
         this.calls = new InFlightBatches(events);
         this.bugInjector = new BugInjector(tampering, this::deliver);
+        SpillScenario settings = scenario.spill();
+        this.spill = settings == null
+                ? SpillModel.IN_MEMORY
+                : new SimulatedSpill(events, grid, settings, bugInjector, scenario.hosts());
         this.processes = new SimulatedProcess[scenario.hosts()];
         this.wallClocks = new SimulatedWallClocks(events, scenario, note);
         if (tampering == Tampering.BACKUP_SKIPPED) {
@@ -103,6 +108,10 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
     /** Writes all packets and node events to a trace. */
     void trace(Consumer<String> lines) {
         trace = lines;
+    }
+
+    SpillModel spill() {
+        return spill;
     }
 
     SimulatedGrid grid() {
@@ -134,6 +143,7 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
         GridTime time = new GridTime(() -> wallClocks.millis(host), () -> events.nowMicros() * 1_000);
         GridMember member = new GridMember(process, buckets, time);
         begin(member);
+        spill.start(member);
         return member;
     }
 
@@ -155,7 +165,7 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
                 process.id(),
                 loops,
                 shard -> new SimulatedGateway(
-                        events, network, grid, member, process, this::clusterMillis, bugInjector, calls),
+                        events, network, grid, member, process, this::clusterMillis, bugInjector, calls, spill),
                 link(process),
                 (connect, address, answer) -> answer.accept(AuthenticationStep.of(ReasonCode.SUCCESS)),
                 new TracedEvents(what -> trace(process.host(), what)),
@@ -258,6 +268,14 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
         if (member != null) {
             note(host, "is slow as a backup for " + millis + " ms");
             member.slowUntilMicros = Math.max(member.slowUntilMicros, events.nowMicros() + millis * 1000);
+        }
+    }
+
+    /** Erases the chunks on a machine's disk, unless a replica on another machine may depend on them. */
+    void loseDisk(int host) {
+        GridMember member = member(host);
+        if (member != null && allServe() && spill.loseDisk(member)) {
+            note(host, "loses its chunks");
         }
     }
 

@@ -60,7 +60,8 @@ public final class SimulationMain {
 
     private static void print(ClusterSimulation.Report report, PrintStream out) {
         out.println("seed " + report.seed() + ": " + report.scenario() + ", " + report.acknowledged()
-                + " acknowledged, " + report.deliveries() + " delivered, " + report.events() + " events, digest "
+                + " acknowledged, " + report.deliveries() + " delivered, " + report.spill() + ", " + report.events()
+                + " events, digest "
                 + Long.toHexString(report.digest()) + ", faults " + report.faults());
     }
 }

@@ -62,7 +62,15 @@ public enum Tampering {
     /** Owners do not agree on a term with a majority, so a bucket's generation only counts its owners. */
     TERM_CONSTANT,
     /** A new owner keeps its predecessor's generation, and there are no terms. */
-    GENERATION_NOT_RAISED;
+    GENERATION_NOT_RAISED,
+    /** A replica counts as complete as soon as it has the bucket, before it has copied the chunks. */
+    REPLICA_WITHOUT_CHUNKS,
+    /** A load omits one of the messages that it removes from disk. */
+    LOAD_SKIPS_MESSAGE,
+    /** A stale load is applied again, at the new front of its run. */
+    STALE_LOAD_APPLIED,
+    /** Chunks are deleted before every replica has confirmed the batch that released them. */
+    GARBAGE_DELETED_EARLY;
 
     /** Returns whether a run of this scenario can trigger the bug. */
     boolean mayShowIn(Scenario scenario) {
@@ -76,12 +84,20 @@ public enum Tampering {
             case HINT_BEFORE_CONFIRMATION -> scenario.has(Feature.SLOW_BACKUPS);
             case REFUSAL_IGNORED -> scenario.overflow() == QueueOverflow.REFUSE;
             case TERM_CONSTANT -> scenario.has(Feature.OWNERS_CUT_OFF);
-            default -> true;
+            default -> !concernsDisks() || scenario.spill() != null;
+        };
+    }
+
+    /** Returns whether the bug is in the handling of queues on disk. The other bugs are injected without spilling. */
+    boolean concernsDisks() {
+        return switch (this) {
+            case REPLICA_WITHOUT_CHUNKS, LOAD_SKIPS_MESSAGE, STALE_LOAD_APPLIED, GARBAGE_DELETED_EARLY -> true;
+            default -> false;
         };
     }
 
     /** Returns whether the bug must be visible to clients. If so, the simulation skips its checks of internal state. */
     boolean isForClientsToSee() {
-        return this != NONE && this != TERM_CONSTANT && this != GENERATION_NOT_RAISED;
+        return this != NONE && this != TERM_CONSTANT && this != GENERATION_NOT_RAISED && this != GARBAGE_DELETED_EARLY;
     }
 }

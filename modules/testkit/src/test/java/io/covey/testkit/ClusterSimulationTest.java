@@ -34,6 +34,16 @@ class ClusterSimulationTest {
                 .isGreaterThan(SEEDS * 100L);
         assertThat(reports.stream().mapToLong(report -> report.faults().size()).sum())
                 .isGreaterThan(SEEDS * 2L);
+        assertMostSeedsSpill(
+                reports.stream().map(ClusterSimulation.Report::spill).toList());
+    }
+
+    private static void assertMostSeedsSpill(List<SpillCounts> counts) {
+        assertThat(counts).filteredOn(run -> run.spilled() > 100).hasSizeGreaterThan(SEEDS / 2);
+        SpillCounts all = counts.stream().reduce(SpillCounts.NONE, SpillCounts::plus);
+        assertThat(List.of(all.sharedChunks(), all.remoteReads(), all.copiedChunks(), all.lostDisks()))
+                .as("%s", all)
+                .allMatch(count -> count > SEEDS / 2);
     }
 
     @Test
@@ -48,14 +58,14 @@ class ClusterSimulationTest {
     /** In this seed a member merges a split-brain replica while another partition migrates to it. */
     @Test
     void aMergeDoesNotDiscardAMigratingReplica() {
-        assertThat(new ClusterSimulation(1_600_218, Tampering.NONE).run().acknowledged())
+        assertThat(new ClusterSimulation(1_600_218, Tampering.NONE, null).run().acknowledged())
                 .isPositive();
     }
 
     /** In this seed a host learns of a frozen host's removal and of the new backups in the same partition table. */
     @Test
     void aSecondFaultNeverHitsTheLastCurrentReplica() {
-        assertThat(new ClusterSimulation(1_700_618, Tampering.NONE).run().acknowledged())
+        assertThat(new ClusterSimulation(1_700_618, Tampering.NONE, null).run().acknowledged())
                 .isPositive();
     }
 
