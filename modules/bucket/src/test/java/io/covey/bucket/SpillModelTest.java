@@ -104,13 +104,15 @@ class SpillModelTest {
         private final TestBucket twin;
         private final RandomSpills spills;
         private final boolean expires;
+        private final boolean limited;
         private final Map<String, Long> epochs = new TreeMap<>();
 
         Twins(int seed) {
             commands = new RandomCommands(seed);
             random = commands.random;
             expires = seed % 2 == 0;
-            BucketLimits limits = seed % 4 == 1
+            limited = seed % 4 == 1;
+            BucketLimits limits = limited
                     ? new BucketLimits(40, 6_000, 1L << 40, 2)
                             .withQueueOverflow(random.nextBoolean() ? QueueOverflow.REFUSE : QueueOverflow.DROP_NEWEST)
                     : new BucketLimits(1 << 20, 1 << 30, 1L << 40, 2);
@@ -172,7 +174,10 @@ class SpillModelTest {
             }
         }
 
-        /** Only messages without an expiry go to the group, because its member is never offline. */
+        /**
+         * The group gets no expiring messages, because its member is never offline. It gets none under a limit, which
+         * does not count the messages that the twin has already offered.
+         */
         private void publish() {
             Message drawn = commands.message(spilling.nowMillis, 1 + random.nextInt(2));
             long expiry = expires ? drawn.expiresAtMillis() : Message.NEVER;
@@ -184,7 +189,7 @@ class SpillModelTest {
                     drawn.properties(),
                     spilling.nowMillis,
                     expiry);
-            boolean shared = expiry == Message.NEVER && random.nextBoolean();
+            boolean shared = !limited && expiry == Message.NEVER && random.nextBoolean();
             both(new Command.Append(message, "p", null, shared ? List.of(GROUP) : List.of()));
         }
 
