@@ -184,10 +184,14 @@ public final class BucketMemoryTracker {
         return eviction.evicts && !spills.getAsBoolean();
     }
 
-    /** Returns whether the node or the partition's bucket is above the low watermark. */
+    boolean isAboveLowWatermark() {
+        return bytes() > bytesMax / 100 * LOW_WATERMARK_PERCENT;
+    }
+
+    /** Returns whether the node is above the high watermark, or the partition's bucket above the low one. */
     boolean isShort(int partition) {
         ReplicaUsage replica = replicas.get(partition);
-        return bytes() > bytesMax / 100 * LOW_WATERMARK_PERCENT
+        return isNearlyFull(bytes(), bytesMax)
                 || replica != null && replica.bucketBytes() > eviction.bucketBytesMax / 100 * LOW_WATERMARK_PERCENT;
     }
 

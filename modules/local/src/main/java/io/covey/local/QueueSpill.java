@@ -143,7 +143,8 @@ public final class QueueSpill implements AutoCloseable {
         if (!settings.enabled() || !load.isShort(partition) || !isActive() || store.isFailing()) {
             return false;
         }
-        return decide(partition, bucket) == null && policy.needed(partition, bucket) != null && batch.hasAppend();
+        boolean waitsForDisk = store.isCongested(1) || policy.needed(partition, bucket) != null;
+        return waitsForDisk && decide(partition, bucket) == null && batch.hasAppend();
     }
 
     /** Returns whether a backup may confirm a batch that it has applied. If not, its sender retries and slows down. */

@@ -21,6 +21,12 @@ final class SpillPolicy {
     /** While memory is short, this fraction of the usual amount is spilled already. */
     private static final int SHORT_DIVISOR = 8;
 
+    /**
+     * Buckets that spill in turn hold up to twice the average. Waiting until one is near that gives many small queues
+     * more messages per chunk, which is what their spills and compactions cost.
+     */
+    private static final int LARGE_TENTHS = 17;
+
     private static final long EXPIRY_DELAY_MILLIS = 15_000;
 
     private final SpillSettings settings;
@@ -33,7 +39,6 @@ final class SpillPolicy {
         this.settings = settings;
         this.load = load;
         this.spillable = new long[partitions];
-        // At most half of what triggers a spill, so that each spill frees memory.
         this.readAheadBytes = Math.min(
                 READ_AHEAD_BYTES_MAX,
                 Math.min(settings.bucketBytesMax() / 4, settings.ownedBytesMax() / partitions / 2));
@@ -54,16 +59,18 @@ final class SpillPolicy {
         if (bytes <= readAheadBytes / SHORT_DIVISOR) {
             return null;
         }
+        long sum = spillableSum.get();
+        long average = sum / spillable.length;
         if (load.isShort(partition)) {
-            // The buckets with less wait, since small spills make small chunks. Another one has more to free.
-            return bytes >= spillableSum.get() / spillable.length ? new Spill(0, CHUNK_BYTES) : null;
+            return bytes >= average ? new Spill(0, CHUNK_BYTES) : null;
         }
         // A large payload counts in the sum once per bucket, but in the node's memory only once.
-        boolean nodeIsOver = spillableSum.get() > settings.ownedBytesMax() && load.bytes() > settings.ownedBytesMax();
-        boolean isLarge = bytes >= settings.ownedBytesMax() / spillable.length;
-        return bytes > settings.bucketBytesMax() || nodeIsOver && isLarge
-                ? new Spill(readAheadBytes, CHUNK_BYTES)
-                : null;
+        long waiting = Math.min(sum, load.bytes());
+        boolean isFarOver = waiting > settings.ownedBytesMax() / 4 * 5;
+        boolean isOver = waiting > settings.ownedBytesMax() || load.isAboveLowWatermark();
+        boolean isLarge = bytes >= (isFarOver ? average : average / 10 * LARGE_TENTHS);
+        boolean isDue = bytes > settings.bucketBytesMax() || isOver && isLarge && bytes > readAheadBytes;
+        return isDue ? new Spill(Math.min(readAheadBytes, bytes / 2), CHUNK_BYTES) : null;
     }
 
     /** Returns the limits for the bucket's next reads. */
