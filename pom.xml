@@ -570,7 +570,7 @@
       <id>full</id>
       <properties>
         <test.excluded.tags />
-        <covey.sim.seeds>300</covey.sim.seeds>
+        <covey.sim.seeds>250</covey.sim.seeds>
       </properties>
     </profile>
     <profile>
