@@ -32,6 +32,7 @@ final class Shard implements BucketCommands {
     private static final long STOP_MILLIS_MAX = 10_000;
 
     private static final int STOP_POLL_MICROS = 5_000;
+    private static final int SERVING_POLL_MICROS = 50_000;
 
     /** How long the shard waits for close reports before their buckets may migrate to other nodes. */
     private static final long REPORTED_MILLIS_MAX = 5_000;
@@ -298,6 +299,10 @@ final class Shard implements BucketCommands {
 
     /** Submits messages that were read from disk, and notifies their consumers once the bucket has confirmed them. */
     void load(int partition, MaintenanceCommand.LoadSpilled load, Runnable confirmed) {
+        if (!over && !lanes.state.serving()) { // a starting node must not deliver what a load assigns to a group
+            loop.schedule(SERVING_POLL_MICROS, () -> load(partition, load, confirmed));
+            return;
+        }
         lanes.lane(partition).submit(load, true, result -> {
             for (Result.QueuesLoaded.Consumer consumer : ((Result.QueuesLoaded) result).consumers()) {
                 link.send(consumer.shard(), new ShardMessage.QueueLoaded(consumer.clientId(), consumer.epoch()));
