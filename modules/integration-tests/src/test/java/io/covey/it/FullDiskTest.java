@@ -153,6 +153,22 @@ class FullDiskTest {
     }
 
     @Test
+    void aQueueOnDiskIsConsumedWhileTheDiskIsFull() throws Exception {
+        List<String> settings = List.of("storage.reserve=8MB", "mqtt.memory-limit=8MB", "cluster.partitions=3");
+        node = NodeProcess.start("small", ports[0], ports[1], mount.resolve("data"), settings);
+        node.awaitReady();
+        NumberedBacklog backlog = NumberedBacklog.create(node, "reader");
+        backlog.publish(node, 15);
+        fillTheDisk();
+        Wire writer = connect(Mqtt.V5, "writer", false, false);
+        until(QUOTA_EXCEEDED, writer);
+
+        backlog.consumeAll(node);
+
+        until(0, writer);
+    }
+
+    @Test
     void aReadOnlyFileSystemEndsTheStartWithOneLine() throws Exception {
         start();
         node.kill();

@@ -3,6 +3,7 @@ package io.covey.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
 /** Numbered messages for one offline session. The consumer checks that each arrives once, intact and in order. */
@@ -43,7 +44,8 @@ final class NumberedBacklog {
     }
 
     static Wire connect(NodeProcess node, String clientId) throws IOException {
-        Wire wire = new Wire(new InetSocketAddress("127.0.0.1", node.mqttPort()), Mqtt.V311, clientId, false);
+        Wire wire = new Wire(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), node.mqttPort()), Mqtt.V311, clientId, false);
         wire.send(new ConnectBytes(Mqtt.V311, clientId).keepAlive(0).resume().bytes());
         assertThat(wire.next(Packet.CONNACK).code()).isZero();
         return wire;
