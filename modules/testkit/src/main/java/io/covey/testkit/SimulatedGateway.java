@@ -252,6 +252,10 @@ final class SimulatedGateway implements BucketGateway {
         Runnable replicate = () -> {
             if (target.isBackupOf(owner, partition) && replicate(target, partition, batch, step, snapshot)) {
                 network.stream(target.process.host(), process.host(), process, () -> call.backupConfirmed(backup));
+            } else if (spill instanceof SimulatedSpill && target.isBackupOf(owner, partition)) {
+                // As in a real cluster. Otherwise two busy lanes can each wait for a timeout with every batch, which is
+                // too slow for the many small loads of a spilled queue.
+                network.stream(target.process.host(), process.host(), process, () -> call.fail("unconfirmed"));
             }
         };
         network.stream(owner.process.host(), target.process.host(), target.process, () -> {
