@@ -54,7 +54,7 @@ final class BacklogChaos implements Callable<Integer> {
         System.setProperty("covey.work", work);
         System.out.println("files in " + work);
         try (ClusterProcesses cluster =
-                ClusterProcesses.startFirst(3, 4, assignments, List.of("-XX:TieredStopAtLevel=4"))) {
+                ClusterProcesses.startWithSpare(3, assignments, List.of("-XX:TieredStopAtLevel=4"))) {
             Runtime.getRuntime().addShutdownHook(new Thread(cluster::close));
             List<NumberedBacklog> backlogs = new ArrayList<>();
             long begun = System.nanoTime();

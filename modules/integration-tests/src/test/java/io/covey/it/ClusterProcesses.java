@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -23,10 +24,12 @@ final class ClusterProcesses implements AutoCloseable {
     private final Path[] data;
 
     private IntFunction<List<String>> programs = index -> List.of();
+    private int listed;
 
     private ClusterProcesses(int size, List<String> assignments, List<String> javaOptions) throws IOException {
         this.javaOptions = javaOptions;
         this.size = size;
+        this.listed = size;
         this.assignments = assignments;
         this.nodes = new NodeProcess[size];
         this.data = new Path[size];
@@ -60,7 +63,19 @@ final class ClusterProcesses implements AutoCloseable {
     /** Starts only the first nodes, of a cluster that is to have more. */
     static ClusterProcesses startFirst(int first, int size, List<String> assignments, List<String> javaOptions)
             throws IOException, InterruptedException {
-        ClusterProcesses cluster = new ClusterProcesses(size, assignments, javaOptions);
+        return startFirst(first, new ClusterProcesses(size, assignments, javaOptions));
+    }
+
+    /** Starts a cluster with a spare node, which is not in {@code cluster.members} and so does not raise the quorum. */
+    static ClusterProcesses startWithSpare(int size, List<String> assignments, List<String> javaOptions)
+            throws IOException, InterruptedException {
+        ClusterProcesses cluster = new ClusterProcesses(size + 1, assignments, javaOptions);
+        cluster.listed = size;
+        return startFirst(size, cluster);
+    }
+
+    private static ClusterProcesses startFirst(int first, ClusterProcesses cluster)
+            throws IOException, InterruptedException {
         try {
             for (int i = 0; i < first; i++) {
                 cluster.launch(i);
@@ -78,7 +93,7 @@ final class ClusterProcesses implements AutoCloseable {
     /** Starts a node that does not run, and waits for nothing. */
     void launch(int index) throws IOException {
         StringBuilder members = new StringBuilder();
-        for (int[] node : ports) {
+        for (int[] node : Arrays.copyOf(ports, listed)) {
             members.append(members.isEmpty() ? "" : ",").append("127.0.0.1:").append(node[2]);
         }
         List<String> all = new ArrayList<>(List.of(
