@@ -89,7 +89,10 @@ final class BacklogChaos implements Callable<Integer> {
                 cluster.restart(0);
                 awaitCopied(cluster, 0, 1, 2);
             });
-            step(traffic, "join", () -> cluster.restart(3));
+            step(traffic, "join", () -> {
+                cluster.launch(3);
+                cluster.node(3).awaitReady();
+            });
             step(traffic, "kill all", () -> {
                 cluster.killAll();
                 cluster.restartAll(new int[] {3, 2, 1, 0}, 0);
