@@ -50,7 +50,7 @@ class BatchCodecTest {
                     : command;
             model.begin(i);
             command = i % 7 == 0 ? random.shared(i) : command;
-            command = i % 23 == 0 ? random.upkeep() : command;
+            command = i % 23 == 0 ? random.maintenance() : command;
             if (!(command instanceof Command.ReadRoutes)
                     && !(command instanceof Command.Reconcile)
                     && !(command instanceof SharedCommand)

@@ -137,7 +137,7 @@ final class RandomCommands {
     }
 
     /** An {@link MaintenanceCommand}, which the model does not know. */
-    Command upkeep() {
+    Command maintenance() {
         String clientIds = random.nextBoolean() ? "c*" : CLIENTS[random.nextInt(CLIENTS.length)];
         long absent = random.nextBoolean() ? SessionSelection.ALSO_CONNECTED : random.nextInt(10);
         SessionSelection selection = new SessionSelection(clientIds, true, absent);

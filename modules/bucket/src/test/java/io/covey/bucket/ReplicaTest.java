@@ -135,7 +135,7 @@ class ReplicaTest {
         List<Command> list = new ArrayList<>();
         for (int i = random.nextInt(4); i >= 0; i--) {
             Command command = random.nextInt(5) == 0 ? commands.shared(now) : commands.next(model, sender.address, now);
-            list.add(random.nextInt(20) == 0 ? commands.upkeep() : command);
+            list.add(random.nextInt(20) == 0 ? commands.maintenance() : command);
         }
         sender.sequence++;
         return new Batch(sender.address, sender.sequence, now, list);
