@@ -11,7 +11,10 @@ import io.covey.routing.RouteTableWriter;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.ShardRoute;
 import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,6 +88,8 @@ public final class NodeControl implements ControlPlane {
     private final RouteBroadcast broadcast;
     private final BucketMaintenance maintenance;
     private final QueueEvictor evictor;
+    /** Nodes that have left the cluster and may still hold a lease that this node granted. */
+    private final Set<Long> departing = new LinkedHashSet<>();
 
     private Phase phase = Phase.JOINING;
     private MembershipView view;
@@ -197,6 +202,7 @@ public final class NodeControl implements ControlPlane {
             requestLease(now);
         }
         broadcast.tick(now);
+        reportDepartures(now);
         if (held) {
             receiver.tick(now);
         }
@@ -345,8 +351,23 @@ public final class NodeControl implements ControlPlane {
 
     private void departed(long node) {
         if (!view.nodes().contains(node)) {
-            maintenance.departed(node);
             receiver.departed(node);
+            departing.add(node);
+            reportDepartures(loop.monotonicMillis());
+        }
+    }
+
+    /**
+     * Passes on to the buckets the departure of each node whose lease has ended. A node can be removed just as a network
+     * partition heals, so that it does not look isolated. It still serves its clients, whose wills must wait.
+     */
+    private void reportDepartures(long now) {
+        for (Iterator<Long> nodes = departing.iterator(); nodes.hasNext(); ) {
+            long node = nodes.next();
+            if (!lease.mayHold(node, now)) {
+                nodes.remove();
+                maintenance.departed(node);
+            }
         }
     }
 
@@ -365,6 +386,7 @@ public final class NodeControl implements ControlPlane {
     private void withoutLease(long node, long now) {
         lease.released(node);
         broadcast.released(node, now);
+        reportDepartures(now);
         if (pendingView != null) {
             members(pendingView);
         }

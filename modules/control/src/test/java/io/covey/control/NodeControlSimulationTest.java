@@ -122,6 +122,44 @@ class NodeControlSimulationTest {
         assertThat(stays.mayServe()).isTrue();
     }
 
+    @Test
+    @DisplayName("[lease required to serve] buckets learn of a departure only after the node's lease has expired")
+    void aDepartureWaitsForTheLease() {
+        SimulatedNodes nodes = new SimulatedNodes(1, 3);
+        long removed = removeThirdNode(nodes);
+        SimulatedNodes.Process owner = nodes.machines.get(0).process;
+
+        nodes.run(3_000);
+        assertThat(owner.reportedDepartures).isEmpty();
+
+        nodes.run(3_000);
+        assertThat(owner.reportedDepartures).containsExactly(removed);
+    }
+
+    @Test
+    void aDepartureDoesNotWaitForTheLeaseOfAProcessThatHasExited() {
+        SimulatedNodes nodes = new SimulatedNodes(1, 3);
+        long removed = removeThirdNode(nodes);
+        SimulatedNodes.Process owner = nodes.machines.get(0).process;
+
+        owner.control.processExited(removed);
+        nodes.run(600);
+
+        assertThat(owner.reportedDepartures).containsExactly(removed);
+    }
+
+    /** Removes the third node from the views of the others while it holds a lease, and returns its incarnation. */
+    private static long removeThirdNode(SimulatedNodes nodes) {
+        nodes.run(12_000);
+        SimulatedNodes.Process first = nodes.machines.get(0).process;
+        SimulatedNodes.Process second = nodes.machines.get(1).process;
+        first.control.ownedPartitions(new int[] {0});
+        first.tell(List.of(first.node, second.node), 0);
+        second.tell(List.of(first.node, second.node), 0);
+        nodes.run(5);
+        return nodes.machines.get(2).process.node;
+    }
+
     /** The lease of the one that is away is over; the one that comes anew has not heard of it, and does not wait for it either. */
     @Test
     @DisplayName(

@@ -151,6 +151,7 @@ final class SimulatedNodes {
         final NodeState state = new NodeState(node, new MembershipView(0, List.of(node), List.of()));
         final List<EventLoop> loops = new ArrayList<>();
         final long[] shardVersions = new long[SHARDS];
+        final List<Long> reportedDepartures = new ArrayList<>();
         NodeControl control;
         boolean started;
         boolean dead;
@@ -495,6 +496,8 @@ final class SimulatedNodes {
                     Result.RouteList routes = new Result.RouteList(bucket.version, List.copyOf(bucket.filters));
                     process.execute(nowMicros + between(200, 5 * MILLI), () -> confirmed.accept(routes));
                 });
+            } else if (command instanceof Command.NodeDeparted departed) {
+                process.reportedDepartures.add(departed.node());
             }
         }
 
