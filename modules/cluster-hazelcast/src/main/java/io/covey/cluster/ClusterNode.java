@@ -12,6 +12,7 @@ import io.covey.control.NodeLink;
 import io.covey.control.NodeMessage;
 import io.covey.control.SteadyClock;
 import io.covey.grid.ClusterSecret;
+import io.covey.grid.GridMember;
 import io.covey.grid.HazelcastClock;
 import io.covey.grid.RefusedMembers;
 import io.covey.grid.SecureMemberFactory;
@@ -123,6 +124,8 @@ public final class ClusterNode {
         awaitNames();
         hazelcast = join(HazelcastConfiguration.of(settings, incarnation, nodeId, host));
         host.joined(hazelcast);
+        GridMember.of(hazelcast)
+                .setPlacementPolicy(new ReplicaAffinity(settings.buckets().backupCount()));
         buckets = new HazelcastBuckets(
                 hazelcast,
                 settings.buckets().partitionCount(),
@@ -627,7 +630,7 @@ public final class ClusterNode {
         }
     }
 
-    private static Thread daemon(Runnable task, String name) {
+    static Thread daemon(Runnable task, String name) {
         Thread thread = new Thread(task, name);
         thread.setDaemon(true);
         return thread;

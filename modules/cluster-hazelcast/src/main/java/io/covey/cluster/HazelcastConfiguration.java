@@ -259,6 +259,9 @@ final class HazelcastConfiguration {
                 .setAttribute(NODE_ID, nodeId)
                 .setAttribute(PARTITION_THREADS, Integer.toString(ownPartitionThreads()))
                 .setAttribute(SPILL, Boolean.toString(host.storage().spill().enabled()))
+                .setAttribute(
+                        ReplicaAffinity.ATTRIBUTE,
+                        ReplicaAffinity.attribute(host.spill().store()))
                 .setAttribute(FEATURE_LEVEL, Integer.toString(FeatureLevel.CURRENT))
                 .setAttribute(INCARNATION, Long.toString(incarnation))
                 .setAttribute(COMMON, ClusterWideSettings.of(settings).encoded())

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member with an empty disk joins a cluster whose queues are on disk. */
+/** A member joins or rejoins a cluster whose queues are on disk. */
 @Timeout(180)
 @Tag("slow")
 class SpilledQueueMoveTest {
@@ -90,6 +90,34 @@ class SpilledQueueMoveTest {
                     .isEmpty();
         }
         publishUntilSpilled(restarted.owned[0]);
+    }
+
+    @Test
+    void aRestartedMemberGetsItsPartitionsBack() throws InterruptedException {
+        members.addAll(TestMember.startAll(settings, each -> start(each, NORMAL)));
+        TestMember.atRest(members);
+        for (int partition = 0; partition < TestMember.PARTITIONS; partition++) {
+            subscribeAndDisconnect(members.get(0), partition);
+            publishUntilSpilled(partition);
+        }
+        TestMember leaving = members.get(2);
+        List<Integer> before = replicatedBy(leaving);
+        leaving.await(() ->
+                before.stream().allMatch(partition -> chunks(leaving, partition).isSpillWritten()));
+
+        members.remove(leaving);
+        leaving.crash();
+        members.get(0).await(() -> replicatedBy(members.get(0)).size() == TestMember.PARTITIONS);
+        TestMember.atRest(members);
+        TestMember restarted = join(NORMAL);
+
+        // A balanced table may give the member one replica more or less than before.
+        List<Integer> after = replicatedBy(restarted);
+        assertThat(after.stream().filter(before::contains)).hasSize(Math.min(before.size(), after.size()));
+        after.stream().filter(before::contains).forEach(partition -> assertThat(chunks(restarted, partition)
+                        .lacking(referenced(partition))
+                        .list())
+                .isEmpty());
     }
 
     /** Drains the first 200 messages, which span several chunks, through the owner's loader. */

@@ -307,6 +307,11 @@ public final class GridMember {
         });
     }
 
+    /** Sets the policy that adjusts each partition table that this member computes as the master. */
+    public void setPlacementPolicy(PlacementPolicy policy) {
+        AdjustedPlacement.install(partitions.getPartitionStateManager(), policy);
+    }
+
     /** Sends a request to a member. The response is an object or its serialized form (see {@link #toObject}). */
     public CompletableFuture<Object> invoke(Address member, MemberOperation request) {
         return builder(member, request).invoke();

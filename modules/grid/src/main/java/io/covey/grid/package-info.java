@@ -23,6 +23,8 @@
  * time, and the owner does not modify the partition while it takes the copy</td></tr>
  * <tr><td>{@link GridMember#setMigrationListener}</td><td>one thread on the oldest member coordinates migrations and calls the
  * interceptor before each</td></tr>
+ * <tr><td>{@link AdjustedPlacement}</td><td>one generator in a private field computes every partition table, and the
+ * migration planner can reach any table from any other</td></tr>
  * <tr><td>{@link FastLeaderFailover}</td><td>a new master pauses migrations until the member list is agreed, and before
  * resuming notifies the hot restart service of each departed member; the thread that assigns partitions sleeps for 250
  * ms when it sees a pause</td></tr>
@@ -39,8 +41,8 @@
  * property</td></tr></table>
  *
  * <p>{@code ClusterSecretTest}, {@code DeserializationTest}, {@code HazelcastBucketsTest}, {@code FormationTest},
- * {@code MembersLeaveTest}, {@code SplitTest} and {@code WallClocksTest} cover these assumptions. When they pass,
- * update {@link GridMember#TESTED}.
+ * {@code MembersLeaveTest}, {@code SpilledQueueMoveTest}, {@code SplitTest} and {@code WallClocksTest} cover these
+ * assumptions. When they pass, update {@link GridMember#TESTED}.
  */
 @NullMarked
 package io.covey.grid;
