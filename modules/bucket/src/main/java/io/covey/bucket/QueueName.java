@@ -10,6 +10,11 @@ import io.covey.protocol.ByteWriter;
  * @param group whether the queue belongs to a Shared Subscription
  */
 public record QueueName(String name, boolean group) {
+    /** Returns the name without control characters, which could forge log lines. */
+    public String printable() {
+        return name.replaceAll("\\p{Cntrl}", "?");
+    }
+
     void write(ByteWriter out) {
         out.string(name).bool(group);
     }

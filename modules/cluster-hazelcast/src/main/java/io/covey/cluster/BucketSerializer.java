@@ -58,7 +58,7 @@ final class BucketSerializer implements StreamSerializer<BucketHolder> {
         write(out, bytes);
     }
 
-    private static void write(ObjectDataOutput out, ByteWriter bytes) throws IOException {
+    static void write(ObjectDataOutput out, ByteWriter bytes) throws IOException {
         out.writeInt(bytes.size());
         out.write(bytes.array(), 0, bytes.size());
     }

@@ -29,11 +29,8 @@ final class ChunkExchange implements SpillHost {
     private final PartitionHost host;
 
     /** Reads for other members, so that Hazelcast's threads never wait for the disk. */
-    private final ExecutorService threads = Executors.newFixedThreadPool(THREADS, task -> {
-        Thread thread = new Thread(task, "covey-spill-serve");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ExecutorService threads =
+            Executors.newFixedThreadPool(THREADS, task -> ClusterNode.daemon(task, "covey-spill-serve"));
 
     private volatile boolean allSpill;
 

@@ -76,8 +76,7 @@ final class ChunkQuery extends MemberQuery {
         ByteWriter encoded =
                 new ByteWriter(CAPACITY).u8(kind.ordinal()).varInt(partition).varLong(bytesMax);
         ListCodec.write(ranges, (to, range) -> range.write(to), encoded);
-        out.writeInt(encoded.size());
-        out.write(encoded.array(), 0, encoded.size());
+        BucketSerializer.write(out, encoded);
     }
 
     @Override

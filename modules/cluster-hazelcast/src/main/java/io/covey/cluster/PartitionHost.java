@@ -212,7 +212,7 @@ final class PartitionHost {
     }
 
     /** Returns the context in which this member, as the owner, applies a batch now. */
-    private ApplyContext applyContext(HazelcastInstance hazelcast, int partition, Batch batch) {
+    private ApplyContext applyContext(HazelcastInstance hazelcast, int partition, Bucket bucket, Batch batch) {
         MemberSnapshot present = members;
         return new ApplyContext(
                 incarnation,
@@ -221,7 +221,8 @@ final class PartitionHost {
                 present::contain,
                 clock.millis(),
                 load.pressure(partition, batch),
-                load.observer());
+                load.observer(),
+                spill.decide(partition, bucket));
     }
 
     /** Returns the codec for whole buckets. */
@@ -249,8 +250,7 @@ final class PartitionHost {
             return new BatchOutcome.Rejected(BatchRejection.DISK_UNWRITABLE);
         }
         try {
-            BatchOutcome outcome = bucket.apply(
-                    batch, applyContext(hazelcast, partition, batch).with(spill.decide(partition, bucket)));
+            BatchOutcome outcome = bucket.apply(batch, applyContext(hazelcast, partition, bucket, batch));
             load.applied(partition, bucket);
             if (outcome instanceof BatchOutcome.Applied applied) {
                 carried.at(applied.step().timeOf(batch));

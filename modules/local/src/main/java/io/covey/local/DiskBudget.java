@@ -70,7 +70,7 @@ final class DiskBudget {
     }
 
     boolean isNearlyFull(long bytes) {
-        return bytes >= bytesMax / 100 * SpillStatistics.WARNING_PERCENT;
+        return SpillStatistics.isNearlyFull(bytes, bytesMax);
     }
 
     /** Updates the growth rate. */
@@ -106,8 +106,7 @@ final class DiskBudget {
                     bytesMax,
                     secondsUntilFull < 0 ? "never" : secondsUntilFull,
                     largest.stream()
-                            .map(each ->
-                                    "'" + each.queue().name().replaceAll("\\p{Cntrl}", "?") + "':" + each.queueBytes())
+                            .map(each -> "'" + each.queue().printable() + "':" + each.queueBytes())
                             .collect(Collectors.joining(",")));
         }
     }

@@ -68,7 +68,7 @@ final class QueueReader {
             LOG.error(
                     "no reachable node has the next messages of a queue, retrying; queue='{}' partition={} cause={}."
                             + " Start the nodes that are down, or restart with storage.recovery=salvage to drop them",
-                    read.queue().name().replaceAll("\\p{Cntrl}", "?"),
+                    read.queue().printable(),
                     partition,
                     failure == null ? "missing or damaged on disk" : failure.getMessage());
         }

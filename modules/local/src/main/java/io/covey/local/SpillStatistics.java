@@ -31,6 +31,10 @@ public record SpillStatistics(
     public static final SpillStatistics NONE = new SpillStatistics(0, 0, 0, 0, -1, 0, 0, 0, List.of());
 
     public boolean isNearlyFull() {
+        return isNearlyFull(bytes, bytesMax);
+    }
+
+    static boolean isNearlyFull(long bytes, long bytesMax) {
         return bytesMax > 0 && bytes >= bytesMax / 100 * WARNING_PERCENT;
     }
 }
