@@ -25,6 +25,9 @@ final class GridMember {
     final Map<Long, Long> heardAtMillis = new HashMap<>();
     final Set<Integer> migrating = new HashSet<>();
     final Map<Long, Long> expelledAtMillis = new HashMap<>();
+    /** Members that have left the view since the last check of whether their process has exited. */
+    final List<Long> unprobed = new ArrayList<>();
+
     List<Long> view = List.of();
     long viewNumber;
     long viewSinceMillis;
@@ -165,6 +168,7 @@ final class GridMember {
             if (!members.contains(member)) {
                 expelledAtMillis.putIfAbsent(member, nowMillis);
                 left(member, nowMillis);
+                unprobed.add(member);
             }
         }
         members.forEach(member -> heardAtMillis.putIfAbsent(member, nowMillis));

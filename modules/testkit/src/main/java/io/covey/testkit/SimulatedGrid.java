@@ -385,6 +385,7 @@ final class SimulatedGrid {
         boolean slept = events.nowMillis() - member.checkedAtMillis > HEARTBEAT_LIMIT_MILLIS;
         member.checkedAtMillis = events.nowMillis();
         member.expireLeases(events.nowMillis());
+        probeDeparted(member);
         if (member.isJoined() && !member.merging && (slept || actingMaster(member) == member.id())) {
             List<Long> remaining = member.view.stream()
                     .filter(n -> n == member.id() || !slept && !isLost(member, n))
@@ -395,6 +396,17 @@ final class SimulatedGrid {
             }
         }
         events.after(CHECK_MILLIS * 1000, member.process, () -> check(member));
+    }
+
+    /** Reports the departed members whose hosts refuse a connection, because their process has exited. */
+    private void probeDeparted(GridMember member) {
+        for (long node : member.unprobed) {
+            GridMember departed = known(node);
+            if (member.hasMerged() && !departed.process.isAlive() && reachable(member, departed)) {
+                member.node().processExited(departed.incarnation().id());
+            }
+        }
+        member.unprobed.clear();
     }
 
     /** Returns snapshots of the replicas that a member keeps through a split-brain merge. */
