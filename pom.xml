@@ -36,6 +36,9 @@
     <module>modules/config</module>
     <module>modules/tls</module>
     <module>modules/bridge</module>
+    <module>modules/rules</module>
+    <module>modules/targets</module>
+    <module>modules/sink</module>
     <module>modules/server</module>
     <module>modules/cli</module>
     <module>modules/embedded</module>
@@ -360,6 +363,21 @@
       <dependency>
         <groupId>io.covey</groupId>
         <artifactId>covey-outbound</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.covey</groupId>
+        <artifactId>covey-rules</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.covey</groupId>
+        <artifactId>covey-targets</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.covey</groupId>
+        <artifactId>covey-sink</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -1,0 +1,4 @@
+@NullMarked
+package io.covey.rules;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.covey.sink;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.covey.targets;
+
+import org.jspecify.annotations.NullMarked;
