@@ -15,5 +15,9 @@
       <groupId>io.covey</groupId>
       <artifactId>covey-protocol</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
   </dependencies>
 </project>

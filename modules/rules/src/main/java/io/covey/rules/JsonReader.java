@@ -1,0 +1,136 @@
+package io.covey.rules;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import io.covey.rules.RuleException.Reason;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Parses UTF-8 JSON into the values that {@link Values} describes. */
+final class JsonReader {
+    /** A parsed value takes up to about 100 bytes of heap, so this also bounds the memory of a document. */
+    private static final int STEPS_PER_VALUE = 4;
+
+    private static final int[] NO_BINARIES = {};
+    private static final JsonFactory FACTORY = JsonFactory.builder()
+            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+            .disable(JsonFactory.Feature.CHARSET_DETECTION)
+            .enable(StreamReadFeature.USE_FAST_DOUBLE_PARSER)
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxNumberLength(Values.DIGITS_MAX)
+                    .maxNameLength(Budget.OUTPUT_BYTES_MAX)
+                    .maxStringLength(Integer.MAX_VALUE)
+                    .build())
+            .build();
+
+    private final JsonParser parser;
+    private final Budget budget;
+    private final int[] binaries;
+    private int strings;
+
+    private JsonReader(JsonParser parser, Budget budget, int[] binaries) {
+        this.parser = parser;
+        this.budget = budget;
+        this.binaries = binaries;
+    }
+
+    /** Parses one JSON document, or throws a {@link RuleException}. */
+    static Object read(byte[] json, Budget budget) {
+        return read(json, 0, json.length, NO_BINARIES, budget);
+    }
+
+    /** Parses a document in which the string values with the given ascending ordinals are Base64 of binary data. */
+    static Object read(byte[] json, int offset, int length, int[] binaries, Budget budget) {
+        budget.charge(4 * STEPS_PER_VALUE);
+        budget.chargeBytes(length);
+        try (JsonParser parser = FACTORY.createParser(json, offset, length)) {
+            Object value = new JsonReader(parser, budget, binaries).value(parser.nextToken(), 0);
+            if (parser.nextToken() != null) {
+                throw invalid("it continues after the first value");
+            }
+            return value;
+        } catch (JsonProcessingException e) {
+            throw invalid(summary(e.getOriginalMessage()));
+        } catch (IOException e) {
+            throw invalid(summary(String.valueOf(e.getMessage())));
+        }
+    }
+
+    /** Cuts off Jackson's advice for programmers, and control characters that came from the input. */
+    private static String summary(String message) {
+        int end = 0;
+        while (end < Math.min(message.length(), 120)
+                && message.charAt(end) >= ' '
+                && !message.startsWith(": ", end)
+                && !message.startsWith(", from `", end)) {
+            end++;
+        }
+        return message.substring(0, end);
+    }
+
+    private static RuleException invalid(String problem) {
+        return new RuleException(Reason.INVALID_JSON, "invalid JSON: " + problem);
+    }
+
+    private Object value(@Nullable JsonToken token, int depth) throws IOException {
+        if (token == null) {
+            throw invalid("it is empty");
+        }
+        budget.charge(STEPS_PER_VALUE);
+        return switch (token) {
+            case START_OBJECT -> object(depth + 1);
+            case START_ARRAY -> array(depth + 1);
+            case VALUE_STRING ->
+                Arrays.binarySearch(binaries, strings++) >= 0 ? parser.getBinaryValue() : parser.getText();
+            case VALUE_NUMBER_INT -> integer();
+            case VALUE_NUMBER_FLOAT -> fraction();
+            case VALUE_TRUE -> true;
+            case VALUE_FALSE -> false;
+            case VALUE_NULL -> Nil.NULL;
+            default -> throw invalid("unexpected " + token);
+        };
+    }
+
+    private Object integer() throws IOException {
+        if (parser.getNumberType() != JsonParser.NumberType.BIG_INTEGER) {
+            return parser.getLongValue();
+        }
+        budget.charge(parser.getTextLength());
+        return parser.getBigIntegerValue();
+    }
+
+    private Object fraction() throws IOException {
+        double value = parser.getDoubleValue();
+        if (!Double.isFinite(value)) {
+            throw invalid("a number is out of range");
+        }
+        return value;
+    }
+
+    private Map<String, Object> object(int depth) throws IOException {
+        Budget.checkDepth(depth);
+        Map<String, Object> fields = new LinkedHashMap<>();
+        for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+            fields.put(name, value(parser.nextToken(), depth));
+        }
+        return fields;
+    }
+
+    private List<Object> array(int depth) throws IOException {
+        Budget.checkDepth(depth);
+        List<Object> items = new ArrayList<>();
+        for (JsonToken token = parser.nextToken(); token != JsonToken.END_ARRAY; token = parser.nextToken()) {
+            items.add(value(token, depth));
+        }
+        return items;
+    }
+}

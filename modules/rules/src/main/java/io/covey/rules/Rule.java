@@ -1,0 +1,78 @@
+package io.covey.rules;
+
+import io.covey.protocol.TopicFilters;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Selects messages by topic and turns each into zero or more rows. Immutable and thread-safe. */
+public final class Rule {
+    private final List<String> topicFilters;
+    private final Function<RuleInput, List<Row>> statement;
+
+    private Rule(List<String> topicFilters, Function<RuleInput, List<Row>> statement) {
+        this.topicFilters = topicFilters.stream().distinct().toList();
+        this.statement = statement;
+    }
+
+    /**
+     * Returns a rule that turns every message on these topics into one {@linkplain Row#isPassThrough pass-through} row.
+     *
+     * @throws IllegalArgumentException if there is no filter, or one that a rule cannot select from
+     */
+    public static Rule ofTopics(List<String> topicFilters) {
+        if (topicFilters.isEmpty()) {
+            throw new IllegalArgumentException("at least one Topic Filter is required");
+        }
+        for (String filter : topicFilters) {
+            String problem = problemOf(filter);
+            if (problem != null) {
+                throw new IllegalArgumentException(problem);
+            }
+        }
+        return new Rule(topicFilters, input -> List.of(Row.ofMessage(input)));
+    }
+
+    /** Returns why a rule cannot select from this Topic Filter, or null if it can. */
+    static @Nullable String problemOf(String filter) {
+        String quoted = "\"" + Values.excerpt(filter) + "\"";
+        if (!TopicFilters.isValidFilter(filter)) {
+            return quoted + " is not a valid Topic Filter: it must not be empty, + and # must be whole levels, and #"
+                    + " must be last";
+        }
+        if (TopicFilters.isShared(TopicFilters.canonical(filter))) {
+            return quoted + " is a Shared Subscription; use its Topic Filter without the prefix";
+        }
+        if (filter.equals("$events") || filter.startsWith("$events/")) {
+            return quoted + " selects client events, which are not supported yet; rules can select only messages";
+        }
+        if (filter.startsWith("$bridges/") || filter.startsWith("$sources/")) {
+            return quoted + " is an EMQX data source; select from the local topics of a bridge instead";
+        }
+        return null;
+    }
+
+    /** Returns the distinct Topic Filters. They can overlap: evaluate the rule once per message, not per filter. */
+    public List<String> topicFilters() {
+        return topicFilters;
+    }
+
+    /** Returns whether one of the Topic Filters matches this Topic Name. */
+    public boolean matches(String topic) {
+        for (int i = 0; i < topicFilters.size(); i++) {
+            if (TopicFilters.matches(topicFilters.get(i), topic)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Returns the rows for a message: none if its topic or a condition does not match.
+     *
+     * @throws RuleException if the rule fails on this message; it then has no output
+     */
+    public List<Row> evaluate(RuleInput input) {
+        return matches(input.message().topic()) ? statement.apply(input) : List.of();
+    }
+}

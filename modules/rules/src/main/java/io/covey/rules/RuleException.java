@@ -1,0 +1,51 @@
+package io.covey.rules;
+
+import java.util.Locale;
+import java.util.Objects;
+
+/** A rule failed on one message. It has no stack trace, because publishers can cause one with every message. */
+public final class RuleException extends RuntimeException {
+    /** Why a rule failed. */
+    public enum Reason {
+        /** The rule reads a field of a payload, or decodes a value, that is not JSON. */
+        INVALID_JSON,
+        /** An operator or function got a value that it does not accept. */
+        INVALID_VALUE,
+        /** The rule used up its steps. */
+        STEP_LIMIT,
+        /** A value is nested too deeply. */
+        DEPTH_LIMIT,
+        /** The rule produced too many rows or bytes. */
+        OUTPUT_LIMIT;
+
+        /** Returns the value of the metric label, such as {@code invalid_json}. */
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    private final Reason reason;
+
+    RuleException(Reason reason, String message) {
+        super(message, null, false, false);
+        this.reason = reason;
+    }
+
+    static RuleException invalid(String message) {
+        return new RuleException(Reason.INVALID_VALUE, message);
+    }
+
+    /** Returns a copy whose message starts with the clause or function that failed. */
+    RuleException in(String context) {
+        return new RuleException(reason, context + ": " + getMessage());
+    }
+
+    public Reason reason() {
+        return reason;
+    }
+
+    @Override
+    public String getMessage() {
+        return Objects.requireNonNull(super.getMessage());
+    }
+}

@@ -1,0 +1,230 @@
+package io.covey.rules;
+
+import io.covey.protocol.ByteReader;
+import io.covey.protocol.ByteWriter;
+import io.covey.protocol.Message;
+import io.covey.protocol.Properties;
+import io.covey.protocol.Property;
+import io.covey.protocol.UserProperty;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One message as rules see it. Columns are computed when a rule reads them. Pass the same instance to all rules that
+ * match the message, so that its payload is parsed once. Not thread-safe.
+ */
+public final class RuleInput {
+    /** The columns of {@code SELECT *}, in order. */
+    static final List<String> COLUMNS = List.of(
+            "id",
+            "clientid",
+            "username",
+            "topic",
+            "qos",
+            "payload",
+            "flags",
+            "pub_props",
+            "peerhost",
+            "peername",
+            "client_attrs",
+            "publish_received_at",
+            "timestamp",
+            "node",
+            "event");
+
+    private final Message message;
+    private final String clientId;
+    private final @Nullable String username;
+    private final @Nullable String peerAddress;
+    private final String node;
+    private final long timestampMillis;
+    private final long messageId;
+    private final LongSupplier random;
+
+    /** The parsed payload, or the {@link RuleException} that says why it is not JSON. */
+    private @Nullable Object parsedPayload;
+
+    private long parseSteps;
+
+    /**
+     * Creates the input without copying or parsing anything.
+     *
+     * @param peerAddress the publisher's {@code host:port}, or null if it has none
+     * @param timestampMillis the current time: the column {@code timestamp} and the clock of the time functions
+     * @param messageId a number that no other message in the cluster has in the same millisecond; the column {@code
+     *     id} combines it with the time
+     * @param random the source of 64 random bits for {@code uuid_v4()} and {@code random()}
+     */
+    public RuleInput(
+            Message message,
+            String clientId,
+            @Nullable String username,
+            @Nullable String peerAddress,
+            String node,
+            long timestampMillis,
+            long messageId,
+            LongSupplier random) {
+        this.message = message;
+        this.clientId = clientId;
+        this.username = username;
+        this.peerAddress = peerAddress;
+        this.node = node;
+        this.timestampMillis = timestampMillis;
+        this.messageId = messageId;
+        this.random = random;
+    }
+
+    public Message message() {
+        return message;
+    }
+
+    public String clientId() {
+        return clientId;
+    }
+
+    public long timestampMillis() {
+        return timestampMillis;
+    }
+
+    long nextRandom() {
+        return random.getAsLong();
+    }
+
+    /**
+     * Returns a column or {@link Nil#MISSING}. Rules look every name up here when they run, so another kind of input,
+     * such as an event, only needs its own version of this method and of {@link #columns}.
+     */
+    Object column(String name) {
+        return switch (name) {
+            case "payload" -> message.payload();
+            case "clientid" -> clientId;
+            case "topic" -> message.topic();
+            case "username" -> username == null ? Nil.MISSING : username;
+            case "qos" -> (long) message.qos().value();
+            case "timestamp" -> timestampMillis;
+            case "publish_received_at" -> message.publishedAtMillis();
+            case "id" -> id();
+            case "flags" -> flags();
+            case "pub_props" -> properties();
+            case "peername" -> peerAddress == null ? Nil.MISSING : peerAddress;
+            case "peerhost" -> peerAddress == null ? Nil.MISSING : host(peerAddress);
+            case "client_attrs" -> Map.of();
+            case "node" -> node;
+            case "event" -> "message.publish";
+            default -> Nil.MISSING;
+        };
+    }
+
+    /** Returns a new map of all columns. */
+    Map<String, Object> columns() {
+        Map<String, Object> columns = new LinkedHashMap<>(32);
+        for (String name : COLUMNS) {
+            columns.put(name, column(name));
+        }
+        return columns;
+    }
+
+    /** Returns the parsed payload. Every rule pays for the parse, so that its outcome does not depend on the others. */
+    Object parsedPayload(Budget budget) {
+        Object parsed = parsedPayload;
+        if (parsed == null) {
+            Budget own = new Budget();
+            try {
+                parsed = JsonReader.read(message.payload(), own);
+            } catch (RuleException e) {
+                parsed = e.in("payload");
+            }
+            parsedPayload = parsed;
+            parseSteps = own.used();
+        }
+        budget.charge(parseSteps);
+        if (parsed instanceof RuleException failure) {
+            throw failure;
+        }
+        return parsed;
+    }
+
+    private String id() {
+        HexFormat hex = HexFormat.of().withUpperCase();
+        return hex.toHexDigits(message.publishedAtMillis() * 1000) + hex.toHexDigits(messageId);
+    }
+
+    private static String host(String address) {
+        int colon = address.lastIndexOf(':');
+        String host = colon < 0 ? address : address.substring(0, colon);
+        return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
+    }
+
+    private Map<String, Object> flags() {
+        Map<String, Object> flags = new LinkedHashMap<>(4);
+        flags.put("dup", false); // A broker does not propagate the publisher's DUP flag [MQTT 5.0, 3.3.1.1].
+        flags.put("retain", message.retain());
+        return flags;
+    }
+
+    private Map<String, Object> properties() {
+        Map<String, Object> named = new LinkedHashMap<>();
+        Map<String, Object> user = new LinkedHashMap<>();
+        List<Object> pairs = new ArrayList<>();
+        named.put("User-Property", user);
+        for (Properties.Entry entry : message.properties().entries()) {
+            if (entry.value() instanceof UserProperty property) {
+                Map<String, Object> pair = new LinkedHashMap<>(4);
+                pair.put("key", property.name());
+                pair.put("value", property.value());
+                pairs.add(pair);
+                user.put(property.name(), property.value());
+                named.put("User-Property-Pairs", pairs);
+            } else {
+                named.put(propertyName(entry.property()), entry.value());
+            }
+        }
+        if (message.expiresAtMillis() != Message.NEVER) {
+            named.put("Message-Expiry-Interval", (message.expiresAtMillis() - message.publishedAtMillis()) / 1000);
+        }
+        return named;
+    }
+
+    private static String propertyName(Property property) {
+        return switch (property) {
+            case PAYLOAD_FORMAT_INDICATOR -> "Payload-Format-Indicator";
+            case CONTENT_TYPE -> "Content-Type";
+            case RESPONSE_TOPIC -> "Response-Topic";
+            case CORRELATION_DATA -> "Correlation-Data";
+            default -> property.name();
+        };
+    }
+
+    void write(ByteWriter out) {
+        message.write(out);
+        out.string(clientId).string(node).varLong(timestampMillis).i64(messageId);
+        writeOptional(username, out);
+        writeOptional(peerAddress, out);
+    }
+
+    private static void writeOptional(@Nullable String value, ByteWriter out) {
+        out.bool(value != null);
+        if (value != null) {
+            out.string(value);
+        }
+    }
+
+    /** Reads a stored input for its columns. No rule runs on it, so it has no source of randomness. */
+    static RuleInput read(ByteReader in) {
+        Message message = Message.read(in);
+        String clientId = in.string();
+        String node = in.string();
+        long timestamp = in.varLong();
+        long id = in.i64();
+        String username = in.bool() ? in.string() : null;
+        String peerAddress = in.bool() ? in.string() : null;
+        return new RuleInput(message, clientId, username, peerAddress, node, timestamp, id, () -> {
+            throw new IllegalStateException("a stored message has no source of randomness");
+        });
+    }
+}
