@@ -22,10 +22,10 @@ public final class Key<T> {
         return name;
     }
 
-    /** Returns this key for one listener or bridge: {@code listeners.*.port} becomes {@code listeners.ws.port}. */
+    /** Returns this key for one listener, bridge or sink: {@code listeners.*.port} becomes {@code listeners.ws.port}. */
     public Key<T> named(String entry) {
         if (name.indexOf('*') < 0) {
-            throw new IllegalArgumentException(name + " is not a key of a listener or bridge");
+            throw new IllegalArgumentException(name + " is not a key of a listener, bridge or sink");
         }
         return new Key<>(name.replace("*", entry), reader);
     }

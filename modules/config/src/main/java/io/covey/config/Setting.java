@@ -32,6 +32,7 @@ record Setting(
         boolean tuning,
         boolean reloadable) {
 
+    private static final Pattern ENTRY_NAME = Pattern.compile("[a-z0-9][a-z0-9-]*");
     private static final Pattern HOST = Pattern.compile("[A-Za-z0-9._-]+");
 
     /** An IPv6 address has at least two colons, while a host name with a port has one. */
@@ -120,7 +121,13 @@ record Setting(
         if (key.indexOf('*') < 0) {
             return key.equals(concrete);
         }
-        return Pattern.matches(key.replace(".", "\\.").replace("*", "[a-z0-9][a-z0-9-]*"), concrete);
+        int star = key.indexOf('*');
+        int suffix = key.length() - star - 1;
+        int nameEnd = concrete.length() - suffix;
+        return nameEnd > star
+                && concrete.regionMatches(nameEnd, key, star + 1, suffix)
+                && concrete.regionMatches(0, key, 0, star)
+                && ENTRY_NAME.matcher(concrete).region(star, nameEnd).matches();
     }
 
     /** Returns the normalized value, or throws a {@link ConfigurationException} if it is invalid. */

@@ -28,7 +28,8 @@ final class Settings {
                     AuthKeys.KEYS,
                     AccessKeys.KEYS,
                     MqttKeys.KEYS,
-                    BridgeKeys.KEYS)
+                    BridgeKeys.KEYS,
+                    SinkKeys.KEYS)
             .flatMap(group -> group.settings().stream())
             .toList();
 

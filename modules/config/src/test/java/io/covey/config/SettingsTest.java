@@ -46,9 +46,10 @@ class SettingsTest {
     @ParameterizedTest
     @MethodSource("all")
     void withoutAnythingAKeyHasItsDefault(Setting setting) {
-        boolean isOfBridge = setting.key().startsWith("bridges.");
+        boolean needsEntry =
+                setting.key().startsWith("bridges.") || setting.key().startsWith("sinks.");
         Configuration configuration =
-                ConfigurationLoader.load(null, Map.of(), isOfBridge ? List.of(anotherKey(setting)) : List.of());
+                ConfigurationLoader.load(null, Map.of(), needsEntry ? List.of(anotherKey(setting)) : List.of());
 
         String expected = setting.key().equals("listeners.*.port") ? "1883" : setting.defaultValue();
         assertThat(configuration.text(concrete(setting))).isEqualTo(expected);
@@ -100,8 +101,11 @@ class SettingsTest {
         }
     }
 
-    /** An assignment to another key of the same bridge, since there is none by default. */
+    /** An assignment to another key of the same bridge or sink, since there is none by default. */
     private static String anotherKey(Setting setting) {
+        if (setting.key().startsWith("sinks.")) {
+            return setting.key().endsWith(".sql") ? "sinks.tcp.topics=x" : "sinks.tcp.sql=x";
+        }
         return setting.key().endsWith(".address") ? "bridges.tcp.user-name=x" : "bridges.tcp.address=x";
     }
 
