@@ -74,6 +74,8 @@
     <mariadb.version>3.5.11</mariadb.version>
     <hikaricp.version>7.0.2</hikaricp.version>
     <h2.version>2.3.232</h2.version>
+    <antlr.version>4.13.2</antlr.version>
+    <re2j.version>1.8</re2j.version>
     <picocli.version>4.7.7</picocli.version>
     <snakeyaml.version>2.10</snakeyaml.version>
     <commons-text.version>1.14.0</commons-text.version>
@@ -259,6 +261,16 @@
         <groupId>com.h2database</groupId>
         <artifactId>h2</artifactId>
         <version>${h2.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.antlr</groupId>
+        <artifactId>antlr4-runtime</artifactId>
+        <version>${antlr.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.re2j</groupId>
+        <artifactId>re2j</artifactId>
+        <version>${re2j.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>
