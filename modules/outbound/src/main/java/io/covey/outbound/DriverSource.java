@@ -77,6 +77,7 @@ final class DriverSource implements DataSource {
             properties.setProperty("password", new String(password, StandardCharsets.UTF_8));
         }
         driverOptions().forEach(properties::setProperty);
+        settings.driverOptions().forEach(properties::setProperty);
         return properties;
     }
 

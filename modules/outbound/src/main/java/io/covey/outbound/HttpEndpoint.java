@@ -1,15 +1,15 @@
 package io.covey.outbound;
 
-import io.covey.tls.RemoteTrustManager;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
-import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.PoolOptions;
+import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.TrustOptions;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,8 +53,23 @@ public final class HttpEndpoint implements AutoCloseable {
     /** Counts exchanges that did not time out, to distinguish a stalled server from one slow request. */
     private long endedInTime;
 
-    /** A complete response, with its body decoded as UTF-8. */
-    public record Response(int status, String body) {}
+    /**
+     * A complete response, with its body decoded as UTF-8.
+     *
+     * @param retryAfter the value of the Retry-After header, or the empty string
+     */
+    public record Response(int status, String body, String retryAfter) {
+        public Response(int status, String body) {
+            this(status, body, "");
+        }
+    }
+
+    /**
+     * A request to the configured server.
+     *
+     * @param target the encoded path and query, or the empty string for those of the configured URL
+     */
+    public record Request(String method, String target, Map<String, String> headers, byte[] body) {}
 
     /** The request was not sent, because all connections were in use. It does not mean that the server is down. */
     public static final class BusyException extends IOException {
@@ -73,14 +88,13 @@ public final class HttpEndpoint implements AutoCloseable {
         this.releaseVertx = releaseVertx;
         this.context = vertx.getOrCreateContext();
         this.client = vertx.createHttpClient(options(settings), new PoolOptions().setHttp1MaxSize(connections));
-        RemoteTrustManager trusted = settings.trusted;
-        this.reloadTimer = trusted == null
+        this.reloadTimer = settings.trusted == null && settings.certificate == null
                 ? -1
                 : vertx.setPeriodic(
                         CA_RELOAD_MILLIS,
                         timer -> vertx.executeBlocking(() -> {
-                            trusted.refresh();
-                            return trusted;
+                            settings.reloadCertificates();
+                            return settings;
                         }));
     }
 
@@ -100,17 +114,29 @@ public final class HttpEndpoint implements AutoCloseable {
                 .setConnectTimeout(settings.timeoutMillis)
                 .setSslHandshakeTimeout(settings.timeoutMillis)
                 .setSslHandshakeTimeoutUnit(TimeUnit.MILLISECONDS);
+        if (settings.certificate != null) {
+            options.setKeyCertOptions(KeyCertOptions.wrap(settings.certificate));
+        }
         return settings.trusted == null ? options : options.setTrustOptions(TrustOptions.wrap(settings.trusted));
     }
 
     /** Sends a GET and follows redirects, except from https to http. */
     public CompletableFuture<Response> get(Map<String, String> headers) {
-        return submit(new HttpExchange(settings, HttpMethod.GET, headers, ""));
+        return submit(new HttpExchange(settings, new Request("GET", "", headers, new byte[0]), false));
     }
 
     /** Sends a POST. A redirect is returned to the caller, because following it would disclose the body. */
     public CompletableFuture<Response> post(Map<String, String> headers, String body) {
-        return submit(new HttpExchange(settings, HttpMethod.POST, headers, body));
+        byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
+        return submit(new HttpExchange(settings, new Request("POST", "", headers, bytes), false));
+    }
+
+    /**
+     * Sends a request whose outcome is its status. A long response body is truncated instead of failing the request,
+     * which the server has already processed.
+     */
+    public CompletableFuture<Response> send(Request request) {
+        return submit(new HttpExchange(settings, request, true));
     }
 
     private CompletableFuture<Response> submit(HttpExchange exchange) {

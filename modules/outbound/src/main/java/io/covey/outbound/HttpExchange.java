@@ -11,7 +11,7 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLException;
@@ -33,8 +33,8 @@ final class HttpExchange {
 
     private final HttpSettings settings;
     private final HttpMethod method;
-    private final Map<String, String> headers;
-    private final String body;
+    private final HttpEndpoint.Request content;
+    private final boolean truncates;
 
     private Runnable onEnd = () -> {};
     private HttpUrl url;
@@ -48,11 +48,12 @@ final class HttpExchange {
 
     private String phase = "";
 
-    HttpExchange(HttpSettings settings, HttpMethod method, Map<String, String> headers, String body) {
+    /** @param truncates whether a response body above the limit is truncated; otherwise the exchange fails */
+    HttpExchange(HttpSettings settings, HttpEndpoint.Request content, boolean truncates) {
         this.settings = settings;
-        this.method = method;
-        this.headers = headers;
-        this.body = body;
+        this.method = HttpMethod.valueOf(content.method());
+        this.content = content;
+        this.truncates = truncates;
         this.url = settings.url;
     }
 
@@ -89,11 +90,11 @@ final class HttpExchange {
                 .setSsl(url.tls())
                 .setHost(url.uriHost())
                 .setPort(url.port())
-                .setURI(url.target())
+                .setURI(content.target().isEmpty() || redirects > 0 ? url.target() : content.target())
                 .setProxyOptions(settings.proxyFor(url))
                 .setConnectTimeout(settings.timeoutMillis) // removes the request from the pool's own queue
                 .putHeader("User-Agent", "covey");
-        headers.forEach(options::putHeader);
+        content.headers().forEach(options::putHeader);
         if (!settings.authorization.isEmpty() && url.origin().equals(settings.url.origin())) {
             options.putHeader("Authorization", settings.authorization);
         }
@@ -108,7 +109,7 @@ final class HttpExchange {
         }
         active = request;
         phase = "waiting for the response";
-        (body.isEmpty() ? request.send() : request.send(body))
+        (content.body().length == 0 ? request.send() : request.send(Buffer.buffer(content.body())))
                 .onComplete(response -> receive(client, response), failure -> retryOrFail(client, failure));
     }
 
@@ -127,10 +128,10 @@ final class HttpExchange {
         Buffer received = Buffer.buffer();
         response.exceptionHandler(this::fail);
         response.handler(chunk -> {
-            if (received.length() + chunk.length() > BODY_BYTES_MAX) {
-                fail("the response is larger than " + BODY_BYTES_MAX + " bytes");
-            } else {
+            if (received.length() + chunk.length() <= BODY_BYTES_MAX) {
                 received.appendBuffer(chunk);
+            } else if (!truncates) {
+                fail("the response is larger than " + BODY_BYTES_MAX + " bytes");
             }
         });
         response.endHandler(ignored -> {
@@ -139,8 +140,10 @@ final class HttpExchange {
             if (method.equals(HttpMethod.GET) && location != null && REDIRECTS.contains(response.statusCode())) {
                 redirect(client, url.resolve(location));
             } else if (end()) {
-                result.complete(
-                        new HttpEndpoint.Response(response.statusCode(), received.toString(StandardCharsets.UTF_8)));
+                result.complete(new HttpEndpoint.Response(
+                        response.statusCode(),
+                        received.toString(StandardCharsets.UTF_8),
+                        Objects.requireNonNullElse(response.getHeader("Retry-After"), "")));
             }
         });
     }

@@ -5,6 +5,7 @@ import io.covey.config.ConfigurationException;
 import io.covey.config.HttpKeys;
 import io.covey.config.Key;
 import io.covey.tls.CertificateException;
+import io.covey.tls.ClientCertificate;
 import io.covey.tls.RemoteTrustManager;
 import io.vertx.core.net.ProxyOptions;
 import java.net.InetSocketAddress;
@@ -20,14 +21,17 @@ public final class HttpSettings {
     final HttpUrl url;
     final int timeoutMillis;
     final @Nullable RemoteTrustManager trusted;
+    final @Nullable ClientCertificate certificate;
 
     /** The value of the Authorization header, or the empty string. */
     final String authorization;
 
     private final @Nullable HttpUrl proxy;
 
-    private HttpSettings(Configuration configuration, HttpKeys keys) {
-        url = url(configuration, keys.url());
+    private HttpSettings(
+            Configuration configuration, HttpKeys keys, String urlText, @Nullable ClientCertificate certificate) {
+        this.certificate = certificate;
+        url = url(configuration, keys.url(), urlText);
         timeoutMillis = configuration.millis(keys.timeout());
         trusted = trusted(configuration, keys.caFile());
         authorization = authorization(configuration, keys.authorization(), url);
@@ -40,11 +44,33 @@ public final class HttpSettings {
      * @throws ConfigurationException if a value is invalid or the CA file is unusable
      */
     public static HttpSettings read(Configuration configuration, HttpKeys keys) {
-        return new HttpSettings(configuration, keys);
+        return new HttpSettings(configuration, keys, configuration.text(keys.url()), null);
     }
 
-    private static HttpUrl url(Configuration configuration, Key<String> key) {
-        HttpUrl url = HttpUrl.parse(configuration.text(key));
+    /**
+     * Reads and validates the keys of an endpoint whose URL key holds a template.
+     *
+     * @param url the value of the URL key without its placeholders
+     * @param certificate the client certificate for mutual TLS, or null
+     * @throws ConfigurationException if a value is invalid or the CA file is unusable
+     */
+    public static HttpSettings read(
+            Configuration configuration, HttpKeys keys, String url, @Nullable ClientCertificate certificate) {
+        return new HttpSettings(configuration, keys, url, certificate);
+    }
+
+    /** Reloads the CA file and the client certificate. Blocks on disk I/O. */
+    void reloadCertificates() {
+        if (trusted != null) {
+            trusted.refresh();
+        }
+        if (certificate != null) {
+            certificate.refresh();
+        }
+    }
+
+    private static HttpUrl url(Configuration configuration, Key<String> key, String text) {
+        HttpUrl url = HttpUrl.parse(text);
         if (url == null) {
             throw configuration.notAllowed(key, configuration.text(key), "a URL that starts with http:// or https://");
         }

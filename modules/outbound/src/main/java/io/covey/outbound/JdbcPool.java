@@ -52,6 +52,16 @@ public final class JdbcPool implements AutoCloseable {
         T run(PreparedStatement statement) throws SQLException;
     }
 
+    /**
+     * Uses a connection, which the pool resets afterwards. An open transaction is rolled back.
+     *
+     * @param <T> the result
+     */
+    @FunctionalInterface
+    public interface ConnectionCallback<T> {
+        T run(Connection connection) throws SQLException;
+    }
+
     /** The database did not respond: no connection, a lost connection, or a timeout. */
     public static final class UnavailableException extends SQLException {
         private static final long serialVersionUID = 1;
@@ -93,22 +103,38 @@ public final class JdbcPool implements AutoCloseable {
      * @throws SQLException if the database rejected the statement
      */
     public <T> T call(String sql, StatementCallback<T> work) throws SQLException {
+        return call(connection -> {
+            try (PreparedStatement statement = connection.prepareStatement(sql)) {
+                statement.setQueryTimeout(settings.timeoutSeconds());
+                return work.run(statement);
+            }
+        });
+    }
+
+    /**
+     * Runs work on one connection, and blocks for at most the timeout. The work sets the query timeout of its
+     * statements, and has to be idempotent, because it is retried once if the connection turns out to be dead.
+     *
+     * @throws UnavailableException if the database did not respond; the work may still be running
+     * @throws SQLException if the work failed
+     */
+    public <T> T call(ConnectionCallback<T> work) throws SQLException {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(settings.timeoutMillis());
         try {
-            return attempt(sql, work, deadline);
+            return attempt(work, deadline);
         } catch (SQLRecoverableException stale) {
             try {
-                return attempt(sql, work, deadline);
+                return attempt(work, deadline);
             } catch (SQLRecoverableException lost) {
                 throw new UnavailableException(String.valueOf(lost.getMessage()));
             }
         }
     }
 
-    private <T> T attempt(String sql, StatementCallback<T> work, long deadline) throws SQLException {
+    private <T> T attempt(ConnectionCallback<T> work, long deadline) throws SQLException {
         Connection connection = borrow(deadline);
         try {
-            return await(threads.submit(() -> execute(connection, sql, work)), connection, deadline);
+            return await(threads.submit(() -> execute(connection, work)), connection, deadline);
         } catch (RejectedExecutionException closed) {
             throw stopping(); // closing the pool also closes the borrowed connection
         }
@@ -148,11 +174,10 @@ public final class JdbcPool implements AutoCloseable {
         throw timedOut("a connection" + (failure == null ? "" : "; last error: " + failure));
     }
 
-    private <T> T execute(Connection connection, String sql, StatementCallback<T> work) throws SQLException {
+    private <T> T execute(Connection connection, ConnectionCallback<T> work) throws SQLException {
         try (connection) {
-            try (PreparedStatement statement = connection.prepareStatement(sql)) {
-                statement.setQueryTimeout(settings.timeoutSeconds());
-                return work.run(statement);
+            try {
+                return work.run(connection);
             } catch (SQLException failed) {
                 SQLException safe = driver.sanitized(failed);
                 if (connection.isValid(settings.timeoutSeconds())) {

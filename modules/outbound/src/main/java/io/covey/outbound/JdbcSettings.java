@@ -3,9 +3,11 @@ package io.covey.outbound;
 import io.covey.config.AuthKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.config.Key;
 import io.covey.config.Secret;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.Map;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.regex.Pattern;
@@ -17,12 +19,23 @@ import java.util.regex.Pattern;
  * @param user the database user, or the empty string if it is part of the URL
  * @param connections the size of the pool
  * @param timeoutMillis the deadline of one call, including the wait for a connection
+ * @param driverOptions options that override the pool's defaults; those in the URL take precedence
  */
-public record JdbcSettings(String url, String user, Secret password, int connections, int timeoutMillis) {
+public record JdbcSettings(
+        String url,
+        String user,
+        Secret password,
+        int connections,
+        int timeoutMillis,
+        Map<String, String> driverOptions) {
     private static final String MYSQL = "jdbc:mysql:";
 
     /** Neither driver supports {@code user:password@host}, and both would quote parts of it as a bad host or port. */
     private static final Pattern SUPPORTED = Pattern.compile("jdbc:(postgresql|mariadb):[^@?]+(\\?.*)?");
+
+    public JdbcSettings(String url, String user, Secret password, int connections, int timeoutMillis) {
+        this(url, user, password, connections, timeoutMillis, Map.of());
+    }
 
     /**
      * Reads and validates the {@code auth.sql} connection settings.
@@ -30,24 +43,33 @@ public record JdbcSettings(String url, String user, Secret password, int connect
      * @throws ConfigurationException if no driver accepts the URL
      */
     public static JdbcSettings read(Configuration configuration) {
-        String given = configuration.get(AuthKeys.SQL_URL);
-        // MariaDB's driver also serves MySQL, but only under its own scheme.
-        String url = given.startsWith(MYSQL) ? "jdbc:mariadb:" + given.substring(MYSQL.length()) : given;
-        if (!SUPPORTED.matcher(url).matches() || !hasDriver(url)) {
-            throw configuration.notAllowed(
-                    AuthKeys.SQL_URL,
-                    given,
-                    "jdbc:postgresql://HOST:PORT/DATABASE, jdbc:mariadb://HOST:PORT/DATABASE or"
-                            + " jdbc:mysql://HOST:PORT/DATABASE, with its driver on the class path; put credentials"
-                            + " into "
-                            + AuthKeys.SQL_USER + " and " + AuthKeys.SQL_PASSWORD);
-        }
         return new JdbcSettings(
-                url,
+                url(configuration, AuthKeys.SQL_URL, AuthKeys.SQL_USER, AuthKeys.SQL_PASSWORD),
                 configuration.get(AuthKeys.SQL_USER),
                 configuration.get(AuthKeys.SQL_PASSWORD),
                 configuration.get(AuthKeys.SQL_CONNECTIONS),
                 configuration.millis(AuthKeys.SQL_TIMEOUT));
+    }
+
+    /**
+     * Returns a configured JDBC URL in the form that the driver accepts.
+     *
+     * @throws ConfigurationException if no driver accepts the URL
+     */
+    public static String url(Configuration configuration, Key<String> key, Key<String> user, Key<Secret> password) {
+        String given = configuration.get(key);
+        // MariaDB's driver also serves MySQL, but only under its own scheme.
+        String url = given.startsWith(MYSQL) ? "jdbc:mariadb:" + given.substring(MYSQL.length()) : given;
+        if (!SUPPORTED.matcher(url).matches() || !hasDriver(url)) {
+            throw configuration.notAllowed(
+                    key,
+                    given,
+                    "jdbc:postgresql://HOST:PORT/DATABASE, jdbc:mariadb://HOST:PORT/DATABASE or"
+                            + " jdbc:mysql://HOST:PORT/DATABASE, with its driver on the class path; put credentials"
+                            + " into "
+                            + user + " and " + password);
+        }
+        return url;
     }
 
     private static synchronized boolean hasDriver(String url) {
@@ -65,7 +87,7 @@ public record JdbcSettings(String url, String user, Secret password, int connect
     }
 
     /** Returns the timeout rounded up to JDBC's unit. */
-    int timeoutSeconds() {
+    public int timeoutSeconds() {
         return (timeoutMillis + 999) / 1_000;
     }
 
