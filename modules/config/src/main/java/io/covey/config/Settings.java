@@ -29,7 +29,11 @@ final class Settings {
                     AccessKeys.KEYS,
                     MqttKeys.KEYS,
                     BridgeKeys.KEYS,
-                    SinkKeys.KEYS)
+                    SinkKeys.KEYS,
+                    TargetKeys.KEYS,
+                    HttpSinkKeys.KEYS,
+                    SqlSinkKeys.KEYS,
+                    KafkaSinkKeys.KEYS)
             .flatMap(group -> group.settings().stream())
             .toList();
 
