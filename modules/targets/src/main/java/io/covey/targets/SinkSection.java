@@ -1,0 +1,93 @@
+package io.covey.targets;
+
+import io.covey.config.Configuration;
+import io.covey.config.ConfigurationException;
+import io.covey.config.Key;
+import io.covey.config.TargetKeys;
+import io.covey.rules.RuleSyntaxException;
+import io.covey.rules.Template;
+import io.covey.tls.CertificateException;
+import io.covey.tls.CertificateFiles;
+import io.covey.tls.ClientCertificate;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The section {@code sinks.NAME} of a configuration. Its methods take keys that are not yet bound to a name. */
+record SinkSection(Configuration configuration, String name, String type) {
+    <T> T get(Key<T> key) {
+        return configuration.get(key.named(name));
+    }
+
+    /** Returns a value as text. Secrets are not masked. */
+    String text(Key<?> key) {
+        return configuration.text(key.named(name));
+    }
+
+    int timeoutMillis() {
+        return configuration.millis(TargetKeys.TIMEOUT.named(name));
+    }
+
+    /** Rejects the target keys that are set, except these and those that every target reads. */
+    void allowOnly(Key<?>... keys) {
+        List<Key<?>> allowed = new ArrayList<>(List.of(keys));
+        allowed.addAll(List.of(
+                TargetKeys.USER_NAME,
+                TargetKeys.PASSWORD,
+                TargetKeys.TIMEOUT,
+                TargetKeys.BATCH_SIZE,
+                TargetKeys.BATCH_BYTES));
+        TargetKeys.allowOnly(configuration, name, type, allowed);
+    }
+
+    /** Checks that a key has a value. */
+    void require(Key<?> key, String expected) {
+        if (text(key).isEmpty()) {
+            throw new ConfigurationException(key.named(name) + ": missing (sinks." + name + ".type is " + type
+                    + ", from " + configuration.source("sinks." + name + ".type") + "); expected " + expected);
+        }
+    }
+
+    ConfigurationException notAllowed(Key<?> key, String expected) {
+        return notAllowed(key, text(key), expected);
+    }
+
+    ConfigurationException notAllowed(Key<?> key, String shown, String expected) {
+        return configuration.notAllowed(key.named(name), shown, expected);
+    }
+
+    Template template(Key<String> key) {
+        return template(key, get(key));
+    }
+
+    /** Parses a part of a key's value. */
+    Template template(Key<?> key, String text) {
+        try {
+            return Template.parse(text);
+        } catch (RuleSyntaxException e) {
+            throw notAllowed(key, text, "a valid template: " + e.getMessage());
+        }
+    }
+
+    /** Returns the certificate for mutual TLS, or null if none is configured. */
+    @Nullable
+    ClientCertificate clientCertificate() {
+        String certificate = get(TargetKeys.CERTIFICATE_FILE);
+        String key = get(TargetKeys.KEY_FILE);
+        if (!key.isEmpty() || !text(TargetKeys.KEY_PASSWORD).isEmpty()) {
+            require(TargetKeys.CERTIFICATE_FILE, "the certificate that belongs to the private key");
+        }
+        if (certificate.isEmpty()) {
+            return null;
+        }
+        try {
+            return ClientCertificate.read(new CertificateFiles(
+                    Path.of(certificate), key.isEmpty() ? null : Path.of(key), text(TargetKeys.KEY_PASSWORD)));
+        } catch (CertificateException error) {
+            boolean ofKey = error.isOfKeyFile() && !key.isEmpty();
+            throw configuration.unusable(
+                    (ofKey ? TargetKeys.KEY_FILE : TargetKeys.CERTIFICATE_FILE).named(name), error);
+        }
+    }
+}

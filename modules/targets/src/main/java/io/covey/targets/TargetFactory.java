@@ -1,0 +1,24 @@
+package io.covey.targets;
+
+import io.covey.config.Configuration;
+import io.covey.config.ConfigurationException;
+
+/** The validated configuration of one sink's target. Reading it starts no thread and contacts no server. */
+public interface TargetFactory {
+    /**
+     * Reads and validates the target keys of a sink. May read certificate files.
+     *
+     * @param type {@code http}, {@code sql} or {@code kafka}
+     * @throws ConfigurationException if a value is missing or invalid, or belongs to another type of sink
+     */
+    static TargetFactory read(Configuration configuration, String sink, String type) {
+        SinkSection section = new SinkSection(configuration, sink, type);
+        return switch (type) {
+            case "http" -> new HttpTargetSettings(section);
+            default -> throw new IllegalArgumentException("no target of type " + type);
+        };
+    }
+
+    /** Creates the target, which connects with its first write. May block briefly to load classes. */
+    SinkTarget create();
+}

@@ -1,0 +1,53 @@
+package io.covey.targets;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.covey.config.ConfigurationException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Each invalid configuration is reported with its key and what is allowed, and without secrets. */
+class TargetConfigurationTest {
+    private static void assertRejected(String type, List<String> valid, String keys, String key, String message) {
+        assertThatThrownBy(() -> TestSink.read(type, Map.of(), TestSink.concat(valid, keys.split(" & "))))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageStartingWith("sinks.test." + key)
+                .hasMessageContaining(message)
+                .hasMessageNotContaining("s3cret");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    url=                                     | url              | missing
+                    url=ftp://user:s3cret@localhost          | url              | http://
+                    url=http://${clientid}.localhost/        | url              | in its path or query
+                    url=http://localhost${topic}             | url              | in its path or query
+                    url=http://localhost/${a}?key=s3cret x   | url              | are encoded
+                    url=http://localhost/${a                 | url              | valid template
+                    url=http://localhost/${a} & format=array | url              | no placeholders
+                    headers=A: ${a} & format=ndjson          | headers          | no placeholders
+                    headers=Authorization: s3cret            | headers          | authorization
+                    headers=A: 1; a: 2                       | headers          | each name once
+                    headers=A                                | headers          | NAME: VALUE
+                    body={"a": ${a}                          | body             | JSON
+                    body={"a": "\\${a}"}                     | body             | JSON
+                    format=influxdb                          | body             | MEASUREMENT
+                    format=form                              | body             | form fields
+                    signing-secret=whsec_s3cret              | signing-secret   | 24 random bytes
+                    reject-statuses=200                      | reject-statuses  | 300 to 599
+                    password=s3cret                          | user-name        | missing
+                    user-name=a & authorization=s3cret       | user-name        | authorization is set
+                    key-file=key.pem                         | certificate-file | missing
+                    ca-file=missing.pem                      | ca-file          | cannot be used
+                    servers=localhost                        | servers          | does not apply to a sink of type http
+                    """)
+    void http(String keys, String key, String message) {
+        assertRejected("http", List.of("url=http://localhost/"), keys, key, message);
+    }
+}
