@@ -57,7 +57,8 @@ public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Co
 
     /** Returns whether the batch has a published message to queue. */
     public boolean hasAppend() {
-        return commands.stream().anyMatch(Command.Append.class::isInstance);
+        return commands.stream()
+                .anyMatch(each -> each instanceof Command.Append || each instanceof Command.AppendToSinks);
     }
 
     /** Returns the large payloads of the messages in one command. */
@@ -75,6 +76,13 @@ public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Co
                 List<byte[]> found = before;
                 for (Command.EnqueueRetained.Item item : ((Command.EnqueueRetained) command).items()) {
                     found = item.message().addIfLarge(found);
+                }
+                yield found;
+            }
+            case APPEND_TO_SINKS -> {
+                List<byte[]> found = before;
+                for (Command.AppendToSinks.Row row : ((Command.AppendToSinks) command).rows()) {
+                    found = row.message().addIfLarge(found);
                 }
                 yield found;
             }
@@ -127,6 +135,7 @@ public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Co
                     READ_QUEUE,
                     PURGE_QUEUE,
                     PIN_QUEUE,
+                    LIST_SINK_QUEUES,
                     FIND_RETAINED -> before;
         };
     }

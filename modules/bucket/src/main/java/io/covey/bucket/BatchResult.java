@@ -30,7 +30,8 @@ public record BatchResult(List<Result> results, RouteDelta routes, List<OutboxEn
 
     private static Result forRetryCache(Result result) {
         return switch (result.type()) {
-            case SESSION_LIST, SUBSCRIPTION_LIST, QUEUE_CONTENTS, QUEUE_ON_DISK, RETAINED_PAGES -> NO_SESSION;
+            case SESSION_LIST, SUBSCRIPTION_LIST, QUEUE_CONTENTS, QUEUE_ON_DISK, RETAINED_PAGES, SINK_QUEUE_LIST ->
+                NO_SESSION;
             case MESSAGES_DROPPED, SESSIONS_DELETED -> EmptyResults.DONE;
             case DONE,
                     FENCED,
@@ -52,6 +53,7 @@ public record BatchResult(List<Result> results, RouteDelta routes, List<OutboxEn
                     NODE_LIST,
                     BOUND_TO_OTHER_USER,
                     QUEUES_LOADED,
+                    SINKS_APPENDED,
                     TRANSFER_RESULT -> result;
         };
     }

@@ -31,6 +31,8 @@ final class BucketState {
     private final OperatorQueries queries;
     private final SubscriptionSearch receivers;
     private final QueueSpiller spiller;
+    private final SinkQueues sinks;
+    private long batchOwner;
     private boolean routesRequested;
     private long snapshotPasses;
     private long timeMillis;
@@ -55,12 +57,14 @@ final class BucketState {
         queries = new OperatorQueries(sessions);
         receivers = new SubscriptionSearch(index, groups);
         spiller = new QueueSpiller(memoryAccount, sessions, groups, eviction);
+        sinks = new SinkQueues(memoryAccount, sessions, appendOrigins);
     }
 
     /** Adopts the owner's limits and decisions for the next batch, so that all replicas apply it identically. */
     void beginBatch(ReplicationStep step) {
         memoryAccount.setLimits(step.limits(), step.pressure());
         spiller.beginBatch(step);
+        batchOwner = step.owner();
     }
 
     /** Returns the cluster time of the last batch. */
@@ -103,6 +107,8 @@ final class BucketState {
             case DESCRIBE_SESSION -> connections.describe((Command.DescribeSession) command);
             case COMPLETE_TAKEOVER -> sessions.settle((Command.CompleteTakeover) command);
             case READ_NODES -> new Result.NodeList(nodes().boxed().toList());
+            case APPEND_TO_SINKS -> sinks.append((Command.AppendToSinks) command, batchOwner, nowMillis);
+            case LIST_SINK_QUEUES -> sinks.list();
             case JOIN -> groups.join((SharedCommand.Join) command, nowMillis);
             case LEAVE -> groups.leave((SharedCommand.Leave) command);
             case MEMBER_OFFLINE -> groups.markOffline((SharedCommand.MemberOffline) command);
@@ -128,6 +134,7 @@ final class BucketState {
     private Result advanceWatermark(Command.AdvanceWatermark advance, long nowMillis) {
         appendOrigins.raiseFloor(advance, nowMillis);
         retainOrigins.raiseFloor(advance, nowMillis);
+        sinks.raiseFloor(advance, nowMillis);
         return EmptyResults.DONE;
     }
 

@@ -245,6 +245,36 @@ public sealed interface Command {
     }
 
     /**
+     * Appends rows to queues of sinks in this bucket, either all or none, and creates the queues that do not exist.
+     * Each row is queued as {@link SinkQueues#stamped}. Returns {@link Result.SinksAppended}.
+     *
+     * @param origin the id that deduplicates the rows across batches, or null if only a retry of this batch can
+     *     duplicate them
+     */
+    record AppendToSinks(List<Row> rows, @Nullable DeduplicationId origin) implements Command {
+        /** A message for the queue with this client id. */
+        public record Row(String queue, Message message) {
+            public Row {
+                check(SinkQueues.isReserved(queue), "queue");
+            }
+        }
+
+        @Override
+        public long sizeBytes() {
+            long bytes = 0;
+            for (int i = 0; i < rows.size(); i++) {
+                bytes += BYTES + rows.get(i).message().sizeBytes();
+            }
+            return bytes;
+        }
+
+        @Override
+        public CommandType type() {
+            return CommandType.APPEND_TO_SINKS;
+        }
+    }
+
+    /**
      * Queues the retained messages for a session's new subscription. Messages that exceed the queue or bucket limit are
      * dropped and counted.
      */

@@ -45,6 +45,8 @@ final class CommandCodec {
             case DESCRIBE_SESSION -> writeDescribeSession(out, (Command.DescribeSession) command);
             case COMPLETE_TAKEOVER -> writeCompleteTakeover(out, (Command.CompleteTakeover) command);
             case READ_NODES -> out;
+            case APPEND_TO_SINKS -> SinkCodec.writeAppend(out, (Command.AppendToSinks) command);
+            case LIST_SINK_QUEUES -> out;
             case JOIN -> SharedCommandCodec.writeJoin(out, (SharedCommand.Join) command);
             case LEAVE -> SharedCommandCodec.writeLeave(out, (SharedCommand.Leave) command);
             case MEMBER_OFFLINE -> SharedCommandCodec.writeMemberOffline(out, (SharedCommand.MemberOffline) command);
@@ -107,6 +109,8 @@ final class CommandCodec {
             case DESCRIBE_SESSION -> new Command.DescribeSession(in.string());
             case COMPLETE_TAKEOVER -> new Command.CompleteTakeover(in.string(), in.varLong());
             case READ_NODES -> new Command.ReadNodes();
+            case APPEND_TO_SINKS -> SinkCodec.readAppend(in);
+            case LIST_SINK_QUEUES -> new MaintenanceCommand.ListSinkQueues();
             case JOIN -> SharedCommandCodec.readJoin(in);
             case LEAVE -> SharedCommandCodec.readLeave(in);
             case MEMBER_OFFLINE -> SharedCommandCodec.readMemberOffline(in);

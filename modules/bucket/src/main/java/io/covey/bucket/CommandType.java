@@ -32,6 +32,7 @@ public enum CommandType {
     DESCRIBE_SESSION(19),
     COMPLETE_TAKEOVER(20),
     READ_NODES(21),
+    APPEND_TO_SINKS(24),
     JOIN(64),
     LEAVE(65),
     MEMBER_OFFLINE(66),
@@ -50,7 +51,8 @@ public enum CommandType {
     PURGE_QUEUE(103),
     FIND_RETAINED(104),
     LOAD_SPILLED(105),
-    PIN_QUEUE(106);
+    PIN_QUEUE(106),
+    LIST_SINK_QUEUES(107);
 
     /** The tag of an {@link #OPEN_SESSION} command that also carries queue limits. */
     static final int OPEN_WITH_QUEUE_LIMITS_TAG = 22;

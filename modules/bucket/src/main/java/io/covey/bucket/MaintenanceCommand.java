@@ -233,6 +233,19 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         }
     }
 
+    /** Lists the queues of sinks. Returns {@link Result.SinkQueueList}. */
+    record ListSinkQueues() implements MaintenanceCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.LIST_SINK_QUEUES;
+        }
+
+        @Override
+        public boolean isQuery() {
+            return true;
+        }
+    }
+
     /** Returns whether the command is a read-only query. Queries are not written to the write-ahead log. */
     boolean isQuery();
 

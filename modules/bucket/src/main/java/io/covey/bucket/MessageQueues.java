@@ -129,7 +129,7 @@ final class MessageQueues {
 
     Result enqueue(Command.EnqueueRetained enqueue, long nowMillis) {
         DurableState durable = sessions.findDurable(enqueue.clientId(), enqueue.epoch());
-        if (durable == null) {
+        if (durable == null || durable.session().isSinkQueue()) {
             return EmptyResults.FENCED;
         }
         DeliveryQueue queue = durable.queue();

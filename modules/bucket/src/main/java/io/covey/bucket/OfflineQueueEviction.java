@@ -88,6 +88,7 @@ final class OfflineQueueEviction {
         for (SessionState session : sessions.sessions()) {
             DurableState durable = session.durable();
             if (session.owner() == null
+                    && !session.isSinkQueue()
                     && durable != null
                     && durable.queue().backlog().first() != null) {
                 offlineSessions.add(session);

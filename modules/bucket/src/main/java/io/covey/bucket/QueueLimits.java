@@ -16,6 +16,9 @@ public record QueueLimits(int messagesMax, long bytesMax, long secondsMax) {
     /** No overrides: the bucket's limits apply. */
     public static final QueueLimits BUCKET_DEFAULTS = new QueueLimits(0, 0, 0);
 
+    /** No limits. No client or bridge can have these values, so they mark a session as one of the {@link SinkQueues}. */
+    public static final QueueLimits SINK = new QueueLimits(Integer.MAX_VALUE, Long.MAX_VALUE, 0);
+
     private static final long MILLIS_PER_SECOND = 1_000;
 
     public QueueLimits {

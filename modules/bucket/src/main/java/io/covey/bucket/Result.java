@@ -448,6 +448,48 @@ public sealed interface Result {
         }
     }
 
+    /**
+     * The result of {@link Command.AppendToSinks}.
+     *
+     * @param timeMillis the time with which the rows were stamped
+     * @param dispatched the rows that fit into the window of their queue's worker
+     * @param refused the quota that rejected all rows, or null
+     */
+    record SinksAppended(long timeMillis, List<Dispatch> dispatched, @Nullable QuotaReason refused) implements Result {
+        /** The index of a row in the command, its worker, and its sequence in the queue. */
+        public record Dispatch(int row, ShardAddress shard, long epoch, long sequence) {}
+
+        @Override
+        public ResultType type() {
+            return ResultType.SINKS_APPENDED;
+        }
+    }
+
+    /** The result of {@link MaintenanceCommand.ListSinkQueues}. */
+    record SinkQueueList(List<Queue> queues) implements MaintenanceResult {
+        /**
+         * One queue of a sink.
+         *
+         * @param token a random value from the creation of the queue, which a worker opens it with as its user
+         * @param open whether a worker has the queue open
+         * @param oldestMillis when the oldest message was appended, or -1 if the queue is empty
+         */
+        public record Queue(
+                String id,
+                String token,
+                long epoch,
+                boolean open,
+                long nextSequence,
+                int messages,
+                long bytes,
+                long oldestMillis) {}
+
+        @Override
+        public ResultType type() {
+            return ResultType.SINK_QUEUE_LIST;
+        }
+    }
+
     /** The result of {@link Command.DescribeSession}. The session is null if the client id has none. */
     record SessionDescribed(@Nullable SessionDescription session) implements Result {
         @Override

@@ -56,6 +56,8 @@ final class ResultCodec {
             case RETAINED_PAGES -> writeRetainedPages(out, (Result.RetainedPages) result);
             case QUEUES_LOADED -> writeQueuesLoaded(out, (Result.QueuesLoaded) result);
             case QUEUE_ON_DISK -> out;
+            case SINKS_APPENDED -> SinkCodec.writeAppended(out, (Result.SinksAppended) result);
+            case SINK_QUEUE_LIST -> SinkCodec.writeList(out, (Result.SinkQueueList) result);
         };
     }
 
@@ -95,6 +97,8 @@ final class ResultCodec {
             case RETAINED_PAGES -> new Result.RetainedPages(ListCodec.read(in, ResultCodec::readPage));
             case QUEUES_LOADED -> new Result.QueuesLoaded(ListCodec.read(in, ResultCodec::readConsumer));
             case QUEUE_ON_DISK -> new Result.QueueOnDisk();
+            case SINKS_APPENDED -> SinkCodec.readAppended(in);
+            case SINK_QUEUE_LIST -> SinkCodec.readList(in);
         };
     }
 

@@ -30,6 +30,7 @@ public enum ResultType {
     CONNECTED_ELSEWHERE(17),
     NODE_LIST(18),
     BOUND_TO_OTHER_USER(19),
+    SINKS_APPENDED(20),
     TRANSFER_RESULT(64),
     MESSAGES_DROPPED(96),
     SESSION_LIST(97),
@@ -38,7 +39,8 @@ public enum ResultType {
     QUEUE_CONTENTS(100),
     RETAINED_PAGES(101),
     QUEUES_LOADED(102),
-    QUEUE_ON_DISK(103);
+    QUEUE_ON_DISK(103),
+    SINK_QUEUE_LIST(104);
 
     private static final @Nullable ResultType[] BY_TAG = new ResultType[256];
 

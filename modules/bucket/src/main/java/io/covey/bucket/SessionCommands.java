@@ -22,7 +22,7 @@ final class SessionCommands {
 
     Result subscribe(Command.Subscribe subscribe) {
         DurableState durable = sessions.findDurable(subscribe.clientId(), subscribe.epoch());
-        if (durable == null) {
+        if (durable == null || durable.session().isSinkQueue()) {
             return EmptyResults.FENCED;
         }
         QuotaReason quotaReason = memoryAccount.checkSessionQuota(bytesAdded(durable, subscribe.subscriptions()));

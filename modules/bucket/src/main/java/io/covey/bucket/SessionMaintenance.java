@@ -43,7 +43,7 @@ final class SessionMaintenance {
         int all = 0;
         for (SessionState session : List.copyOf(sessions.sessions())) {
             DurableState durable = session.durable();
-            if (session.owner() == null && session.expirySeconds() > expirySecondsMax) {
+            if (exceedsExpiry(session, expirySecondsMax)) {
                 session.expireAfter(expirySecondsMax);
                 sessions.update(session);
             }
@@ -58,11 +58,15 @@ final class SessionMaintenance {
         return new Result.MessagesDropped(all);
     }
 
+    private static boolean exceedsExpiry(SessionState session, long expirySecondsMax) {
+        return session.owner() == null && session.expirySeconds() > expirySecondsMax && !session.isSinkQueue();
+    }
+
     /** Returns whether {@link MaintenanceCommand.EnforceLimits} would change anything. */
     boolean exceedsLimits(BucketLimits limits, long expirySecondsMax) {
         for (SessionState session : sessions.sessions()) {
             DurableState durable = session.durable();
-            if (session.owner() == null && session.expirySeconds() > expirySecondsMax
+            if (exceedsExpiry(session, expirySecondsMax)
                     || durable != null && durable.queue().exceedsLimits(limits)) {
                 return true;
             }

@@ -62,6 +62,11 @@ final class SessionState {
         return durable;
     }
 
+    /** Returns whether this session is one of the {@link SinkQueues}. */
+    boolean isSinkQueue() {
+        return durable != null && durable.queue().ownLimits().equals(QueueLimits.SINK);
+    }
+
     long epoch() {
         return epoch;
     }

@@ -6,9 +6,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,9 @@ final class SessionTable {
      */
     private final TreeSet<SessionState> schedule = new TreeSet<>(
             Comparator.comparingLong(SessionState::scheduledAtMillis).thenComparingLong(SessionState::incarnation));
+
+    /** The sessions whose client ids are {@linkplain SinkQueues#isReserved reserved}. */
+    private final Set<SessionState> reserved = new LinkedHashSet<>();
 
     private long lastEpoch;
     private int connected;
@@ -83,6 +88,9 @@ final class SessionTable {
         if (present != null && present.denies(open.user(), nowMillis)) {
             return new Result.BoundToOtherUser(); // before the takeover, which would disconnect the rightful user
         }
+        if (present != null && present.isSinkQueue() && !open.queue().equals(QueueLimits.SINK)) {
+            return new Result.BoundToOtherUser();
+        }
         Result no = present == null ? checkQuota(open) : arbitrateTakeover(present, open);
         if (no != null) {
             return no;
@@ -121,6 +129,36 @@ final class SessionTable {
                 durable == null ? List.of() : durable.receipts().list(),
                 durable == null ? List.of() : durable.subscriptions(),
                 durable == null ? List.of() : durable.progress());
+    }
+
+    /**
+     * Returns the sink queue with this id, and creates it if necessary. It replaces a client's session from before the
+     * id was reserved.
+     *
+     * @param random the source of a new queue's token
+     */
+    SessionState sinkQueue(String id, long random, long nowMillis) {
+        SessionState present = sessions.get(id);
+        if (present != null && present.isSinkQueue()) {
+            return present;
+        }
+        if (present != null) {
+            endEarlierConnection(present, true, nowMillis);
+        }
+        long epoch = ++lastEpoch;
+        SessionState session = new SessionState(id, epoch, true, memoryAccount);
+        session.restoreConnection(epoch, epoch, null, 0);
+        session.restoreEnd(null, SessionState.EXPIRY_NEVER_SECONDS, Message.NEVER, nowMillis);
+        session.bindTo(Long.toHexString(random));
+        Objects.requireNonNull(session.durable()).queue().limitTo(QueueLimits.SINK);
+        put(session);
+        update(session);
+        return session;
+    }
+
+    /** Returns the sessions whose client ids are reserved for sinks, oldest first. */
+    Collection<SessionState> reserved() {
+        return reserved;
     }
 
     /** Returns a rejection if a new session would exceed a quota, otherwise null. */
@@ -314,6 +352,9 @@ final class SessionTable {
 
     private void put(SessionState session) {
         sessions.put(session.clientId(), session);
+        if (SinkQueues.isReserved(session.clientId())) {
+            reserved.add(session);
+        }
         selfTests += SelfTestClient.matches(session.clientId()) ? 1 : 0;
     }
 
@@ -371,6 +412,9 @@ final class SessionTable {
     private void end(SessionState session, DropReport.Cause cause, long nowMillis) {
         publishWill(session, nowMillis);
         sessions.remove(session.clientId());
+        if (SinkQueues.isReserved(session.clientId())) {
+            reserved.remove(session);
+        }
         selfTests -= SelfTestClient.matches(session.clientId()) ? 1 : 0;
         unschedule(session);
         DurableState durable = session.durable();

@@ -51,7 +51,13 @@ class BatchCodecTest {
             model.begin(i);
             command = i % 7 == 0 ? random.shared(i) : command;
             command = i % 23 == 0 ? random.maintenance() : command;
+            command = i % 90 == 0
+                    ? new Command.AppendToSinks(
+                            List.of(new Command.AppendToSinks.Row("$sink/a/0", random.message(i, 1))),
+                            DeduplicationId.ofClient("p", 1, i, 1))
+                    : command;
             if (!(command instanceof Command.ReadRoutes)
+                    && !(command instanceof Command.AppendToSinks)
                     && !(command instanceof Command.Reconcile)
                     && !(command instanceof SharedCommand)
                     && !(command instanceof MaintenanceCommand)) {
@@ -125,6 +131,9 @@ class BatchCodecTest {
                         3)),
                 new Result.SessionDescribed(null),
                 new Result.QueueOnDisk(),
+                new Result.SinksAppended(
+                        7, List.of(new Result.SinksAppended.Dispatch(1, TestBucket.SHARD_B, 2, 3)), QuotaReason.NODE),
+                new Result.SinkQueueList(List.of(new Result.SinkQueueList.Queue("q", "t", 1, true, 2, 3, 4, -1))),
                 new Result.QueuesLoaded(
                         List.of(new Result.QueuesLoaded.Consumer(TestBucket.SHARD_B, "c", Long.MAX_VALUE))),
                 new Result.NodeList(List.of(Long.MIN_VALUE, Long.MAX_VALUE)),

@@ -9,10 +9,13 @@ package io.covey.control;
  */
 public final class FeatureLevel {
     /** The level that this node announces. */
-    public static final int CURRENT = 2;
+    public static final int CURRENT = 3;
 
     /** Buckets may spill queues to disk, and nodes serve each other's reads of them. */
     public static final int SPILL = 2;
+
+    /** Buckets have queues of sinks. */
+    public static final int SINKS = 3;
 
     private FeatureLevel() {}
 }

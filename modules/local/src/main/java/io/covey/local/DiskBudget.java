@@ -1,6 +1,7 @@
 package io.covey.local;
 
 import io.covey.bucket.QueueName;
+import io.covey.bucket.SinkQueues;
 import io.covey.bucket.SpillPlanner.Summary;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -121,7 +122,11 @@ final class DiskBudget {
      * Selects what to evict. A queue that takes more than half of the limit goes first, so that it cannot push out the
      * others. Then follow the sessions that have been offline longest, and last the largest connected queues.
      */
-    List<Victim> victims(long bytes, List<Queue> queues) {
+    List<Victim> victims(long bytes, List<Queue> all) {
+        // Sinks are never evicted. They reject publishes before their backlog reaches the limit.
+        List<Queue> queues = all.stream()
+                .filter(queue -> !SinkQueues.isReserved(queue.summary.queue().name()))
+                .toList();
         long excess = bytes - bytesMax / 100 * EVICT_TO_PERCENT;
         List<Victim> huge = queues.stream() // several if they share their messages
                 .filter(queue -> queue.storedBytes() > bytesMax / 2)

@@ -1,0 +1,111 @@
+package io.covey.bucket;
+
+import io.covey.protocol.Message;
+import io.covey.protocol.QoS;
+import io.covey.routing.ShardAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Appends to the queues of sinks, and lists them. Such a queue is a persistent session without subscriptions, marked by
+ * {@link QueueLimits#SINK}. It never expires, and none of its messages is dropped or evicted.
+ */
+public final class SinkQueues {
+    /** The prefix of the client ids of sink queues. Clients cannot connect with it. */
+    public static final String PREFIX = "$sink/";
+
+    /** The Session Expiry Interval with which a worker opens a queue. */
+    public static final long EXPIRY_SECONDS = SessionState.EXPIRY_NEVER_SECONDS;
+
+    /** The same publish may also arrive as a {@link Command.Append}, so sinks deduplicate under another source. */
+    private static final String SOURCE_PREFIX = "s";
+
+    private static final int[] NO_IDS = {};
+
+    private final MemoryAccount memoryAccount;
+    private final SessionTable sessions;
+    private final DeduplicationTable origins;
+
+    SinkQueues(MemoryAccount memoryAccount, SessionTable sessions, DeduplicationTable origins) {
+        this.memoryAccount = memoryAccount;
+        this.sessions = sessions;
+        this.origins = origins;
+    }
+
+    /** Returns whether a client id is reserved for the queues of sinks. */
+    public static boolean isReserved(String clientId) {
+        return clientId.startsWith(PREFIX);
+    }
+
+    /** Returns a row as a bucket queues it at the given time. */
+    public static Message stamped(Message row, long nowMillis) {
+        return new Message(
+                row.topic(), row.payload(), QoS.AT_LEAST_ONCE, false, row.properties(), nowMillis, Message.NEVER);
+    }
+
+    /** @param owner the incarnation of the partition's owner, whose randomness makes the token of a new queue unique */
+    Result append(Command.AppendToSinks append, long owner, long nowMillis) {
+        DeduplicationId origin = append.origin();
+        if (origin != null) {
+            origin = new DeduplicationId(
+                    SOURCE_PREFIX + origin.source(), origin.incarnation(), origin.number(), origin.floor());
+            if (origins.isDuplicate(origin)) { // [exactly once]
+                return new Result.SinksAppended(nowMillis, List.of(), null);
+            }
+        }
+        QuotaReason quotaReason = memoryAccount.checkMessageQuota(append.sizeBytes());
+        if (quotaReason != null) {
+            memoryAccount.countRejected();
+            return new Result.SinksAppended(nowMillis, List.of(), quotaReason);
+        }
+        if (origin != null) {
+            origins.record(origin, nowMillis);
+        }
+        return new Result.SinksAppended(nowMillis, queue(append.rows(), owner, nowMillis), null);
+    }
+
+    private List<Result.SinksAppended.Dispatch> queue(List<Command.AppendToSinks.Row> rows, long owner, long now) {
+        List<Result.SinksAppended.Dispatch> dispatched = List.of();
+        for (int i = 0; i < rows.size(); i++) {
+            Command.AppendToSinks.Row row = rows.get(i);
+            SessionState session = sessions.sinkQueue(row.queue(), owner, now);
+            RefCountedMessage held = new RefCountedMessage(stamped(row.message(), now));
+            long sequence = Objects.requireNonNull(session.durable())
+                    .queue()
+                    .add(new QueuedMessage(held, QoS.AT_LEAST_ONCE, false, NO_IDS), session.window());
+            ShardAddress worker = session.owner();
+            if (sequence != 0 && worker != null) {
+                dispatched = dispatched.isEmpty() ? new ArrayList<>(rows.size()) : dispatched;
+                dispatched.add(new Result.SinksAppended.Dispatch(i, worker, session.epoch(), sequence));
+            }
+        }
+        return dispatched;
+    }
+
+    void raiseFloor(Command.AdvanceWatermark advance, long nowMillis) {
+        origins.raiseFloor(
+                new Command.AdvanceWatermark(SOURCE_PREFIX + advance.source(), advance.incarnation(), advance.floor()),
+                nowMillis);
+    }
+
+    Result list() {
+        List<Result.SinkQueueList.Queue> queues = new ArrayList<>();
+        for (SessionState session : sessions.reserved()) {
+            DurableState durable = session.durable();
+            if (durable != null && session.isSinkQueue()) {
+                DeliveryQueue queue = durable.queue();
+                queues.add(new Result.SinkQueueList.Queue(
+                        session.clientId(),
+                        Objects.requireNonNullElse(session.user(), ""),
+                        session.epoch(),
+                        session.owner() != null,
+                        queue.nextSequence(),
+                        queue.messages(),
+                        queue.bytes(),
+                        queue.oldestPublishedAtMillis()));
+            }
+        }
+        return new Result.SinkQueueList(queues);
+    }
+}
