@@ -4,6 +4,7 @@ import io.covey.bucket.Command;
 import io.covey.bucket.DeduplicationId;
 import io.covey.bucket.OutboxEffect;
 import io.covey.bucket.OutboxEntry;
+import io.covey.bucket.QuotaReason;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
@@ -35,6 +36,7 @@ final class FanOut {
     private final LocalSubscriptions<ShardConnection> subscriptions;
     private final SharedFanOut shared;
     private final SharedOffers loans;
+    private final SinkAppends sinks;
     private final MatchScratch scratch = new MatchScratch();
     private final Collector collector = new Collector();
     private final PublishDeduplicator recent = new PublishDeduplicator();
@@ -144,7 +146,13 @@ final class FanOut {
         }
     }
 
-    FanOut(Lanes lanes, Channels channels, LocalSubscriptions<ShardConnection> subscriptions, SharedOffers loans) {
+    FanOut(
+            Lanes lanes,
+            Channels channels,
+            LocalSubscriptions<ShardConnection> subscriptions,
+            SharedOffers loans,
+            SinkAppends sinks) {
+        this.sinks = sinks;
         this.loans = loans;
         this.lanes = lanes;
         this.channels = channels;
@@ -169,14 +177,19 @@ final class FanOut {
     BackPressureSource start(Publication publication, long nowMillis) {
         Message message = publication.message;
         boolean above0 = message.qos() != QoS.AT_MOST_ONCE;
+        QuotaReason refusedBefore = publication.refused;
+        BackPressureSource congested = sinks.start(publication);
+        if (above0 && publication.refused != refusedBefore) {
+            publication.owner.finished(publication); // a full sink: the publisher retries, so no one gets it now
+            return null;
+        }
         Destinations to = destinations(message.topic(), above0);
         if (!wills.isEmpty()) {
             wills.precede(publication, to.others);
         }
-        BackPressureSource congested = null;
         SharedAppends appends = publication.origin == null ? to.appends : to.numbered;
         int[] partitions = appends.partitions();
-        publication.outstanding = partitions.length;
+        publication.outstanding += partitions.length;
         if (partitions.length > 0) {
             Command.Append append = new Command.Append(message, publication.publisher, publication.origin);
             for (int i = 0; i < partitions.length; i++) {
@@ -204,7 +217,7 @@ final class FanOut {
                 congested = busy == null ? congested : busy;
             }
         }
-        if (partitions.length == 0) {
+        if (publication.outstanding == 0) {
             publication.owner.finished(publication);
         }
         return congested;

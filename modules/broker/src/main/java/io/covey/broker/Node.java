@@ -196,6 +196,11 @@ public final class Node {
         return shards.get(shard).connect(wire);
     }
 
+    /** Returns the access of sinks to each shard. Thread-safe. */
+    public List<SinkPort> sinkPorts() {
+        return shards.stream().map(SinkPort::new).toList();
+    }
+
     /** Returns the cluster's retained messages, for use on this shard's event loop. */
     public RetainedMessages retained(int shard) {
         return new StoredRetained(shards.get(shard));

@@ -176,6 +176,11 @@ final class OutboxDelivery implements Publication.Owner {
     }
 
     @Override
+    public boolean isRejectable() {
+        return false; // no client could retry the will
+    }
+
+    @Override
     public void numbered(Publication publication, Result.Qos2Received number) {
         throw new IllegalStateException("an outbox delivery must not request a QoS 2 number");
     }

@@ -4,6 +4,7 @@ import io.covey.bucket.DeduplicationId;
 import io.covey.bucket.QuotaReason;
 import io.covey.bucket.Result;
 import io.covey.protocol.Message;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +72,19 @@ final class Publication implements Consumer<Result>, QueuedPacket {
 
         /** Another connection has taken over the publisher's session. */
         void fenced(Publication publication);
+
+        /** Describes the message and its publisher for the rules of sinks. */
+        default SinkInput sinkInput(Publication publication) {
+            return new SinkInput(publication.message, publication.publisher, "", "", List.of());
+        }
+
+        /** Returns whether a full sink may reject the message. */
+        default boolean isRejectable() {
+            return true;
+        }
+
+        /** Rows of the message are being sent to the sink queues of this partition. */
+        default void sentToSinks(Publication publication, int partition) {}
     }
 
     Publication(
@@ -95,16 +109,21 @@ final class Publication implements Consumer<Result>, QueuedPacket {
         return message.retain() && !retained && !returned;
     }
 
+    /** Records that a bucket has confirmed an append, which the given quota has rejected unless it is null. */
+    void confirmed(@Nullable QuotaReason rejection) {
+        refused = refused == null ? rejection : refused;
+        outstanding--;
+        if (outstanding == 0) {
+            owner.finished(this);
+        }
+    }
+
     @Override
     public void accept(Result result) {
         if (result instanceof Result.Appended appended) {
             matched += appended.matched();
-            refused = refused == null ? appended.refused() : refused;
             owner.appended(this, appended);
-            outstanding--;
-            if (outstanding == 0) {
-                owner.finished(this);
-            }
+            confirmed(appended.refused());
         } else if (result instanceof Result.RetainedStored stored) {
             retaining = false;
             retained = true;

@@ -10,6 +10,7 @@ import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import java.util.ArrayDeque;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -267,6 +268,21 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
         known.sent(origin.number(), shard.fanOut.partitions(publication.message.topic()));
         if (publication.message.retain()) {
             known.sent(origin.number(), shard.lanes.partitionOfTopic(publication.message.topic()));
+        }
+    }
+
+    @Override
+    public SinkInput sinkInput(Publication publication) {
+        ClientName client = connection.name();
+        return new SinkInput(
+                publication.message, publication.publisher, client.userName(), client.remoteAddress(), List.of());
+    }
+
+    @Override
+    public void sentToSinks(Publication publication, int partition) {
+        DeduplicationId origin = publication.origin;
+        if (origin != null && numbers != null) {
+            numbers.sent(origin.number(), partition);
         }
     }
 

@@ -2,6 +2,7 @@ package io.covey.broker;
 
 import io.covey.bucket.Command;
 import io.covey.bucket.Result;
+import io.covey.bucket.SinkQueues;
 import io.covey.connection.AuthenticationStep;
 import io.covey.connection.Connection;
 import io.covey.connection.Credential;
@@ -144,6 +145,11 @@ final class SessionOpener {
 
     /** Requests the session from the bucket, unless the node is too busy for new clients. */
     void begin(OpenRequest request) {
+        if (SinkQueues.isReserved(request.clientId())) {
+            refusal = "client ids that start with " + SinkQueues.PREFIX + " are reserved for the queues of sinks";
+            shard.loop.atEndOfTurn(() -> refuse(ReasonCode.CLIENT_IDENTIFIER_NOT_VALID));
+            return;
+        }
         boolean serves = shard.takesClients();
         if (!serves || client.lane().isFull() || shard.lanes.isFull()) {
             ReasonCode reason = serves ? ReasonCode.SERVER_BUSY : ReasonCode.SERVER_UNAVAILABLE;

@@ -17,8 +17,10 @@ import io.covey.routing.LocalSubscriptions;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.ShardRoute;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +68,11 @@ final class Shard implements BucketCommands {
     final RetainedReads retainedReads;
     final UnreadMemoryBudget unread;
     final SystemTopics systemTopics;
+    final SinkAppends sinkAppends = new SinkAppends(this);
+
+    /** The open queues of sinks, by client id. */
+    final Map<String, SinkQueueReader> sinkReaders = new HashMap<>();
+
     private final Hints hints;
     private final Reconciler reconciler;
     private final OutboxDelivery outbox;
@@ -128,7 +135,7 @@ final class Shard implements BucketCommands {
         this.channels = new Channels(self, loop, link, ports.state, events, this::arrived);
         this.registry = new ConnectionRegistry(lanes);
         this.loans = new SharedOffers(lanes, registry, subscriptions);
-        this.fanOut = new FanOut(lanes, channels, subscriptions, loans);
+        this.fanOut = new FanOut(lanes, channels, subscriptions, loans, sinkAppends);
         this.systemTopics = new SystemTopics(fanOut);
         this.statistics = new StatisticsExchange(link, ports.state);
         this.pendingTakeovers = new PendingTakeovers(this);
@@ -292,6 +299,8 @@ final class Shard implements BucketCommands {
         ShardConnection connection = registry.current(recipient.clientId());
         if (connection != null && connection.epoch() == recipient.epoch()) {
             connection.hinted(recipient.sequence(), recipient.delivery(message));
+        } else if (sinkReaders.containsKey(recipient.clientId())) {
+            sinkReaders.get(recipient.clientId()).hinted(recipient.epoch(), recipient.sequence(), message);
         } else {
             registry.unsettled(recipient.clientId()).forEach(ShardConnection::hintMissed);
         }
@@ -315,6 +324,8 @@ final class Shard implements BucketCommands {
         ShardConnection connection = registry.current(loaded.clientId());
         if (connection != null && connection.epoch() == loaded.epoch() && connection.isOpen()) {
             connection.queue().fetchLoaded();
+        } else if (sinkReaders.containsKey(loaded.clientId())) {
+            sinkReaders.get(loaded.clientId()).fetch();
         } else {
             registry.unsettled(loaded.clientId()).forEach(ShardConnection::hintMissed);
         }
@@ -323,12 +334,16 @@ final class Shard implements BucketCommands {
     /** Forwards a message that a bucket has queued to the connections with window capacity for it. */
     void appended(Message message, List<Result.Recipient> recipients) {
         for (int i = 0; i < recipients.size(); i++) {
-            Result.Recipient recipient = recipients.get(i);
-            if (recipient.shard().equals(lanes.self)) {
-                hinted(message, recipient);
-            } else {
-                hints.send(message, recipient);
-            }
+            hint(message, recipients.get(i));
+        }
+    }
+
+    /** Forwards a message that a bucket has dispatched to its recipient, on this or another shard. */
+    void hint(Message message, Result.Recipient recipient) {
+        if (recipient.shard().equals(lanes.self)) {
+            hinted(message, recipient);
+        } else {
+            hints.send(message, recipient);
         }
     }
 

@@ -1,0 +1,112 @@
+package io.covey.broker;
+
+import io.covey.bucket.Command;
+import io.covey.bucket.DeduplicationId;
+import io.covey.bucket.QuotaReason;
+import io.covey.bucket.Result;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Publishes the messages of one write of a republish sink, in order. Receivers deduplicate a retried write by the
+ * positions in the sink's queue [exactly once]. Confined to the shard's event loop.
+ */
+final class RepublishBatch implements Publication.Owner {
+    private static final int BLOCKED_RETRY_MICROS = 10_000;
+
+    private final Shard shard;
+    private final List<SinkPort.Republished> items;
+    private final SinkPort.RepublishCallback callback;
+    private final List<Publication> publications = new ArrayList<>();
+    private int retaining;
+    private int started;
+    private int finished;
+
+    RepublishBatch(Shard shard, List<SinkPort.Republished> items, SinkPort.RepublishCallback callback) {
+        this.shard = shard;
+        this.items = items;
+        this.callback = callback;
+    }
+
+    void start(String source) {
+        if (shard.lanes.state.storageFull()) {
+            callback.rejected(0, QuotaReason.STORAGE);
+            return;
+        }
+        long floor = items.get(0).position();
+        for (SinkPort.Republished item : items) {
+            DeduplicationId origin = new DeduplicationId("r:" + source, 0, item.position(), floor);
+            Publication publication =
+                    new Publication(this, item.input().message(), source, publications.size(), 0, origin, 0);
+            publications.add(publication);
+            if (publication.awaitsRetaining()) {
+                retaining++;
+                shard.lanes
+                        .lane(shard.lanes.partitionOfTopic(publication.message.topic()))
+                        .submit(new Command.StoreRetained(publication.message, origin), true, publication);
+            }
+        }
+        dispatch();
+    }
+
+    private void dispatch() {
+        while (retaining == 0 && started < publications.size() && shard.mayServe()) {
+            Publication next = publications.get(started);
+            if (next.refused == null && shard.fanOut.blocked(next.message) != null) {
+                shard.loop.schedule(BLOCKED_RETRY_MICROS, this::dispatch);
+                return;
+            }
+            if (next.refused == null) {
+                started++;
+                shard.fanOut.start(next, shard.nowMillis());
+            } else {
+                // The rest waits for the retry, so that it does not overtake this message.
+                finished += publications.size() - started - 1;
+                started = publications.size();
+                finished(next);
+            }
+        }
+    }
+
+    @Override
+    public void retained(Publication publication) {
+        retaining--;
+        dispatch();
+    }
+
+    @Override
+    public void appended(Publication publication, Result.Appended appended) {
+        shard.appended(publication.message, appended.recipients());
+    }
+
+    @Override
+    public void finished(Publication publication) {
+        if (++finished < publications.size()) {
+            return;
+        }
+        for (Publication each : publications) {
+            if (each.refused != null) {
+                callback.rejected((int) each.token, Objects.requireNonNull(each.refused));
+                return;
+            }
+        }
+        // After a failover, the next write comes from another shard and must not overtake this one.
+        shard.channels.whenReceived(callback::published);
+    }
+
+    @Override
+    public SinkInput sinkInput(Publication publication) {
+        return items.get((int) publication.token).input();
+    }
+
+    @Override
+    public void numbered(Publication publication, Result.Qos2Received number) {
+        throw new IllegalStateException("a republished message must not request a QoS 2 number");
+    }
+
+    @Override
+    public void fenced(Publication publication) {
+        throw new IllegalStateException("a republished message has no epoch and cannot be fenced");
+    }
+}

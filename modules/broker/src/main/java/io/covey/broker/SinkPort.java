@@ -1,0 +1,105 @@
+package io.covey.broker;
+
+import io.covey.bucket.Command;
+import io.covey.bucket.DeduplicationId;
+import io.covey.bucket.MaintenanceCommand;
+import io.covey.bucket.QuotaReason;
+import io.covey.bucket.Result;
+import io.covey.control.EventLoop;
+import io.covey.protocol.Message;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the workers of sinks need from one shard. Confined to the shard's event loop, unless a method notes otherwise.
+ * Callbacks do not run once the incarnation is over.
+ */
+public final class SinkPort {
+    private final Shard shard;
+
+    /** A message to republish, and the position of its source in the sink's queue. */
+    public record Republished(long position, SinkInput input) {}
+
+    /** Receives the outcome of {@link #republish}. */
+    public interface RepublishCallback {
+        /** Reports that all receivers have all messages. */
+        void published();
+
+        /** Reports that a quota has rejected the message after the first {@code published} ones. */
+        void rejected(int published, QuotaReason reason);
+    }
+
+    SinkPort(Shard shard) {
+        this.shard = shard;
+    }
+
+    /** Returns the shard's event loop. Thread-safe. */
+    public EventLoop loop() {
+        return shard.loop;
+    }
+
+    /** Returns the number of partitions. Thread-safe. */
+    public int partitions() {
+        return shard.partitionCount();
+    }
+
+    /** Sets the rules for this shard's subsequent publishes, or null for none. Thread-safe. */
+    public void setRouter(@Nullable SinkRouter router) {
+        shard.sinkAppends.setRouter(router);
+    }
+
+    /** Returns false while a member runs a release without sinks. No rule is evaluated then. Thread-safe. */
+    public boolean isSupported() {
+        return shard.sinkAppends.isSupported();
+    }
+
+    /** Returns whether the node still holds its lease [lease required to serve]. */
+    public boolean mayServe() {
+        return shard.mayServe();
+    }
+
+    /** Lists the sink queues of one partition. */
+    public void listQueues(int partition, Consumer<List<Result.SinkQueueList.Queue>> listed) {
+        shard.lanes.ask(
+                partition,
+                new MaintenanceCommand.ListSinkQueues(),
+                result -> listed.accept(((Result.SinkQueueList) result).queues()));
+    }
+
+    /**
+     * Takes over a queue.
+     *
+     * @param receiveMaximum about half the number of messages that the reader gets before it acknowledges any
+     */
+    public SinkQueueReader open(
+            Result.SinkQueueList.Queue queue, int receiveMaximum, SinkQueueReader.Listener listener) {
+        SinkQueueReader reader = new SinkQueueReader(shard, queue.id(), listener);
+        SinkQueueReader previous = shard.sinkReaders.put(queue.id(), reader);
+        if (previous != null) {
+            previous.fence();
+        }
+        reader.open(queue.token(), receiveMaximum);
+        return reader;
+    }
+
+    /** Appends a message to a queue. The callback receives the quota that rejected it, or null. */
+    public void append(
+            String queue, Message message, DeduplicationId origin, Consumer<@Nullable QuotaReason> confirmed) {
+        shard.sinkAppends.append(
+                shard.lanes.partitionOfClient(queue),
+                List.of(new Command.AppendToSinks.Row(queue, message)),
+                origin,
+                confirmed);
+    }
+
+    /**
+     * Publishes messages without checking ACLs.
+     *
+     * @param source the identity of the queue that the positions refer to
+     * @param messages at least one, in ascending order of position
+     */
+    public void republish(String source, List<Republished> messages, RepublishCallback callback) {
+        new RepublishBatch(shard, messages, callback).start(source);
+    }
+}

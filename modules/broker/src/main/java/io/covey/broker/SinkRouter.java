@@ -1,0 +1,21 @@
+package io.covey.broker;
+
+import io.covey.bucket.Command;
+import io.covey.bucket.QuotaReason;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Evaluates the rules of sinks for the publishes of one shard. Called on its event loop, so it must not block. */
+public interface SinkRouter {
+    /** Returns whether any sink selects from this topic. */
+    boolean matches(String topic);
+
+    /**
+     * Evaluates the rules that the preceding call of {@link #matches} has found.
+     *
+     * @param rows receives the output
+     * @return the reason if a sink with output is full, otherwise null
+     */
+    @Nullable
+    QuotaReason evaluate(SinkInput input, List<Command.AppendToSinks.Row> rows);
+}
