@@ -9,6 +9,7 @@ import io.covey.broker.SessionReport;
 import io.covey.connection.AuthenticationStep;
 import io.covey.connection.Permissions;
 import io.covey.control.EventLoop;
+import io.covey.control.Placement;
 import io.covey.protocol.Connect;
 import io.covey.protocol.ReasonCode;
 import io.covey.routing.Subscription;
@@ -29,10 +30,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which bridges run on this node, and fails them over. Each bridge ranks the cluster's nodes by rendezvous
- * hashing. The first node runs it. Another node starts it when the bridge's session has been offline for a while,
- * because its node died, is draining or is isolated. If two nodes start it concurrently, session takeover stops the
- * earlier one. Thread-safe.
+ * Runs the bridges that the {@link Placement} assigns to this node. If two nodes start a bridge concurrently, session
+ * takeover stops the earlier one. Thread-safe.
  */
 public final class Bridges {
     /** The interval at which {@link #poll} must be called. */
@@ -51,7 +50,7 @@ public final class Bridges {
     private final Function<String, BridgeEvents> events;
     private final byte[] secret = new byte[SECRET_BYTES];
     private final Map<String, Bridge> running = new HashMap<>();
-    private final Map<String, Integer> offlinePolls = new HashMap<>();
+    private final Placement placement = new Placement(FAILOVER_POLLS);
     private volatile List<BridgeSettings> all;
     private @Nullable Node node;
 
@@ -144,7 +143,7 @@ public final class Bridges {
         node = null;
         running.values().forEach(Bridge::stop);
         running.clear();
-        offlinePolls.clear();
+        placement.clear();
     }
 
     /** Returns a summary of each bridge's state for the operator, or the empty string if there are no bridges. */
@@ -209,30 +208,14 @@ public final class Bridges {
         running.values().removeIf(Bridge::isStopped);
         for (BridgeSettings bridge : all) {
             if (!running.containsKey(bridge.name())) {
-                int rank = rank(bridge, serving);
+                int rank = Placement.rank(bridge.name(), serving.state());
                 if (rank == 0) {
-                    startBridge(bridge, serving);
+                    recordPoll(bridge, rank, serving, true);
                 } else {
                     startIfOffline(bridge, rank, serving);
                 }
             }
         }
-    }
-
-    /**
-     * Returns this node's rank for a bridge, starting at 0. The ranking differs per bridge, which spreads bridges
-     * across nodes.
-     */
-    private static int rank(BridgeSettings bridge, Node serving) {
-        long own = weight(bridge, serving.state().node());
-        return (int) serving.state().members().nodes().stream()
-                .filter(member -> weight(bridge, member) > own)
-                .count();
-    }
-
-    private static long weight(BridgeSettings bridge, long member) {
-        long mixed = (member ^ bridge.name().hashCode()) * 0x9E3779B97F4A7C15L;
-        return mixed ^ mixed >>> 32;
     }
 
     private void startIfOffline(BridgeSettings bridge, int rank, Node serving) {
@@ -255,17 +238,12 @@ public final class Bridges {
     }
 
     private synchronized void recordPoll(BridgeSettings bridge, int rank, Node serving, boolean now) {
-        if (!now) {
-            offlinePolls.remove(bridge.name());
-        } else if (offlinePolls.merge(bridge.name(), 1, Integer::sum) > rank * FAILOVER_POLLS
-                && node == serving
-                && !running.containsKey(bridge.name())) {
+        if (node == serving && !running.containsKey(bridge.name()) && placement.shouldStart(bridge.name(), rank, now)) {
             startBridge(bridge, serving);
         }
     }
 
     private void startBridge(BridgeSettings bridge, Node serving) {
-        offlinePolls.remove(bridge.name());
         int shard = Math.floorMod(bridge.name().hashCode(), loops.size());
         Bridge.Dependencies environment = new Bridge.Dependencies(
                 loops.get(shard),
