@@ -104,7 +104,7 @@ public final class Row {
      */
     public byte[] toJson() {
         return isPassThrough()
-                ? JsonWriter.toBytes(((RuleInput) decoded()).columns(), Budget.unlimited())
+                ? JsonWriter.toBytes(((RuleInput) decoded()).columns(Budget.unlimited()), Budget.unlimited())
                 : Arrays.copyOfRange(encoded, HEADER_BYTES, jsonEnd());
     }
 
@@ -143,7 +143,7 @@ public final class Row {
             Object container = Values.isString(value) ? parsed(value) : value;
             Object step = path.get(i);
             if (container instanceof RuleInput input) {
-                value = step instanceof String name ? input.column(name) : Nil.MISSING;
+                value = step instanceof String name ? input.column(name, Budget.unlimited()) : Nil.MISSING;
             } else if (container instanceof Map && step instanceof String name) {
                 value = Values.map(container).getOrDefault(name, Nil.MISSING);
             } else if (container instanceof List && step instanceof Long position) {

@@ -1,6 +1,7 @@
 package io.covey.rules;
 
 import io.covey.protocol.TopicFilters;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,22 @@ public final class Rule {
     private Rule(List<String> topicFilters, Function<RuleInput, List<Row>> statement) {
         this.topicFilters = topicFilters.stream().distinct().toList();
         this.statement = statement;
+    }
+
+    /**
+     * Compiles a SELECT or FOREACH statement. Its local time zone is the JVM's.
+     *
+     * @throws RuleSyntaxException if the syntax, a function, a regular expression or a Topic Filter is invalid
+     */
+    public static Rule parse(String sql) {
+        return parse(sql, ZoneId.systemDefault());
+    }
+
+    /** Like {@link #parse(String)}, with the time zone that the time functions call {@code 'local'}. */
+    public static Rule parse(String sql, ZoneId localZone) {
+        RuleSqlParser.StatementContext tree = SyntaxCheck.parse(sql);
+        Statement statement = new StatementCompiler(localZone).statement(tree);
+        return new Rule(StatementCompiler.topicFilters(tree), statement::run);
     }
 
     /**
@@ -73,6 +90,12 @@ public final class Rule {
      * @throws RuleException if the rule fails on this message; it then has no output
      */
     public List<Row> evaluate(RuleInput input) {
-        return matches(input.message().topic()) ? statement.apply(input) : List.of();
+        try {
+            return matches(input.message().topic()) ? statement.apply(input) : List.of();
+        } catch (RuleException e) {
+            throw e;
+        } catch (RuntimeException e) {
+            throw new RuleException(e); // Even a bug must not reach the publisher or the other rules.
+        }
     }
 }

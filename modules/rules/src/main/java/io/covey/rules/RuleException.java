@@ -16,7 +16,9 @@ public final class RuleException extends RuntimeException {
         /** A value is nested too deeply. */
         DEPTH_LIMIT,
         /** The rule produced too many rows or bytes. */
-        OUTPUT_LIMIT;
+        OUTPUT_LIMIT,
+        /** A bug in Covey. The exception has a cause, which should be logged. */
+        INTERNAL_ERROR;
 
         /** Returns the value of the metric label, such as {@code invalid_json}. */
         public String label() {
@@ -29,6 +31,11 @@ public final class RuleException extends RuntimeException {
     RuleException(Reason reason, String message) {
         super(message, null, false, false);
         this.reason = reason;
+    }
+
+    RuleException(RuntimeException cause) {
+        super("internal error: " + cause, cause, false, false);
+        this.reason = Reason.INTERNAL_ERROR;
     }
 
     static RuleException invalid(String message) {

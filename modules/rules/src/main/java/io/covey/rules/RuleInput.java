@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RuleInput {
     /** The columns of {@code SELECT *}, in order. */
-    static final List<String> COLUMNS = List.of(
+    private static final List<String> COLUMNS = List.of(
             "id",
             "clientid",
             "username",
@@ -99,7 +99,7 @@ public final class RuleInput {
      * Returns a column or {@link Nil#MISSING}. Rules look every name up here when they run, so another kind of input,
      * such as an event, only needs its own version of this method and of {@link #columns}.
      */
-    Object column(String name) {
+    Object column(String name, Budget budget) {
         return switch (name) {
             case "payload" -> message.payload();
             case "clientid" -> clientId;
@@ -110,7 +110,7 @@ public final class RuleInput {
             case "publish_received_at" -> message.publishedAtMillis();
             case "id" -> id();
             case "flags" -> flags();
-            case "pub_props" -> properties();
+            case "pub_props" -> properties(budget);
             case "peername" -> peerAddress == null ? Nil.MISSING : peerAddress;
             case "peerhost" -> peerAddress == null ? Nil.MISSING : host(peerAddress);
             case "client_attrs" -> Map.of();
@@ -121,10 +121,11 @@ public final class RuleInput {
     }
 
     /** Returns a new map of all columns. */
-    Map<String, Object> columns() {
+    Map<String, Object> columns(Budget budget) {
+        budget.charge(2L * COLUMNS.size());
         Map<String, Object> columns = new LinkedHashMap<>(32);
         for (String name : COLUMNS) {
-            columns.put(name, column(name));
+            columns.put(name, column(name, budget));
         }
         return columns;
     }
@@ -167,17 +168,15 @@ public final class RuleInput {
         return flags;
     }
 
-    private Map<String, Object> properties() {
+    private Map<String, Object> properties(Budget budget) {
+        budget.charge(4 + 6L * message.properties().entries().size());
         Map<String, Object> named = new LinkedHashMap<>();
         Map<String, Object> user = new LinkedHashMap<>();
         List<Object> pairs = new ArrayList<>();
         named.put("User-Property", user);
         for (Properties.Entry entry : message.properties().entries()) {
             if (entry.value() instanceof UserProperty property) {
-                Map<String, Object> pair = new LinkedHashMap<>(4);
-                pair.put("key", property.name());
-                pair.put("value", property.value());
-                pairs.add(pair);
+                pairs.add(CollectionFunctions.entry(property.name(), property.value()));
                 user.put(property.name(), property.value());
                 named.put("User-Property-Pairs", pairs);
             } else {

@@ -5,14 +5,30 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.SplittableRandom;
 
-/** Messages for tests. */
+/** Messages and examples for tests. */
 final class Inputs {
     /** 2024-03-01T11:00:00.250Z. */
     static final long NOW = 1_709_290_800_250L;
 
     private Inputs() {}
+
+    /** Returns the lines of a resource, without empty lines and comments. */
+    static List<String> resource(String name) {
+        try (InputStream in = Inputs.class.getResourceAsStream(name)) {
+            return new String(in.readAllBytes(), UTF_8)
+                    .lines()
+                    .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
     static RuleInput of(String payload) {
         return of(payload.getBytes(UTF_8));

@@ -1,0 +1,120 @@
+package io.covey.rules;
+
+import com.fasterxml.jackson.core.io.NumberInput;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.math.RoundingMode;
+import java.util.regex.Pattern;
+
+/** Parses, compares and rounds the three representations of numbers. */
+final class Numbers {
+    static final int INTEGER_BITS_MAX = 1024;
+
+    /** A double holds every integer below this size exactly. */
+    private static final double EXACT_MAX = 0x1p53;
+
+    private static final int DECIMALS_MAX = 253;
+    private static final Pattern DECIMAL = Pattern.compile("[+-]?[0-9]++(\\.[0-9]++)?([eE][+-]?[0-9]++)?");
+
+    private Numbers() {}
+
+    /** Parses a string as an integer or, if it has a fraction or an exponent, as a float. */
+    static Number parse(Object string, Budget budget) {
+        budget.charge(4L + Values.stringSize(string));
+        String text = Values.text(string);
+        if (text.length() > Values.DIGITS_MAX || !DECIMAL.matcher(text).matches()) {
+            throw Values.expected("a number", text);
+        }
+        if (text.indexOf('.') >= 0 || text.indexOf('e') >= 0 || text.indexOf('E') >= 0) {
+            return finite(NumberInput.parseDouble(text, true));
+        }
+        return integer(new BigInteger(text));
+    }
+
+    static Double finite(double value) {
+        if (!Double.isFinite(value)) {
+            throw RuleException.invalid("the number is undefined or out of range");
+        }
+        return value;
+    }
+
+    /** Returns an integer as a {@code Long} if it fits. */
+    static Number integer(BigInteger value) {
+        if (value.bitLength() < Long.SIZE) {
+            return value.longValue();
+        }
+        if (value.bitLength() > INTEGER_BITS_MAX) {
+            throw tooLarge();
+        }
+        return value;
+    }
+
+    static RuleException tooLarge() {
+        return RuleException.invalid("an integer can have at most " + INTEGER_BITS_MAX + " bits");
+    }
+
+    static BigInteger big(Object value) {
+        if (value instanceof BigInteger number) {
+            return number;
+        }
+        if (value instanceof Long number) {
+            return BigInteger.valueOf(number);
+        }
+        throw Values.expected("an integer", value);
+    }
+
+    static Number negate(Object value) {
+        if (Values.number(value) instanceof Double number) {
+            return -number;
+        }
+        if (value instanceof Long number && number != Long.MIN_VALUE) {
+            return -number;
+        }
+        return integer(big(value).negate());
+    }
+
+    static int compare(Number left, Number right, Budget budget) {
+        if (left instanceof Long a && right instanceof Long b) {
+            return Long.compare(a, b);
+        }
+        double a = left.doubleValue();
+        double b = right.doubleValue();
+        if (a != b || Math.abs(a) < EXACT_MAX) {
+            return a < b ? -1 : a > b ? 1 : 0;
+        }
+        return exact(left, budget).compareTo(exact(right, budget));
+    }
+
+    static Number round(Number value, RoundingMode mode, Budget budget) {
+        return value instanceof Double
+                ? integer(exact(value, budget).setScale(0, mode).toBigInteger())
+                : value;
+    }
+
+    /** Formats a number with exactly this many decimals. */
+    static String fixed(Number value, long decimals, Budget budget) {
+        if (decimals < 0 || decimals > DECIMALS_MAX) {
+            throw Values.expected("0 to " + DECIMALS_MAX + " decimals", decimals);
+        }
+        budget.charge(decimals);
+        return exact(value, budget)
+                .setScale((int) decimals, RoundingMode.HALF_UP)
+                .toPlainString();
+    }
+
+    /** Like {@link #fixed}, but without trailing zeros after the first decimal. */
+    static String compact(Number value, long decimals, Budget budget) {
+        String text = fixed(value, decimals, budget);
+        int end = text.length();
+        while (decimals > 0 && text.charAt(end - 1) == '0' && text.charAt(end - 2) != '.') {
+            end--;
+        }
+        return text.substring(0, end);
+    }
+
+    private static BigDecimal exact(Number value, Budget budget) {
+        double size = value.doubleValue();
+        budget.charge(10 + (size == 0 ? 0 : Math.abs(Math.getExponent(size)) / 2));
+        return value instanceof Double ? new BigDecimal(size) : new BigDecimal(big(value));
+    }
+}

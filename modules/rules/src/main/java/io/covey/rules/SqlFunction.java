@@ -1,0 +1,31 @@
+package io.covey.rules;
+
+import java.util.function.Function;
+
+/**
+ * A built-in function.
+ *
+ * @param regexArgument the index of the argument that is compiled to a {@link Regex} at load time, or -1
+ */
+record SqlFunction(
+        String name, int argumentsMin, int argumentsMax, int regexArgument, Function<Arguments, Object> body) {
+    private static final int STEPS_PER_CALL = 2;
+
+    Object call(Object[] values, Scope scope) {
+        try {
+            scope.budget.charge(STEPS_PER_CALL);
+            return body.apply(new Arguments(values, scope));
+        } catch (RuleException e) {
+            throw e.in(name + "()");
+        }
+    }
+
+    /** Describes the number of arguments, such as "2 to 3 arguments". */
+    String arity() {
+        if (argumentsMax == Integer.MAX_VALUE) {
+            return argumentsMin + " or more arguments";
+        }
+        String count = argumentsMin == argumentsMax ? "" + argumentsMin : argumentsMin + " to " + argumentsMax;
+        return count + (count.equals("1") ? " argument" : " arguments");
+    }
+}
