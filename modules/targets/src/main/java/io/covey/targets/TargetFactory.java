@@ -15,6 +15,7 @@ public interface TargetFactory {
         SinkSection section = new SinkSection(configuration, sink, type);
         return switch (type) {
             case "http" -> new HttpTargetSettings(section);
+            case "sql" -> new SqlTargetSettings(section);
             default -> throw new IllegalArgumentException("no target of type " + type);
         };
     }

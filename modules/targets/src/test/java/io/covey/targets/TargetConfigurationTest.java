@@ -50,4 +50,27 @@ class TargetConfigurationTest {
     void http(String keys, String key, String message) {
         assertRejected("http", List.of("url=http://localhost/"), keys, key, message);
     }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    url=                                          | url            | missing
+                    url=postgres://user:s3cret@localhost/plant    | url            | jdbc:postgresql://
+                    statement=                                    | statement      | missing
+                    statement=INSERT INTO t VALUES (1)            | statement      | placeholders such as
+                    statement=INSERT INTO t VALUES (?, ${a})      | statement      | not ? or $1
+                    statement=INSERT INTO t_${a} VALUES (1)       | statement      | not for parts of a name
+                    statement=INSERT INTO "${a}" VALUES (1)       | statement      | not in identifiers
+                    statement=INSERT INTO t VALUES ('${a})        | statement      | closing quote
+                    statement=INSERT INTO t VALUES (${a}); COMMIT | statement      | a single statement
+                    position-table=a b                            | position-table | SCHEMA.TABLE
+                    ca-file=ca.pem                                | ca-file        | does not apply to a sink of type sql
+                    """)
+    void sql(String keys, String key, String message) {
+        List<String> valid = List.of("url=jdbc:postgresql://localhost/plant", "statement=CALL p(${a})");
+        assertRejected("sql", valid, keys, key, message);
+    }
 }

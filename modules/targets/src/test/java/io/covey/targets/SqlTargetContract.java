@@ -1,0 +1,326 @@
+package io.covey.targets;
+
+import static io.covey.targets.TestSink.deliver;
+import static io.covey.targets.TestSink.message;
+import static io.covey.targets.TestSink.numbered;
+import static io.covey.targets.TestSink.record;
+import static io.covey.targets.TestSink.write;
+import static io.covey.targets.WriteResult.DELIVERED;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.covey.protocol.Properties;
+import io.covey.targets.FaultyProxy.Fault;
+import io.covey.targets.WriteResult.Fenced;
+import io.covey.targets.WriteResult.Retry;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What a SQL sink does with every database. The subclasses run it against real servers. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class SqlTargetContract {
+    private final SqlDialect dialect;
+    TestDatabase database;
+
+    SqlTargetContract(SqlDialect dialect) {
+        this.dialect = dialect;
+    }
+
+    @BeforeAll
+    void start(@TempDir Path directory) throws Exception {
+        database = new TestDatabase(dialect, directory);
+    }
+
+    @AfterAll
+    void stop() throws Exception {
+        if (database != null) {
+            database.crash();
+        }
+    }
+
+    @BeforeEach
+    void reset() throws SQLException {
+        database.run("DROP TABLE IF EXISTS covey_sink_positions");
+        createTable("n integer");
+    }
+
+    private <T> T choose(T postgres, T mysql) {
+        return dialect == SqlDialect.POSTGRESQL ? postgres : mysql;
+    }
+
+    void createTable(String columns) throws SQLException {
+        database.run("DROP TABLE IF EXISTS t", "CREATE TABLE t (" + columns + ")", "GRANT ALL ON t TO covey");
+    }
+
+    TestSink sink(String... keys) {
+        List<String> defaults = List.of(
+                "url=" + database.url(database.port),
+                "user-name=covey",
+                "password=" + TestDatabase.PASSWORD,
+                "statement=INSERT INTO t (n) VALUES (${n})");
+        return new TestSink("sql", TestSink.concat(defaults, keys));
+    }
+
+    void assertRows(int last) throws SQLException {
+        assertThat(database.rows("SELECT n FROM t ORDER BY n"))
+                .isEqualTo(
+                        IntStream.rangeClosed(1, last).mapToObj(String::valueOf).toList());
+    }
+
+    /** The proxy recognizes a COMMIT by its text, which the driver does not repeat for a prepared statement. */
+    private String urlOf(FaultyProxy proxy) {
+        return "url=" + database.url(proxy.port()) + choose("?prepareThreshold=0", "");
+    }
+
+    private static boolean isCommit(byte[] request) {
+        return new String(request, ISO_8859_1).contains("COMMIT");
+    }
+
+    @Test
+    void insertsBatchesInOrderAndSkipsWhatItHasCommitted() throws SQLException {
+        createTable(choose("id integer GENERATED ALWAYS AS IDENTITY", "id serial") + ", n integer");
+        try (TestSink sink = sink()) {
+            assertThat(sink.write(numbered(1, 999))).isEqualTo(DELIVERED);
+            assertThat(sink.write(numbered(1, 999))).isEqualTo(DELIVERED);
+            assertThat(sink.write(numbered(990, 1003))).isEqualTo(DELIVERED);
+        }
+        assertRows(1003);
+        assertThat(database.rows("SELECT n FROM t ORDER BY id")).isEqualTo(database.rows("SELECT n FROM t ORDER BY n"));
+    }
+
+    @Test
+    void valuesStayData() throws SQLException {
+        createTable("device text, label text, temp double precision, ok boolean, doc json");
+        String device = "x'); DROP TABLE t; -- \\ ? 温😀";
+        try (TestSink sink = sink("statement=INSERT INTO t VALUES (${clientid}, 'it''s ${payload.temp}?',"
+                + " '${payload.temp}', ${payload.ok}, ${payload.tags}); ")) {
+            assertThat(sink.write(message(1, device, "{\"temp\":21.5,\"ok\":true,\"tags\":[1]}"), message(2, "b", "?")))
+                    .isEqualTo(DELIVERED);
+        }
+        assertThat(database.rows("SELECT * FROM t ORDER BY device DESC"))
+                .containsExactly(
+                        device + "|it's 21.5?|21.5|" + choose("t", "1") + "|[1]", "b|it's null?|null|null|null");
+    }
+
+    @Test
+    void binaryPayloadsSurvive() throws Exception {
+        createTable("n integer, data " + choose("bytea", "blob") + ", txt text");
+        List<SinkRecord> records = List.of(
+                message(1, "1", TestSink.everyByte(), Properties.EMPTY), message(2, "2", "\\x41 looks escaped é"));
+        try (TestSink binary = sink("statement=INSERT INTO t (n, data) VALUES (${clientid}, ${payload})");
+                TestSink text = sink("statement=INSERT INTO t (txt) VALUES (${payload})")) {
+            assertThat(binary.write(records)).isEqualTo(DELIVERED);
+            assertThat(deliver(text.writer, records)).containsExactly(1L);
+        }
+        String hex = choose("encode(data, 'hex')", "lower(hex(data))");
+        assertThat(database.rows("SELECT " + hex + " FROM t WHERE n > 0 ORDER BY n"))
+                .containsExactly(
+                        HexFormat.of().formatHex(TestSink.everyByte()),
+                        HexFormat.of().formatHex("\\x41 looks escaped é".getBytes(UTF_8)));
+    }
+
+    @Test
+    void aTimestampInMillisecondsConvertsAsDocumented() throws SQLException {
+        createTable("at " + choose("timestamptz", "datetime(3)"));
+        String conversion = choose("to_timestamp(${timestamp} / 1000.0)", "from_unixtime(${timestamp} / 1000.0)");
+        try (TestSink sink = sink("statement=INSERT INTO t VALUES (" + conversion + ")")) {
+            assertThat(sink.write(numbered(1, 2))).isEqualTo(DELIVERED);
+        }
+        assertThat(database.rows(
+                        "SELECT round(1000 * " + choose("extract(epoch FROM at)", "unix_timestamp(at)") + ") FROM t"))
+                .containsExactly("" + TestSink.TIMESTAMP, "" + TestSink.TIMESTAMP);
+    }
+
+    @Test
+    void anUpsertMayChangeOneRowTwiceInABatch() throws SQLException {
+        createTable("device varchar(9) PRIMARY KEY, n integer");
+        String upsert =
+                choose("ON CONFLICT (device) DO UPDATE SET n = EXCLUDED.n", "ON DUPLICATE KEY UPDATE n = VALUES(n)");
+        try (TestSink sink = sink("statement=INSERT INTO t VALUES (${clientid}, ${n}) " + upsert);
+                TestSink update = sink("statement=UPDATE t SET n = n + ${n} WHERE device = ${clientid}")) {
+            assertThat(sink.write(numbered(1, 300))).isEqualTo(DELIVERED);
+            assertThat(update.write(numbered(1, 4))).isEqualTo(DELIVERED);
+        }
+        assertThat(database.rows("SELECT * FROM t")).containsExactly("pump-1|310");
+    }
+
+    @Test
+    void onlyTheInvalidRecordsAreRejected() throws Exception {
+        createTable("n integer NOT NULL UNIQUE CHECK (n > 0), s varchar(3)");
+        List<SinkRecord> records = new ArrayList<>();
+        for (String json : List.of(
+                "{'n':1}",
+                "{'n':'warm'}",
+                "{'n':2}",
+                "{}",
+                "{'n':1}",
+                "{'n':-1}",
+                "{'n':3}",
+                "{'n':99999999999}",
+                "{'n':[1]}",
+                "{'n':'9x'}",
+                "{'n':9,'s':'long'}",
+                "{'n':4}")) {
+            records.add(record(records.size(), json));
+        }
+        try (TestSink sink = sink("statement=INSERT INTO t VALUES (${n}, ${s})")) {
+            assertThat(deliver(sink.writer, records)).containsExactly(1L, 3L, 4L, 5L, 7L, 8L, 9L, 10L);
+            assertThat(deliver(sink.open(0, sink.queueId, 2), records)).isEmpty();
+        }
+        assertRows(4);
+    }
+
+    @Test
+    void aDeadLetterCanBeReplayedAfterItsColumnWasWidened() throws Exception {
+        try (TestSink sink = sink("connections=1")) {
+            assertThat(deliver(sink.writer, List.of(record(1, "{'n':1}"), record(2, "{'n':'x'}"))))
+                    .containsExactly(2L);
+            database.run("ALTER TABLE t " + choose("ALTER n TYPE text", "MODIFY n text"));
+            assertThat(sink.write(record(3, "{'n':'x'}"))).isEqualTo(DELIVERED);
+        }
+        assertThat(database.rows("SELECT n FROM t ORDER BY n")).containsExactly("1", "x");
+    }
+
+    @Test
+    void theErrorsOfAnOperatorAreRetried() throws Exception {
+        try (TestSink password = sink("password=wrong-s3cret");
+                TestSink syntax = sink("statement=INSERT t INTO VALUES (${n})");
+                TestSink column = sink("statement=INSERT INTO t (m) VALUES (${n})");
+                TestSink sink = sink()) {
+            assertThat(((Retry) password.write(numbered(1, 1))).reason())
+                    .contains("password")
+                    .doesNotContain("s3cret");
+            assertThat(((Retry) syntax.write(numbered(1, 1))).reason()).contains("syntax");
+            assertThat(((Retry) column.write(numbered(1, 1))).reason()).contains("column");
+            database.run("DROP TABLE t");
+            assertThat(((Retry) sink.write(numbered(1, 2))).reason()).contains("exist");
+            createTable("n integer");
+            assertThat(sink.write(numbered(1, 2))).isEqualTo(DELIVERED);
+        }
+        assertRows(2);
+    }
+
+    @Test
+    void aUserWithoutTheCreatePrivilegeUsesAnExistingPositionTable() throws Exception {
+        database.createUser("writer");
+        database.run("GRANT INSERT ON t TO writer");
+        try (TestSink owner = sink();
+                TestSink sink = sink("user-name=writer")) {
+            assertThat(((Retry) sink.write(numbered(2, 2))).reason()).contains("covey_sink_positions", "denied");
+            assertThat(owner.write(numbered(1, 1))).isEqualTo(DELIVERED);
+            database.run("GRANT SELECT, INSERT, UPDATE ON covey_sink_positions TO writer");
+            assertThat(sink.write(numbered(2, 2))).isEqualTo(DELIVERED);
+        }
+        assertRows(2);
+    }
+
+    @Test
+    void aHigherEpochFencesTheEarlierWriter() throws SQLException {
+        try (TestSink first = sink();
+                TestSink second = sink()) {
+            assertThat(first.write(numbered(1, 3))).isEqualTo(DELIVERED);
+            SinkWriter successor = second.open(0, first.queueId, 2);
+            assertThat(write(successor, numbered(2, 3))).isEqualTo(DELIVERED);
+            assertThat(first.write(numbered(4, 9))).isInstanceOf(Fenced.class);
+            assertThat(write(successor, numbered(3, 5))).isEqualTo(DELIVERED);
+        }
+        assertRows(5);
+    }
+
+    @Test
+    void racingWritersOfManyNewQueuesWriteEachRecordOnce() throws SQLException {
+        try (TestSink first = sink();
+                TestSink second = sink()) {
+            List<CompletableFuture<WriteResult>> results = new ArrayList<>();
+            for (int queue = 0; queue < 16; queue++) {
+                List<SinkRecord> records = numbered(queue * 50 + 1, queue * 50 + 50);
+                results.add(first.open(queue, "id", 1).write(records).toCompletableFuture());
+                results.add(second.open(queue, "id", 2).write(records).toCompletableFuture());
+            }
+            assertThat(results.stream().map(CompletableFuture::join))
+                    .allMatch(result -> result.equals(DELIVERED) || result instanceof Fenced);
+        }
+        assertRows(800);
+    }
+
+    @Test
+    void aRecreatedQueueSkipsNothing() throws SQLException {
+        try (TestSink sink = sink()) {
+            assertThat(write(sink.open(0, "id", 9), List.of(record(100, "{'n':1}"))))
+                    .isEqualTo(DELIVERED);
+            assertThat(write(sink.open(0, "ID", 1), numbered(2, 3))).isEqualTo(DELIVERED);
+        }
+        assertRows(3);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LOSE_RESPONSE", "WITHHOLD_RESPONSE"})
+    void aLostCommitResponseCausesNoDuplicate(Fault fault) throws Exception {
+        try (FaultyProxy proxy = new FaultyProxy(database.port);
+                TestSink sink = sink(urlOf(proxy), "timeout=1s")) {
+            assertThat(deliver(sink.writer, numbered(1, 2))).isEmpty();
+            proxy.inject(fault, SqlTargetContract::isCommit);
+            assertThat(deliver(sink.writer, numbered(3, 5))).isEmpty();
+            assertThat(proxy.hasInjected()).isTrue();
+        }
+        assertRows(5);
+    }
+
+    @Test
+    void aNodeThatLosesPowerInATransactionDoesNotBlockItsSuccessor() throws Exception {
+        try (FaultyProxy proxy = new FaultyProxy(database.port);
+                TestSink lost = sink(urlOf(proxy));
+                TestSink sink = sink()) {
+            assertThat(lost.write(numbered(1, 2))).isEqualTo(DELIVERED);
+            proxy.inject(Fault.GO_SILENT, SqlTargetContract::isCommit);
+            CompletableFuture<WriteResult> stalled =
+                    lost.writer.write(numbered(3, 4)).toCompletableFuture();
+            Programs.eventually(() -> assertThat(proxy.hasInjected()).isTrue());
+            assertThat(write(sink.open(0, lost.queueId, 2), numbered(3, 5))).isEqualTo(DELIVERED);
+            assertThat(stalled.join()).isNotInstanceOf(WriteResult.Rejected.class);
+        }
+        assertRows(5);
+    }
+
+    @Test
+    void aLockedTableTimesOut() throws Exception {
+        try (TestSink sink = sink("timeout=1s")) {
+            try (Connection other = database.connect();
+                    Statement lock = other.createStatement()) {
+                other.setAutoCommit(false);
+                lock.execute(choose("LOCK TABLE t", "LOCK TABLES t WRITE"));
+                assertThat(((Retry) sink.write(numbered(1, 2))).reason()).contains("timed out");
+            }
+            assertThat(deliver(sink.writer, numbered(1, 3))).isEmpty();
+        }
+        assertRows(3);
+    }
+
+    @Test
+    void continuesAfterACrashOfTheDatabase() throws Exception {
+        try (TestSink sink = sink()) {
+            assertThat(sink.write(numbered(1, 2))).isEqualTo(DELIVERED);
+            database.crash();
+            assertThat(sink.write(numbered(3, 4))).isInstanceOf(Retry.class);
+            database.start();
+            assertThat(deliver(sink.writer, numbered(1, 4))).isEmpty();
+        }
+        assertRows(4);
+    }
+}
