@@ -73,6 +73,7 @@
     <postgresql.version>42.7.15</postgresql.version>
     <mariadb.version>3.5.11</mariadb.version>
     <hikaricp.version>7.0.2</hikaricp.version>
+    <kafka.version>4.4.0</kafka.version>
     <h2.version>2.3.232</h2.version>
     <antlr.version>4.13.2</antlr.version>
     <re2j.version>1.8</re2j.version>
@@ -256,6 +257,16 @@
         <groupId>com.zaxxer</groupId>
         <artifactId>HikariCP</artifactId>
         <version>${hikaricp.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kafka</groupId>
+        <artifactId>kafka-clients</artifactId>
+        <version>${kafka.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kafka</groupId>
+        <artifactId>kafka_2.13</artifactId>
+        <version>${kafka.version}</version>
       </dependency>
       <dependency>
         <groupId>com.h2database</groupId>

@@ -24,6 +24,8 @@
   <logger name="org.mariadb" level="OFF" />
   <!-- Covey reports database failures itself; HikariCP adds a stack trace for each broken connection. -->
   <logger name="com.zaxxer.hikari" level="OFF" />
+  <!-- A sink reports Kafka's errors itself; each producer would add a line for every attempt to connect. -->
+  <logger name="org.apache.kafka" level="OFF" />
   <root level="${COVEY_LOG_LEVEL:-INFO}">
     <appender-ref ref="STDERR" />
   </root>
