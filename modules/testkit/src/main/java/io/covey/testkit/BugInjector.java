@@ -34,12 +34,18 @@ final class BugInjector {
     private final BiConsumer<ShardAddress, NodeMessage> inject;
     private final Map<String, Message> lateRetained = new HashMap<>();
     private final Map<String, Long> epochs = new HashMap<>();
+    private SimulationAddOn addOn = SimulationAddOn.NONE;
     private long handedOver;
 
     /** @param inject delivers forged messages to a shard */
     BugInjector(Tampering tampering, BiConsumer<ShardAddress, NodeMessage> inject) {
         this.tampering = tampering;
         this.inject = inject;
+    }
+
+    /** Lets an add-on inject its own bugs. */
+    void use(SimulationAddOn other) {
+        addOn = other;
     }
 
     Tampering tampering() {
@@ -170,7 +176,7 @@ final class BugInjector {
     Batch batch(Batch batch) {
         List<Command> commands = new ArrayList<>();
         for (Command command : batch.commands()) {
-            commands.add(command(command, batch.sender()));
+            commands.add(addOn.tamper(command(command, batch.sender())));
         }
         return new Batch(batch.sender(), batch.sequence(), batch.timeMillis(), commands);
     }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,7 @@ public final class ClusterSimulation {
     private final History history;
     private final ClientPopulation population;
     private final List<String> faults = new ArrayList<>();
+    private SimulationAddOn addOn = SimulationAddOn.NONE;
     private Consumer<String> trace = line -> {};
 
     /** @param tampering the bug to inject into this run, or NONE */
@@ -63,6 +65,41 @@ public final class ClusterSimulation {
         disturbances = new FaultInjector(events, network, hosts, scenario, this::note);
         hosts.whenOwnerChanges(disturbances::ownerChanges);
         population = new ClientPopulation(events, scenario, new SimulatedClient.Environment(events, history, hosts));
+    }
+
+    /** Adds a component to all nodes. Call it before {@link #run}. */
+    public ClusterSimulation with(SimulationAddOn other) {
+        addOn = other;
+        hosts.use(other);
+        other.begin(new World());
+        return this;
+    }
+
+    private final class World implements SimulationAddOn.World {
+        @Override
+        public RandomGenerator random() {
+            return events.random();
+        }
+
+        @Override
+        public long nowMicros() {
+            return events.nowMicros();
+        }
+
+        @Override
+        public void after(long delayMicros, Runnable action) {
+            events.after(delayMicros, action);
+        }
+
+        @Override
+        public boolean isCalm() {
+            return events.nowMicros() >= ACTIVE_MICROS;
+        }
+
+        @Override
+        public List<SimulationAddOn.Sent> sent() {
+            return history.describe();
+        }
     }
 
     /** Sends a trace of all packets and host events to this consumer. */
@@ -87,11 +124,12 @@ public final class ClusterSimulation {
             settle();
             history.verify(hosts.grid()::mayHaveDropped);
             hosts.grid().verifyReplicas();
+            addOn.verify();
         } catch (RuntimeException | AssertionError e) {
             throw new AssertionError(
                     "seed " + seed + " (" + tampering + ", " + scenario + ") at " + events.nowMillis() + " ms: "
-                            + e.getMessage() + "\nfaults:\n  " + String.join("\n  ", faults) + "\nreplay: scripts/sim "
-                            + seed + (tampering == Tampering.NONE ? "" : " 1 " + tampering),
+                            + e.getMessage() + "\nfaults:\n  " + String.join("\n  ", faults)
+                            + (addOn == SimulationAddOn.NONE ? replayCommand() : ""),
                     e);
         }
         return new Report(
@@ -103,6 +141,10 @@ public final class ClusterSimulation {
                 hosts.spill().counts(),
                 events.executed(),
                 hosts.packetDigest());
+    }
+
+    private String replayCommand() {
+        return "\nreplay: scripts/sim " + seed + (tampering == Tampering.NONE ? "" : " 1 " + tampering);
     }
 
     private void note(String line) {
@@ -124,11 +166,14 @@ public final class ClusterSimulation {
                 "not settled after " + QuiescenceWait.TIMEOUT_MICROS / 1_000_000 + " s: missing "
                         + missing.size() + " " + missing.subList(0, Math.min(5, missing.size())) + "; clients "
                         + population.unsettled() + "; in sync and serving: " + hosts.allServe()
-                        + "; chunks copied and collected: " + hosts.spill().isSettled());
+                        + "; chunks copied and collected: " + hosts.spill().isSettled() + " " + addOn.unsettled());
     }
 
     private boolean isSettled() {
         if (!population.isSettled() || !hosts.allServe() || !hosts.spill().isSettled()) {
+            return false;
+        }
+        if (!addOn.unsettled().isEmpty()) {
             return false;
         }
         List<Missing> missing = history.missing();

@@ -73,6 +73,9 @@ final class History {
         /** Whether a node may process this publish after those of the client's next connection. */
         boolean unordered;
 
+        /** Whether any subscriber has received the message. */
+        boolean arrived;
+
         long acknowledgedMicros = NEVER;
 
         @Nullable
@@ -262,6 +265,7 @@ final class History {
         if (message == null) {
             throw new InvariantViolated(client + " received a message that was never published: " + key);
         }
+        message.arrived = true;
         return message;
     }
 
@@ -292,6 +296,24 @@ final class History {
                     + " lost, such as " + missing.subList(0, Math.min(3, missing.size())));
         }
         wills.verify();
+    }
+
+    /** Describes all publishes and wills for an add-on. */
+    List<SimulationAddOn.Sent> describe() {
+        return published.values().stream().map(this::describe).toList();
+    }
+
+    private SimulationAddOn.Sent describe(Published message) {
+        PublishKey key = message.key;
+        boolean will = wills.isWill(key);
+        return new SimulationAddOn.Sent(
+                key.payload(),
+                key.publisher(),
+                key.topic(),
+                key.number(),
+                will ? message.arrived : message.isAcknowledged(),
+                !mayBePublishedTwice(message),
+                !will && !message.unordered && !mayHaveMetFullQueue(message));
     }
 
     int acknowledgedCount() {

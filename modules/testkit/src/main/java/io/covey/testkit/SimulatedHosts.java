@@ -19,8 +19,10 @@ import io.covey.protocol.ReasonCode;
 import io.covey.routing.ShardAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +50,8 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
     private final @Nullable SimulatedProcess[] processes;
     private final SimulatedWallClocks wallClocks;
     private final List<SimulatedSocket> sockets = new ArrayList<>();
+    private final Map<Node, SimulationAddOn.Incarnation> addOns = new HashMap<>();
+    private SimulationAddOn addOn = SimulationAddOn.NONE;
     private long packetDigest;
 
     /** @param note receives a line for each host event */
@@ -110,6 +114,12 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
         trace = lines;
     }
 
+    /** Adds a component to all later incarnations. */
+    void use(SimulationAddOn other) {
+        addOn = other;
+        bugInjector.use(other);
+    }
+
     SpillModel spill() {
         return spill;
     }
@@ -170,6 +180,7 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
                 (connect, address, answer) -> answer.accept(AuthenticationStep.of(ReasonCode.SUCCESS)),
                 new TracedEvents(what -> trace(process.host(), what)),
                 lifecycle(member, process));
+        addOns.put(node, addOn.attach(node));
         member.begin(process, node);
     }
 
@@ -207,6 +218,7 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
             public void serving() {
                 member.time.clock().hold();
                 trace(incarnation.host(), "serves clients");
+                Objects.requireNonNull(addOns.get(member.node())).serving();
             }
 
             @Override
@@ -305,6 +317,7 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
             end(member.process);
             ended.run();
         };
+        Objects.requireNonNull(addOns.get(member.node())).stopping();
         member.node().stop(() -> grid.leave(member, left));
     }
 

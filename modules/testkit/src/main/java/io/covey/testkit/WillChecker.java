@@ -101,6 +101,10 @@ final class WillChecker {
         return true;
     }
 
+    boolean isWill(PublishKey key) {
+        return all.containsKey(key);
+    }
+
     /** Adds the wills that are due and that a persistent subscriber has not received. */
     void missing(List<Missing> missing) {
         for (TrackedWill will : all.values()) {
