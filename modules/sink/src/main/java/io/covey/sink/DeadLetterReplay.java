@@ -1,0 +1,147 @@
+package io.covey.sink;
+
+import io.covey.broker.SinkPort;
+import io.covey.broker.SinkQueueReader;
+import io.covey.bucket.Partitions;
+import io.covey.bucket.QuotaReason;
+import io.covey.bucket.Result;
+import io.covey.protocol.Message;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves the oldest dead letters of a sink back to its queues, where they get new positions. It takes only letters that
+ * existed at its start, so rows that fail again do not circle. Confined to the event loop of its port.
+ */
+final class DeadLetterReplay implements SinkQueueReader.Listener {
+    private static final int RECEIVE_MAXIMUM = 256;
+    private static final int STALL_MICROS = 30_000_000;
+
+    private final SinkSettings sink;
+    private final SinkPort port;
+    private final String dataId;
+    private final QueueEntries entries = new QueueEntries();
+    private final CompletableFuture<Long> result = new CompletableFuture<>();
+    private @Nullable SinkQueueReader reader;
+    private String source = "";
+    private long wanted;
+    private long replayed;
+    private boolean copying;
+
+    DeadLetterReplay(SinkSettings sink, long max, SinkPort port, String dataId) {
+        this.sink = sink;
+        this.wanted = max;
+        this.port = port;
+        this.dataId = dataId;
+    }
+
+    /** Returns the future number of replayed letters. Thread-safe. */
+    CompletableFuture<Long> result() {
+        return result;
+    }
+
+    void start() {
+        watch(0);
+        withQueue(this::open);
+    }
+
+    private void withQueue(Consumer<Result.SinkQueueList.@Nullable Queue> action) {
+        String id = QueueId.deadLettersOf(sink.name);
+        port.listQueues(Partitions.ofClient(id, port.partitions()), queues -> action.accept(find(queues, id)));
+    }
+
+    private static Result.SinkQueueList.@Nullable Queue find(List<Result.SinkQueueList.Queue> queues, String id) {
+        return queues.stream()
+                .filter(queue -> queue.id().equals(id))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private void open(Result.SinkQueueList.@Nullable Queue queue) {
+        wanted = queue == null ? 0 : Math.min(wanted, queue.messages());
+        if (queue == null || wanted == 0 || result.isDone()) {
+            result.complete(0L);
+        } else {
+            source = dataId + "/" + queue.id() + "/" + queue.token();
+            reader = port.open(queue, RECEIVE_MAXIMUM, this);
+        }
+    }
+
+    private void watch(long before) {
+        var unused = port.loop().schedule(STALL_MICROS, () -> {
+            if (replayed == before) {
+                fail("the dead-letter queue did not respond");
+            } else if (!result.isDone()) {
+                watch(replayed);
+            }
+        });
+    }
+
+    void reconcile(Result.SinkQueueList.Queue listed) {
+        if (reader != null) {
+            reader.reconcile(listed);
+        }
+    }
+
+    @Override
+    public void opened(long incarnation, long epoch) {
+        source += "/" + incarnation;
+    }
+
+    @Override
+    public void received(long sequence, Message message) {
+        entries.add(sequence, message);
+        if (!copying) {
+            copying = true;
+            port.loop().atEndOfTurn(this::copy);
+        }
+    }
+
+    @Override
+    public void fenced() {
+        fail("another replay has taken over, or the dead letters were purged");
+    }
+
+    private void copy() {
+        int count = (int) Math.min(entries.size(), wanted - replayed);
+        copying = count > 0;
+        if (copying && !result.isDone()) {
+            entries.copy(count, port, source, DeadLetter::unwrap, this::queueOf, this::copied);
+        }
+    }
+
+    private String queueOf(Message entry) {
+        try {
+            return sink.queueOf(QueuedRow.decode(0, entry).record().clientId());
+        } catch (IllegalArgumentException unreadable) {
+            return sink.queueOf(""); // its worker reports the problem again
+        }
+    }
+
+    private void copied(int count, @Nullable QuotaReason rejection) {
+        SinkQueueReader open = Objects.requireNonNull(reader);
+        entries.acknowledge(count, open);
+        replayed += count;
+        if (rejection != null) {
+            fail("the sink has exceeded a quota: " + rejection.name().toLowerCase(Locale.ROOT));
+        } else if (replayed < wanted) {
+            copy();
+        } else {
+            open.close();
+            // The listing follows the acknowledgements in the same lane, so the caller sees the letters gone.
+            withQueue(after -> result.complete(replayed));
+        }
+    }
+
+    /** Ends the replay with an error, unless it has ended. */
+    void fail(String reason) {
+        if (reader != null) {
+            reader.close();
+        }
+        result.completeExceptionally(new SinkException(reason + "; replayed " + replayed + " dead letters"));
+    }
+}

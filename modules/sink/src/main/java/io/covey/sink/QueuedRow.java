@@ -1,0 +1,65 @@
+package io.covey.sink;
+
+import io.covey.broker.SinkInput;
+import io.covey.protocol.ByteReader;
+import io.covey.protocol.ByteWriter;
+import io.covey.protocol.ListCodec;
+import io.covey.protocol.Message;
+import io.covey.protocol.QoS;
+import io.covey.rules.Row;
+import io.covey.targets.SinkRecord;
+import java.util.List;
+
+/**
+ * An entry of a sink's queue. It is stored as a message with the topic and properties of its source, whose payload is
+ * described in docs/storage-format.md.
+ *
+ * @param republishedBy the sinks through which the source has been republished
+ */
+record QueuedRow(SinkRecord record, List<String> republishedBy) {
+    private static final int VERSION = 1;
+    private static final int TIME_SHIFT = 16;
+
+    /**
+     * Returns the position of an entry. Both arguments are replicated and never decrease within a queue. The time keeps
+     * positions growing even if the queue is rolled back, by a power failure or a volume snapshot, and reuses sequences:
+     * a target that skips committed positions would otherwise skip new messages.
+     */
+    static long position(long millis, long sequence) {
+        return (millis << TIME_SHIFT) + sequence;
+    }
+
+    static Message encode(SinkInput source, String clientId, Row row) {
+        Message message = source.message();
+        byte[] encoded = row.encode();
+        ByteWriter out = new ByteWriter(encoded.length + clientId.length() + 16);
+        out.u8(VERSION).string(clientId).varLong(message.publishedAtMillis());
+        ListCodec.write(source.republishedBy(), ByteWriter::string, out);
+        return withPayload(message, out.raw(encoded).toByteArray());
+    }
+
+    /** Returns a message to append, with the topic and properties of another. The bucket sets its time. */
+    static Message withPayload(Message message, byte[] payload) {
+        return new Message(message.topic(), payload, QoS.AT_LEAST_ONCE, false, message.properties(), 0, Message.NEVER);
+    }
+
+    /** @throws IllegalArgumentException if the entry has an unknown format */
+    static QueuedRow decode(long position, Message stored) {
+        try {
+            ByteReader in = new ByteReader(stored.payload());
+            int version = in.u8();
+            if (version != VERSION) {
+                throw new IllegalArgumentException("the queued row has the unknown format version " + version);
+            }
+            String clientId = in.string();
+            long timestamp = in.varLong();
+            List<String> republishedBy = ListCodec.read(in, ByteReader::string);
+            Row row = Row.decode(in.raw(in.remaining()));
+            return new QueuedRow(
+                    new SinkRecord(position, row, stored.topic(), clientId, timestamp, stored.properties()),
+                    republishedBy);
+        } catch (IndexOutOfBoundsException truncated) {
+            throw new IllegalArgumentException("the queued row is truncated", truncated);
+        }
+    }
+}

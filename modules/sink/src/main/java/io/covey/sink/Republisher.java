@@ -1,0 +1,190 @@
+package io.covey.sink;
+
+import io.covey.broker.SinkInput;
+import io.covey.broker.SinkPort;
+import io.covey.bucket.QuotaReason;
+import io.covey.protocol.Message;
+import io.covey.protocol.Properties;
+import io.covey.protocol.Property;
+import io.covey.protocol.QoS;
+import io.covey.protocol.TopicFilters;
+import io.covey.rules.RuleException;
+import io.covey.rules.Template;
+import io.covey.targets.QueueIdentity;
+import io.covey.targets.SinkRecord;
+import io.covey.targets.WriteResult;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Publishes each row as a new message.
+ *
+ * @param payload null for the row's own body
+ */
+record Republisher(Template topic, @Nullable Template payload, QoS qos, boolean retain) implements Destination {
+    private static final int BATCH_RECORDS = 256;
+    private static final int BATCH_BYTES = 1 << 20;
+    private static final int EXCERPT_CHARS = 200;
+
+    /** Returns why a sink must not publish to this topic, or null if it may. */
+    static @Nullable String problemOf(String name) {
+        if (!TopicFilters.isValidName(name)) {
+            return "a Topic Name of 1 to 65535 bytes without +, # or U+0000";
+        }
+        return name.startsWith("$") ? "a topic that does not start with $" : null;
+    }
+
+    @Override
+    public int maxBatchRecords() {
+        return BATCH_RECORDS;
+    }
+
+    @Override
+    public int maxBatchBytes() {
+        return BATCH_BYTES;
+    }
+
+    @Override
+    public int lingerMicros() {
+        return 0;
+    }
+
+    @Override
+    public Writer open(QueueIdentity queue, SinkPort port) {
+        return new Writer() {
+            @Override
+            public CompletionStage<WriteResult> write(List<QueuedRow> rows) {
+                return publish(queue, port, rows);
+            }
+
+            @Override
+            public void close() {
+                // The port belongs to the node.
+            }
+        };
+    }
+
+    @Override
+    public void close() {
+        // There are no connections or threads.
+    }
+
+    private CompletionStage<WriteResult> publish(QueueIdentity queue, SinkPort port, List<QueuedRow> rows) {
+        List<SinkPort.Republished> messages = new ArrayList<>(rows.size());
+        WriteResult outcome = WriteResult.DELIVERED;
+        try {
+            long nowMillis = port.loop().clusterMillis();
+            for (QueuedRow row : rows) {
+                messages.add(convert(queue.sink(), row, nowMillis));
+            }
+        } catch (IllegalArgumentException | RuleException invalid) {
+            outcome = new WriteResult.Rejected(messages.size(), true, String.valueOf(invalid.getMessage()));
+        }
+        CompletableFuture<WriteResult> result = new CompletableFuture<>();
+        if (messages.isEmpty()) {
+            result.complete(outcome);
+        } else {
+            port.republish(
+                    new QueueId(queue.sink(), queue.index()) + "/" + queue.id(),
+                    messages,
+                    new Completion(result, outcome));
+        }
+        return result;
+    }
+
+    private record Completion(CompletableFuture<WriteResult> result, WriteResult outcome)
+            implements SinkPort.RepublishCallback {
+        @Override
+        public void published() {
+            result.complete(outcome);
+        }
+
+        @Override
+        public void rejected(int published, QuotaReason reason) {
+            result.complete(new WriteResult.Retry(
+                    published,
+                    "a receiver has exceeded a quota: " + reason.name().toLowerCase(Locale.ROOT)));
+        }
+    }
+
+    private SinkPort.Republished convert(String sink, QueuedRow row, long nowMillis) {
+        SinkRecord record = row.record();
+        boolean unchanged = payload == null && record.row().isPassThrough();
+        Message message = new Message(
+                topicOf(record),
+                payload == null ? record.row().body() : render(payload, record),
+                qos,
+                retain,
+                unchanged ? record.properties() : withoutFormat(record.properties()),
+                nowMillis,
+                Message.NEVER);
+        List<String> republishedBy = new ArrayList<>(row.republishedBy());
+        republishedBy.add(sink);
+        return new SinkPort.Republished(
+                record.position(), new SinkInput(message, record.clientId(), "", "", republishedBy));
+    }
+
+    private String topicOf(SinkRecord record) {
+        StringBuilder out = new StringBuilder();
+        for (Template.Part part : topic.parts()) {
+            if (part instanceof Template.Placeholder placeholder) {
+                Object value = valueOf(placeholder, record);
+                if (value == null) {
+                    throw new IllegalArgumentException("the row has no value for " + placeholder + " in the topic");
+                }
+                out.append(Template.textOf(value));
+            } else {
+                out.append(((Template.Literal) part).text());
+            }
+        }
+        String name = out.toString();
+        String problem = problemOf(name);
+        if (problem != null) {
+            String excerpt = name.substring(0, Math.min(name.length(), EXCERPT_CHARS));
+            throw new IllegalArgumentException("cannot publish to '" + excerpt + "'; expected " + problem);
+        }
+        return name;
+    }
+
+    private static byte[] render(Template template, SinkRecord record) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        for (Template.Part part : template.parts()) {
+            Object value = part instanceof Template.Placeholder placeholder
+                    ? valueOf(placeholder, record)
+                    : ((Template.Literal) part).text();
+            out.writeBytes(
+                    value instanceof byte[] bytes
+                            ? bytes
+                            : Template.textOf(value).getBytes(StandardCharsets.UTF_8));
+        }
+        return out.toByteArray();
+    }
+
+    /** Returns the value of a placeholder. As in all sinks, three columns exist even if the rule does not select them. */
+    private static @Nullable Object valueOf(Template.Placeholder placeholder, SinkRecord record) {
+        Object value = placeholder.value(record.row());
+        if (value != null) {
+            return value;
+        }
+        return switch (placeholder.path()) {
+            case "clientid" -> record.clientId();
+            case "topic" -> record.topic();
+            case "timestamp" -> record.timestamp();
+            default -> null;
+        };
+    }
+
+    /** Removes the properties that describe the original payload. */
+    private static Properties withoutFormat(Properties properties) {
+        return Properties.of(properties.entries().stream()
+                .filter(entry -> entry.property() != Property.CONTENT_TYPE
+                        && entry.property() != Property.PAYLOAD_FORMAT_INDICATOR)
+                .toList());
+    }
+}

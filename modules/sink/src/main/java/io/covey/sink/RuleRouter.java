@@ -1,0 +1,127 @@
+package io.covey.sink;
+
+import io.covey.broker.SinkInput;
+import io.covey.broker.SinkRouter;
+import io.covey.bucket.Command;
+import io.covey.bucket.QuotaReason;
+import io.covey.bucket.SelfTestClient;
+import io.covey.routing.FilterEntry;
+import io.covey.routing.TopicTrie;
+import io.covey.rules.Row;
+import io.covey.rules.RuleException;
+import io.covey.rules.RuleInput;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the rules for a topic in a trie, and evaluates them. One per shard, confined to its event loop. */
+final class RuleRouter implements SinkRouter {
+    /** Replaces the ids of the REST API's in-process clients, which contain U+0000 and differ for each request. */
+    private static final String OPERATOR = "$operator";
+
+    private static final String INTERNAL_ERROR = "internal_error";
+
+    private final TopicTrie<Route> routes = new TopicTrie<>();
+    private final List<Target> matched = new ArrayList<>();
+    private final Consumer<Route> collector = this::collect;
+    private final String node;
+    private final LongSupplier random;
+    private long messageId;
+
+    /** Counts the calls of {@link #matches}, so that a sink with overlapping filters is collected once. */
+    private long lookup;
+
+    private static final class Target {
+        private final Sink sink;
+        private long lookup;
+
+        Target(Sink sink) {
+            this.sink = sink;
+        }
+    }
+
+    private record Route(String filter, Target target) implements FilterEntry {
+        @Override
+        public int wants() {
+            return 0;
+        }
+    }
+
+    RuleRouter(Collection<Sink> sinks, String node, SplittableRandom random) {
+        this.node = node;
+        this.random = random::nextLong;
+        this.messageId = random.nextLong();
+        for (Sink sink : sinks) {
+            Target target = new Target(sink);
+            sink.settings().selection.rule().topicFilters().forEach(filter -> routes.add(new Route(filter, target)));
+        }
+    }
+
+    @Override
+    public boolean matches(String topic) {
+        lookup++;
+        matched.clear();
+        routes.match(topic, collector);
+        return !matched.isEmpty();
+    }
+
+    private void collect(Route route) {
+        if (route.target.lookup != lookup) {
+            route.target.lookup = lookup;
+            matched.add(route.target);
+        }
+    }
+
+    @Override
+    public @Nullable QuotaReason evaluate(SinkInput source, List<Command.AppendToSinks.Row> rows) {
+        RuleInput input = new RuleInput(
+                source.message(),
+                SelfTestClient.matches(source.clientId()) ? OPERATOR : source.clientId(),
+                source.userName().isEmpty() ? null : source.userName(),
+                source.peerAddress().isEmpty() ? null : source.peerAddress(),
+                node,
+                source.message().publishedAtMillis(),
+                messageId++,
+                random);
+        boolean full = false;
+        for (int i = 0; i < matched.size(); i++) {
+            Sink sink = matched.get(i).sink;
+            // A message passes each republish sink once, so rules that feed each other cannot loop.
+            if (!source.republishedBy().contains(sink.settings().name)
+                    && addRows(sink, source, input, rows)
+                    && sink.monitor().isFull()) {
+                sink.monitor().overLimit.increment();
+                full = true;
+            }
+        }
+        return full ? QuotaReason.QUEUE : null;
+    }
+
+    /** Adds the output of one rule, and returns whether it had any. */
+    private static boolean addRows(Sink sink, SinkInput source, RuleInput input, List<Command.AppendToSinks.Row> rows) {
+        SinkMonitor monitor = sink.monitor();
+        monitor.matched.increment();
+        List<Row> output;
+        try {
+            output = sink.settings().selection.rule().evaluate(input);
+        } catch (RuntimeException failure) { // even a bug in a rule must not affect the publisher
+            String label =
+                    failure instanceof RuleException known ? known.reason().label() : INTERNAL_ERROR;
+            monitor.ruleFailed(input.clientId(), source.message(), label, failure);
+            return false;
+        }
+        if (output.isEmpty()) {
+            return false;
+        }
+        String queue = sink.settings().queueOf(input.clientId());
+        for (int i = 0; i < output.size(); i++) {
+            rows.add(new Command.AppendToSinks.Row(queue, QueuedRow.encode(source, input.clientId(), output.get(i))));
+        }
+        monitor.rows.add(output.size());
+        return true;
+    }
+}

@@ -1,0 +1,160 @@
+package io.covey.sink;
+
+import io.covey.config.Configuration;
+import io.covey.config.ConfigurationException;
+import io.covey.config.Key;
+import io.covey.config.SinkKeys;
+import io.covey.config.TargetKeys;
+import io.covey.protocol.QoS;
+import io.covey.rules.Rule;
+import io.covey.rules.RuleSyntaxException;
+import io.covey.rules.Template;
+import io.covey.targets.TargetFactory;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Reads and validates the configuration of one sink. */
+final class SinkReader {
+    private static final String REPUBLISH = "republish";
+    private static final int NAME_CHARS_MAX = 64;
+    private static final List<Key<?>> SELECTION_KEYS =
+            List.of(SinkKeys.SQL, SinkKeys.TOPICS, SinkKeys.ENABLED, SinkKeys.QUEUES, SinkKeys.QUEUE_BYTES);
+    private static final List<Key<?>> REPUBLISH_KEYS = List.of(SinkKeys.PAYLOAD, SinkKeys.QOS, SinkKeys.RETAIN);
+
+    private final Configuration configuration;
+    private final String name;
+
+    private SinkReader(Configuration configuration, String name) {
+        this.configuration = configuration;
+        this.name = name;
+    }
+
+    static List<SinkSettings> all(Configuration configuration) {
+        Map<String, Map<String, String>> bySink = new TreeMap<>();
+        String prefix = SinkKeys.SECTION + ".";
+        for (String key : configuration.keys()) {
+            if (key.startsWith(prefix)) {
+                bySink.computeIfAbsent(key.substring(prefix.length(), key.lastIndexOf('.')), sink -> new HashMap<>())
+                        .put(key, configuration.text(key));
+            }
+        }
+        return bySink.entrySet().stream()
+                .map(sink -> new SinkReader(configuration, sink.getKey()).read(sink.getValue()))
+                .toList();
+    }
+
+    private <T> T get(Key<T> key) {
+        return configuration.get(key.named(name));
+    }
+
+    private ConfigurationException notAllowed(Key<?> key, String expected) {
+        return configuration.notAllowed(key.named(name), configuration.text(key.named(name)), expected);
+    }
+
+    private SinkSettings read(Map<String, String> values) {
+        if (name.length() > NAME_CHARS_MAX) {
+            throw new ConfigurationException(
+                    "sinks." + name + ": the name is too long; expected at most " + NAME_CHARS_MAX + " characters");
+        }
+        SinkSettings.Selection selection = new SinkSettings.Selection(
+                rule(values),
+                get(SinkKeys.SQL),
+                get(SinkKeys.ENABLED),
+                get(SinkKeys.QUEUES),
+                get(SinkKeys.QUEUE_BYTES));
+        Duration retryMin = get(SinkKeys.RETRY_MIN);
+        Duration retryMax = get(SinkKeys.RETRY_MAX);
+        if (retryMax.compareTo(retryMin) < 0) {
+            throw notAllowed(SinkKeys.RETRY_MIN, "at most retry-max, which is " + retryMax.toMillis() + " ms");
+        }
+        SELECTION_KEYS.forEach(key -> values.remove(key.named(name).name()));
+        String type = get(SinkKeys.TYPE);
+        return new SinkSettings(
+                name,
+                type,
+                selection,
+                new SinkSettings.Delivery(
+                        type.equals(REPUBLISH) ? republisher() : external(type),
+                        get(SinkKeys.PAUSED),
+                        retryMin,
+                        retryMax,
+                        get(SinkKeys.MAX_ATTEMPTS),
+                        Map.copyOf(values)));
+    }
+
+    private Rule rule(Map<String, String> values) {
+        String sql = get(SinkKeys.SQL);
+        List<String> topics = get(SinkKeys.TOPICS);
+        if (sql.isEmpty() && topics.isEmpty()) {
+            String from = new TreeMap<>(values)
+                    .keySet().stream()
+                            .filter(key -> !isDefault(key))
+                            .findFirst()
+                            .map(key -> " (" + key + " is from " + configuration.source(key) + ")")
+                            .orElse("");
+            throw new ConfigurationException("sinks." + name + ": selects no messages" + from
+                    + "; expected either sql with a rule, or topics with Topic Filters");
+        }
+        if (!sql.isEmpty() && !topics.isEmpty()) {
+            throw notAllowed(SinkKeys.TOPICS, "either sql or topics; a rule names its topics after FROM");
+        }
+        try {
+            return sql.isEmpty() ? Rule.ofTopics(topics) : Rule.parse(sql);
+        } catch (IllegalArgumentException invalid) {
+            throw invalid(sql.isEmpty() ? SinkKeys.TOPICS : SinkKeys.SQL, invalid);
+        }
+    }
+
+    private boolean isDefault(String key) {
+        return "default".equals(configuration.source(key));
+    }
+
+    private ConfigurationException invalid(Key<?> key, IllegalArgumentException cause) {
+        Key<?> named = key.named(name);
+        return new ConfigurationException(
+                named + ": '" + configuration.text(named).replaceAll("\\s+", " ") + "' (from "
+                        + configuration.source(named) + ") is invalid: " + cause.getMessage());
+    }
+
+    private Supplier<Destination> external(String type) {
+        for (Key<?> key : REPUBLISH_KEYS) {
+            Key<?> named = key.named(name);
+            if (!isDefault(named.name())) {
+                throw new ConfigurationException(named + " (from " + configuration.source(named)
+                        + ") does not apply to a sink of type " + type + "; remove it");
+            }
+        }
+        TargetFactory factory = TargetFactory.read(configuration, name, type);
+        return () -> new ExternalDestination(factory.create());
+    }
+
+    private Supplier<Destination> republisher() {
+        TargetKeys.allowOnly(configuration, name, REPUBLISH, List.of(TargetKeys.TOPIC));
+        Template topic = template(TargetKeys.TOPIC);
+        String problem = Republisher.problemOf(topic.parts().stream()
+                .map(part -> part instanceof Template.Literal literal ? literal.text() : "x")
+                .collect(Collectors.joining()));
+        if (problem != null) {
+            throw notAllowed(TargetKeys.TOPIC, problem);
+        }
+        Destination republisher = new Republisher(
+                topic,
+                get(SinkKeys.PAYLOAD).isEmpty() ? null : template(SinkKeys.PAYLOAD),
+                QoS.of(get(SinkKeys.QOS)),
+                get(SinkKeys.RETAIN));
+        return () -> republisher;
+    }
+
+    private Template template(Key<String> key) {
+        try {
+            return Template.parse(get(key));
+        } catch (RuleSyntaxException syntax) {
+            throw invalid(key, syntax);
+        }
+    }
+}

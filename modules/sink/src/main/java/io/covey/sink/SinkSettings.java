@@ -1,0 +1,76 @@
+package io.covey.sink;
+
+import io.covey.bucket.Partitions;
+import io.covey.config.Configuration;
+import io.covey.config.ConfigurationException;
+import io.covey.rules.Rule;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/** The validated configuration of one sink. Reading it starts no thread and contacts no server. Immutable. */
+public final class SinkSettings {
+    final String name;
+    final String type;
+    final Selection selection;
+    final Delivery delivery;
+    private final List<String> queueIds;
+
+    /**
+     * What the sink queues.
+     *
+     * @param sql the text of the rule, or empty if the sink has only Topic Filters
+     * @param bytesMax the backlog above which publishes are rejected, or 0 for a share of the common limit
+     */
+    record Selection(Rule rule, String sql, boolean enabled, int queues, long bytesMax) {}
+
+    /**
+     * How the sink delivers.
+     *
+     * @param maxAttempts 0 for no limit
+     * @param values the configured values that the other fields derive from; workers restart when these change
+     */
+    record Delivery(
+            Supplier<Destination> destination,
+            boolean paused,
+            Duration retryMin,
+            Duration retryMax,
+            int maxAttempts,
+            Map<String, String> values) {}
+
+    SinkSettings(String name, String type, Selection selection, Delivery delivery) {
+        this.name = name;
+        this.type = type;
+        this.selection = selection;
+        this.delivery = delivery;
+        this.queueIds = IntStream.range(0, selection.queues())
+                .mapToObj(index -> new QueueId(name, index).toString())
+                .toList();
+    }
+
+    /**
+     * Reads all sinks, sorted by name. May read certificate files.
+     *
+     * @throws ConfigurationException if a sink is invalid
+     */
+    public static List<SinkSettings> all(Configuration configuration) {
+        return SinkReader.all(configuration);
+    }
+
+    /** Returns whether the other settings were read from the same values. */
+    boolean equalsConfigured(SinkSettings other) {
+        return delivery.values.equals(other.delivery.values)
+                && selection.sql.equals(other.selection.sql)
+                && selection.rule.topicFilters().equals(other.selection.rule.topicFilters())
+                && selection.enabled == other.selection.enabled
+                && selection.queues == other.selection.queues
+                && selection.bytesMax == other.selection.bytesMax;
+    }
+
+    /** Returns the client id of the queue that takes a publisher's rows. */
+    String queueOf(String publisher) {
+        return queueIds.get(Partitions.ofClient(publisher, queueIds.size()));
+    }
+}

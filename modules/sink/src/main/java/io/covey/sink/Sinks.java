@@ -1,0 +1,236 @@
+package io.covey.sink;
+
+import io.covey.broker.Node;
+import io.covey.broker.SinkPort;
+import io.covey.bucket.Command;
+import io.covey.bucket.MaintenanceCommand;
+import io.covey.bucket.Result;
+import io.covey.bucket.SessionSelection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The sinks of one process: installs their rules in each incarnation of the node, runs their workers, and serves the
+ * operator's requests. No method blocks. Thread-safe.
+ *
+ * <p>The operations on dead letters concern the whole cluster, so any one node can serve them. They throw {@link
+ * NoSuchElementException} for an unknown sink, and their futures fail with a {@link SinkException}.
+ */
+public final class Sinks {
+    /** The most dead letters that one request lists. */
+    public static final int LISTED_MAX = 1_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Sinks.class);
+    private static final String NOT_SERVING = "this node is not serving";
+
+    private final Environment environment;
+    private volatile Map<String, Sink> sinks = Map.of();
+    private volatile @Nullable Node node;
+    private volatile @Nullable Supervisor supervisor;
+
+    /**
+     * What sinks need from their process.
+     *
+     * @param blocking creates targets, which may load classes
+     * @param dataId the random id of the cluster's data, or empty if it is kept in memory only. Read only while the node
+     *     serves and has sinks; must not block
+     * @param sharedBytesMax the limit for the backlogs of all sinks that have none of their own; must not block
+     * @param random seeds message ids and the random functions of rules
+     */
+    public record Environment(
+            String nodeName,
+            Executor blocking,
+            Supplier<String> dataId,
+            LongSupplier sharedBytesMax,
+            LongSupplier random) {}
+
+    public Sinks(List<SinkSettings> settings, Environment environment) {
+        this.environment = environment;
+        this.sinks = merge(settings);
+    }
+
+    private Map<String, Sink> merge(List<SinkSettings> settings) {
+        Map<String, Sink> merged = new TreeMap<>();
+        for (SinkSettings each : settings) {
+            Sink before = sinks.get(each.name);
+            merged.put(each.name, new Sink(each, before == null ? new SinkMonitor(each.name) : before.monitor()));
+        }
+        return Collections.unmodifiableMap(merged);
+    }
+
+    /** Applies new settings. The rules apply to every publish that arrives after the call. */
+    public synchronized void configure(List<SinkSettings> settings) {
+        Map<String, Sink> before = sinks;
+        sinks = merge(settings);
+        logChanges(before, sinks);
+        installRules();
+        Supervisor running = supervisor;
+        if (running != null) {
+            running.configure(sinks);
+        }
+    }
+
+    private static void logChanges(Map<String, Sink> before, Map<String, Sink> now) {
+        now.forEach((name, sink) -> {
+            Sink previous = before.get(name);
+            SinkSettings settings = sink.settings();
+            if (previous == null || !settings.equalsConfigured(previous.settings())) {
+                LOG.info(
+                        "sink {}; sink={} enabled={} paused={}",
+                        previous == null ? "added" : "changed",
+                        name,
+                        settings.selection.enabled(),
+                        settings.delivery.paused());
+            }
+        });
+        before.keySet().stream()
+                .filter(name -> !now.containsKey(name))
+                .forEach(name -> LOG.info("sink removed, keeping its queued rows and dead letters; sink={}", name));
+    }
+
+    /** Installs the rules in a new incarnation. Call it before that starts, because it may publish wills immediately. */
+    public synchronized void attach(Node incarnation) {
+        node = incarnation;
+        installRules();
+    }
+
+    private void installRules() {
+        Node current = node;
+        List<Sink> enabled = sinks.values().stream()
+                .filter(sink -> sink.settings().selection.enabled())
+                .toList();
+        for (SinkPort port : current == null ? List.<SinkPort>of() : current.sinkPorts()) {
+            SplittableRandom random = new SplittableRandom(environment.random().getAsLong());
+            port.setRouter(enabled.isEmpty() ? null : new RuleRouter(enabled, environment.nodeName(), random));
+        }
+    }
+
+    /** Starts the workers, because the attached incarnation serves clients. */
+    public synchronized void serve() {
+        Node current = node;
+        if (current != null && supervisor == null) {
+            Supervisor started = new Supervisor(current, environment);
+            supervisor = started;
+            started.start(sinks);
+        }
+    }
+
+    /**
+     * Stops the workers, so that other nodes take their queues over. The rules stay installed.
+     *
+     * @return completes within about two seconds, when the writes in flight have finished or timed out
+     */
+    public synchronized CompletableFuture<Void> suspend() {
+        Supervisor running = supervisor;
+        supervisor = null;
+        return running == null ? CompletableFuture.completedFuture(null) : running.stop();
+    }
+
+    /** Returns the state of all sinks, sorted by name. */
+    public List<SinkStatus> status() {
+        return sinks.values().stream()
+                .map(sink -> sink.monitor().status(sink.settings()))
+                .toList();
+    }
+
+    /** Returns the state of one sink, or null if it is not configured. */
+    public @Nullable SinkStatus status(String name) {
+        Sink sink = sinks.get(name);
+        return sink == null ? null : sink.monitor().status(sink.settings());
+    }
+
+    /** Returns the rows that remain of sinks which are not configured on this node, by name. */
+    public Map<String, SinkStatus.Backlog> orphans() {
+        Supervisor running = supervisor;
+        return running == null ? Map.of() : running.orphans();
+    }
+
+    /** Returns false while a member runs a release without sinks. No message is queued then. */
+    public boolean isSupported() {
+        Node current = node;
+        return current == null || current.sinkPorts().get(0).isSupported();
+    }
+
+    /** Lists the oldest dead letters: at most {@code max}, {@link #LISTED_MAX} and about 1 MiB. */
+    public CompletableFuture<List<DeadLetter>> deadLetters(String name, int max) {
+        String id = QueueId.deadLettersOf(require(name).name);
+        return command(id, new MaintenanceCommand.ReadQueue(id, false, Math.max(1, Math.min(max, LISTED_MAX))))
+                .thenApply(result -> ((Result.QueueContents) result)
+                        .first().stream()
+                                .map(entry -> DeadLetter.read(entry.message()))
+                                .toList());
+    }
+
+    /** Appends the oldest dead letters to the sink's queues again, and returns their number. */
+    public CompletableFuture<Long> replay(String name, long max) {
+        SinkSettings sink = require(name);
+        Supervisor running = supervisor;
+        if (running == null || !isSupported()) {
+            return CompletableFuture.failedFuture(
+                    new SinkException(running == null ? NOT_SERVING : "a node runs a release without sinks"));
+        }
+        return running.replay(sink, Math.max(0, max));
+    }
+
+    /** Deletes all dead letters, and returns how many there were just before. */
+    public CompletableFuture<Long> purge(String name) {
+        String id = QueueId.deadLettersOf(require(name).name);
+        return describe(id).thenCompose(before -> {
+            if (before == null) {
+                return CompletableFuture.completedFuture(0L);
+            }
+            return command(id, new MaintenanceCommand.DeleteSessions(new SessionSelection(id, false, 0)))
+                    .thenCompose(deleted -> describe(id))
+                    .thenApply(after -> purged(name, before, after));
+        });
+    }
+
+    private static long purged(
+            String name, Result.SessionDescription before, Result.@Nullable SessionDescription after) {
+        if (after != null && (after.owner() != null || after.epoch() == before.epoch())) {
+            throw new SinkException("a replay is running; retry when it has finished");
+        }
+        LOG.info("dead letters purged; sink={} count={}", name, before.queue().messages());
+        return before.queue().messages();
+    }
+
+    private CompletableFuture<Result.@Nullable SessionDescription> describe(String id) {
+        return command(id, new Command.DescribeSession(id))
+                .thenApply(result -> ((Result.SessionDescribed) result).session());
+    }
+
+    private SinkSettings require(String name) {
+        Sink sink = sinks.get(name);
+        if (sink == null) {
+            throw new NoSuchElementException("no sink is named " + name);
+        }
+        return sink.settings();
+    }
+
+    private CompletableFuture<Result> command(String id, Command command) {
+        Node current = node;
+        if (current == null || supervisor == null) {
+            return CompletableFuture.failedFuture(new SinkException(NOT_SERVING));
+        }
+        CompletableFuture<Result> response = new CompletableFuture<>();
+        current.command(id, command, result -> {
+            if (result == null) {
+                response.completeExceptionally(new SinkException("the dead-letter queue did not respond in time"));
+            } else {
+                response.complete(result);
+            }
+        });
+        return response;
+    }
+}

@@ -1,0 +1,246 @@
+package io.covey.sink;
+
+import io.covey.broker.Node;
+import io.covey.broker.SinkPort;
+import io.covey.bucket.Result;
+import io.covey.control.EventLoop;
+import io.covey.control.Placement;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Polls the buckets for the queues of sinks, runs the workers that the {@link Placement} assigns to this node, and
+ * measures the backlogs. A queue exists from its first row on, so a sink without messages has no workers. One per
+ * incarnation, confined to the event loop of its first shard.
+ */
+final class Supervisor {
+    private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);
+    private static final int POLL_MICROS = 1_000_000;
+    private static final int FAILOVER_POLLS = 1;
+
+    /** A full sink accepts publishes again at this share of its limit. */
+    private static final int RESUME_PERCENT = 90;
+
+    private final Node node;
+    private final List<SinkPort> ports;
+    private final SinkPort port;
+    private final EventLoop loop;
+    private final Sinks.Environment environment;
+    private final Placement placement = new Placement(FAILOVER_POLLS);
+    private final Map<String, WorkerGroup> groups = new TreeMap<>();
+
+    /** The groups that are stopping. The next group of the same sink waits, so that it does not repeat their writes. */
+    private final Map<String, CompletableFuture<Void>> stopping = new TreeMap<>();
+
+    private final Map<String, DeadLetterReplay> replays = new TreeMap<>();
+    private final List<List<Result.SinkQueueList.Queue>> listings;
+    private final boolean[] polling;
+    private final Set<String> loggedOrphans = new HashSet<>();
+    private Map<String, Sink> sinks = Map.of();
+    private volatile Map<String, SinkStatus.Backlog> orphans = Map.of();
+    private boolean pollOnce = true;
+    private boolean unsupportedLogged;
+    private boolean stopped;
+
+    Supervisor(Node node, Sinks.Environment environment) {
+        this.node = node;
+        this.ports = node.sinkPorts();
+        this.port = ports.get(0);
+        this.loop = port.loop();
+        this.environment = environment;
+        this.listings = new ArrayList<>(Collections.nCopies(port.partitions(), List.of()));
+        this.polling = new boolean[port.partitions()];
+    }
+
+    /** Starts polling. Thread-safe. */
+    void start(Map<String, Sink> initial) {
+        loop.submit(() -> {
+            sinks = initial;
+            tick();
+        });
+    }
+
+    /** Applies new settings. Workers whose delivery settings are unchanged keep running. Thread-safe. */
+    void configure(Map<String, Sink> now) {
+        loop.submit(() -> {
+            sinks = now;
+            pollOnce = true;
+            for (String name : List.copyOf(groups.keySet())) {
+                Sink sink = now.get(name);
+                WorkerGroup group = groups.get(name);
+                if (group != null && (sink == null || !group.fits(sink))) {
+                    groups.remove(name);
+                    stopping.put(name, group.stop());
+                }
+            }
+        });
+    }
+
+    /** Stops all workers. Thread-safe. */
+    CompletableFuture<Void> stop() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        loop.submit(() -> {
+            stopped = true;
+            replays.values().forEach(replay -> replay.fail("this node has stopped serving"));
+            groups.forEach((name, group) -> stopping.put(name, group.stop()));
+            groups.clear();
+            var unused = CompletableFuture.allOf(stopping.values().toArray(CompletableFuture<?>[]::new))
+                    .thenRun(() -> done.complete(null));
+        });
+        return done;
+    }
+
+    /** Returns the backlogs of the sinks that are not configured on this node. Thread-safe. */
+    Map<String, SinkStatus.Backlog> orphans() {
+        return orphans;
+    }
+
+    /** Starts a replay of dead letters, unless this node is running one for the sink. Thread-safe. */
+    CompletableFuture<Long> replay(SinkSettings sink, long max) {
+        DeadLetterReplay replay =
+                new DeadLetterReplay(sink, max, port, environment.dataId().get());
+        loop.submit(() -> {
+            replays.values().removeIf(each -> each.result().isDone());
+            if (stopped) {
+                replay.fail("this node has stopped serving");
+            } else if (replays.putIfAbsent(sink.name, replay) == null) {
+                replay.start();
+            } else {
+                replay.fail("another replay is running");
+            }
+        });
+        return replay.result();
+    }
+
+    private void tick() {
+        if (stopped || !port.mayServe()) {
+            return;
+        }
+        stopping.values().removeIf(CompletableFuture::isDone);
+        measure();
+        // Without sinks, one poll finds the queues that removed sinks have left.
+        if (isSupported() && (pollOnce || !sinks.isEmpty() || !orphans.isEmpty())) {
+            pollOnce = false;
+            for (int partition = 0; partition < polling.length; partition++) {
+                poll(partition);
+            }
+        }
+        var unused = loop.schedule(POLL_MICROS, this::tick);
+    }
+
+    private boolean isSupported() {
+        boolean supported = port.isSupported();
+        if (!supported && !sinks.isEmpty() && !unsupportedLogged) {
+            LOG.warn("sinks queue no messages while a node runs an older release; finish the rolling upgrade");
+        }
+        unsupportedLogged = !supported && !sinks.isEmpty();
+        return supported;
+    }
+
+    private void poll(int partition) {
+        if (polling[partition]) {
+            return;
+        }
+        polling[partition] = true;
+        port.listQueues(partition, queues -> {
+            polling[partition] = false;
+            listings.set(partition, queues);
+            if (!stopped) {
+                queues.forEach(this::supervise);
+            }
+        });
+    }
+
+    private void supervise(Result.SinkQueueList.Queue queue) {
+        QueueId id = QueueId.parse(queue.id());
+        Sink sink = id == null ? null : sinks.get(id.sink());
+        if (id == null || sink == null) {
+            return;
+        }
+        if (id.index() == QueueId.DEAD_LETTERS) {
+            DeadLetterReplay replay = replays.get(id.sink());
+            if (replay != null) {
+                replay.reconcile(queue);
+            }
+        } else if (!sink.settings().delivery.paused() && !stopping.containsKey(id.sink())) {
+            WorkerGroup group = groups.computeIfAbsent(
+                    id.sink(),
+                    name -> new WorkerGroup(
+                            sink,
+                            ports,
+                            environment.blocking(),
+                            environment.dataId().get()));
+            SinkWorker worker = group.worker(id.index());
+            if (worker != null) {
+                worker.reconcile(queue);
+            } else if (placement.shouldStart(queue.id(), Placement.rank(queue.id(), node.state()), !queue.open())) {
+                group.start(id, queue);
+            }
+        }
+    }
+
+    private void measure() {
+        Map<String, SinkStatus.Backlog> backlogs = backlogs();
+        long total =
+                backlogs.values().stream().mapToLong(SinkStatus.Backlog::bytes).sum();
+        long shared = sinks.isEmpty() ? 0 : environment.sharedBytesMax().getAsLong();
+        for (Sink sink : sinks.values()) {
+            SinkStatus.Backlog own = backlogs.getOrDefault(sink.settings().name, SinkStatus.Backlog.EMPTY);
+            backlogs.remove(sink.settings().name);
+            long limit = sink.settings().selection.bytesMax();
+            if (limit == 0) {
+                // A sink may use what the others leave, but always its equal share.
+                limit = Math.max(shared / sinks.size(), shared - (total - own.bytes()));
+            }
+            long threshold = sink.monitor().isFull() ? limit / 100 * RESUME_PERCENT : limit;
+            sink.monitor().setBacklog(own, own.bytes() > threshold, limit);
+        }
+        backlogs.values().removeIf(backlog -> backlog.queued() == 0 && backlog.deadLetters() == 0);
+        orphans = Collections.unmodifiableMap(backlogs);
+        loggedOrphans.retainAll(backlogs.keySet());
+        backlogs.forEach(this::logOrphan);
+    }
+
+    private Map<String, SinkStatus.Backlog> backlogs() {
+        long nowMillis = loop.clusterMillis();
+        Map<String, SinkStatus.Backlog> backlogs = new TreeMap<>();
+        for (List<Result.SinkQueueList.Queue> listing : listings) {
+            for (Result.SinkQueueList.Queue queue : listing) {
+                QueueId id = QueueId.parse(queue.id());
+                if (id != null && queue.messages() > 0) {
+                    backlogs.merge(id.sink(), backlogOf(id, queue, nowMillis), SinkStatus.Backlog::plus);
+                }
+            }
+        }
+        return backlogs;
+    }
+
+    /** The listing is one poll old. Without that correction, a sink that keeps up would show a lag of one poll. */
+    private static SinkStatus.Backlog backlogOf(QueueId id, Result.SinkQueueList.Queue queue, long nowMillis) {
+        long lagMillis = Math.max(0, nowMillis - POLL_MICROS / 1_000 - queue.oldestMillis());
+        return id.index() == QueueId.DEAD_LETTERS
+                ? new SinkStatus.Backlog(0, queue.bytes(), 0, queue.messages())
+                : new SinkStatus.Backlog(queue.messages(), queue.bytes(), lagMillis, 0);
+    }
+
+    private void logOrphan(String name, SinkStatus.Backlog backlog) {
+        if (loggedOrphans.add(name)) {
+            LOG.warn(
+                    "keeping the queues of a sink that is not configured on this node; sink={} queued={} deadLetters={};"
+                            + " configure it again to deliver them, or delete them with:"
+                            + " covey sessions '$sink/{}/*' --delete",
+                    name,
+                    backlog.queued(),
+                    backlog.deadLetters(),
+                    name);
+        }
+    }
+}

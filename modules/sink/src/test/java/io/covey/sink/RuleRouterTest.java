@@ -1,0 +1,103 @@
+package io.covey.sink;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.covey.broker.SinkInput;
+import io.covey.bucket.Command;
+import io.covey.bucket.QuotaReason;
+import io.covey.bucket.SelfTestClient;
+import io.covey.protocol.Message;
+import io.covey.protocol.Properties;
+import io.covey.protocol.QoS;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class RuleRouterTest {
+    private final Sink all = sink("all", "topics=a/#,a/b");
+    private final Sink hot = sink("hot", "sql=SELECT payload.t AS t, username FROM \"a/+\" WHERE t > 80");
+    private final RuleRouter router = new RuleRouter(List.of(all, hot), "node", new SplittableRandom(1));
+    private final List<Command.AppendToSinks.Row> rows = new ArrayList<>();
+
+    private static Sink sink(String name, String keys) {
+        return new Sink(SinkSettingsTest.read(name, "type=republish;topic=out;" + keys), new SinkMonitor(name));
+    }
+
+    private @Nullable QuotaReason publish(String clientId, String payload, String... republishedBy) {
+        Message message = new Message("a/b", payload.getBytes(UTF_8), QoS.AT_MOST_ONCE, false, Properties.EMPTY, 7, 8);
+        assertThat(router.matches(message.topic())).isTrue();
+        return router.evaluate(new SinkInput(message, clientId, "anna", "", List.of(republishedBy)), rows);
+    }
+
+    private List<String> bodies() {
+        return rows.stream()
+                .map(row -> new String(
+                        QueuedRow.decode(0, row.message()).record().row().body(), UTF_8))
+                .toList();
+    }
+
+    @Test
+    void eachSinkGetsAMessageOnceDespiteOverlappingFilters() {
+        publish("c", "{\"t\":81}");
+        assertThat(bodies()).containsExactlyInAnyOrder("{\"t\":81}", "{\"t\":81,\"username\":\"anna\"}");
+        assertThat(router.matches("b")).isFalse();
+    }
+
+    @Test
+    void aFailingRuleIsCountedWithItsMessageAndAffectsNoOther() {
+        assertThat(publish("c", "not JSON")).isNull();
+        assertThat(bodies()).containsExactly("not JSON");
+        SinkStatus status = hot.monitor().status(hot.settings());
+        assertThat(status.counters().failed()).isEqualTo(Map.of("invalid_json", 1L));
+        assertThat(status.lastRuleFailure())
+                .extracting(SinkStatus.RuleFailure::payload)
+                .isEqualTo("not JSON");
+    }
+
+    @Test
+    void aFullSinkRejectsOnlyMessagesThatItHasRowsFor() {
+        hot.monitor().setBacklog(SinkStatus.Backlog.EMPTY, true, 0);
+        assertThat(publish("c", "{\"t\":1}")).isNull();
+        assertThat(publish("c", "{\"t\":81}")).isEqualTo(QuotaReason.QUEUE);
+        assertThat(hot.monitor().overLimit.sum()).isEqualTo(1);
+    }
+
+    @Test
+    void aMessageSkipsTheSinksThatHaveRepublishedIt() {
+        publish("c", "{\"t\":81}", "all");
+        assertThat(rows).singleElement().satisfies(row -> {
+            assertThat(row.queue()).startsWith("$sink/hot/");
+            assertThat(QueuedRow.decode(0, row.message()).republishedBy()).containsExactly("all");
+        });
+    }
+
+    @Test
+    void theOperatorsClientHasAPrintableId() {
+        publish(SelfTestClient.id("operator/1"), "{\"t\":1}");
+        assertThat(QueuedRow.decode(0, rows.get(0).message()).record().clientId())
+                .isEqualTo("$operator");
+    }
+
+    @Test
+    void theStoredFormatsStayReadable() {
+        Message stored = QueuedRow.withPayload(
+                new Message("a/b", new byte[0], QoS.AT_LEAST_ONCE, false, Properties.EMPTY, 0, Message.NEVER),
+                HexFormat.of().parseHex("01026e6f" + "0101630701017201007b7d"));
+        assertThat(DeadLetter.read(stored).reason()).isEqualTo("no");
+        QueuedRow row = QueuedRow.decode(5, DeadLetter.unwrap(stored));
+        assertThat(row.republishedBy()).containsExactly("r");
+        assertThat(List.of(
+                        row.record().clientId(),
+                        row.record().timestamp(),
+                        row.record().row().toString()))
+                .isEqualTo(List.of("c", 7L, "{}"));
+        assertThatThrownBy(() -> QueuedRow.decode(5, QueuedRow.withPayload(stored, new byte[] {2})))
+                .hasMessageContaining("unknown format version 2");
+    }
+}

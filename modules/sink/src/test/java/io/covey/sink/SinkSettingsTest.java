@@ -1,0 +1,65 @@
+package io.covey.sink;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.covey.config.ConfigurationException;
+import io.covey.config.ConfigurationLoader;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SinkSettingsTest {
+    private static final String REPUBLISH = "type=republish;topic=out;";
+
+    /** Reads one sink from its keys, separated by semicolons. */
+    static SinkSettings read(String name, String keys) {
+        List<String> assignments = Arrays.stream(keys.split(";", -1))
+                .map(key -> "sinks." + name + "." + key)
+                .toList();
+        return SinkSettings.all(ConfigurationLoader.load(null, Map.of(), assignments))
+                .get(0);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            type=republish;topic=out                           | sinks.s: selects no messages (sinks.s.topic is from --set)
+            topics=a;sql=SELECT * FROM "a"                     | sinks.s.topics: 'a' (from --set) is not allowed; expected either
+            sql=SELECT FROM                                    | sinks.s.sql: 'SELECT FROM' (from --set) is invalid: line 1, column
+            topics=a/#/b                                       | sinks.s.topics: 'a/#/b' (from --set) is invalid
+            topics=a;retry-min=1m                              | expected at most retry-max, which is 10000 ms
+            topics=a;url=http://localhost/;qos=2               | sinks.s.qos (from --set) does not apply to a sink of type http
+            topics=a;type=republish;topic=b;url=http://x/      | sinks.s.url (from --set) does not apply to a sink of type republish
+            topics=a;type=republish                            | sinks.s.topic: '' (from default) is not allowed; expected a Topic Name
+            topics=a;type=republish;topic=b/+                  | expected a Topic Name
+            topics=a;type=republish;topic=$SYS/${clientid}     | expected a topic that does not start with $
+            topics=a;type=republish;topic=b;payload=${open     | sinks.s.payload: '${open' (from --set) is invalid: line 1
+            """)
+    void anInvalidSinkNamesItsKey(String keys, String message) {
+        assertThatThrownBy(() -> read("s", keys))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageContaining(message);
+    }
+
+    @Test
+    void aNameHasAtMost64Characters() {
+        assertThat(read("n".repeat(64), REPUBLISH + "topics=a").name).hasSize(64);
+        assertThatThrownBy(() -> read("n".repeat(65), REPUBLISH + "topics=a")).hasMessageContaining("at most 64");
+    }
+
+    @Test
+    void onlyChangesOfDeliveryRestartTheWorkers() {
+        Map<String, String> before = read("s", REPUBLISH + "topics=a").delivery.values();
+        assertThat(read("s", REPUBLISH + "topics=b;enabled=false").delivery.values())
+                .isEqualTo(before);
+        assertThat(read("s", REPUBLISH + "topics=a;paused=true").delivery.values())
+                .isNotEqualTo(before);
+    }
+}

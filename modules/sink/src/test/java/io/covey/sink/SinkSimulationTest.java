@@ -1,0 +1,87 @@
+package io.covey.sink;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.covey.bucket.Command;
+import io.covey.bucket.SinkQueues;
+import io.covey.targets.SinkRecord;
+import io.covey.testkit.ClusterSimulation;
+import io.covey.testkit.Tampering;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Runs the cluster simulation with {@link SimulatedSinks}. {@code -Dcovey.sink.seed=SEED} and {@code
+ * -Dcovey.sink.seeds=N} choose other seeds, or replay a failing one.
+ */
+class SinkSimulationTest {
+    private static final long FIRST = Long.getLong("covey.sink.seed", 1);
+    private static final int SEEDS = Integer.getInteger("covey.sink.seeds", 6);
+    private static final int TAMPERED_SEEDS_MAX = 40;
+
+    private static ClusterSimulation.Report run(long seed, SimulatedSinks sinks) {
+        return new ClusterSimulation(seed, Tampering.NONE).with(sinks).run();
+    }
+
+    @Test
+    void nothingAcknowledgedIsLostOrReordered() {
+        for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
+            SimulatedSinks sinks = new SimulatedSinks(UnaryOperator.identity());
+            ClusterSimulation.Report report = run(seed, sinks);
+            assertThat(sinks.storedRows()).as("seed %d", seed).isGreaterThan(report.acknowledged());
+            assertThat(sinks.replayed()).as("seed %d", seed).isPositive();
+            assertThat(sinks.listed()).as("seed %d", seed).isNotEmpty().allSatisfy(letter -> {
+                assertThat(letter.reason()).isEqualTo("poison");
+                assertThat(letter.record()).extracting(SinkRecord::topic).isEqualTo("a/2");
+            });
+        }
+    }
+
+    @Tag("slow")
+    @Test
+    void theSameSeedRunsTheSameWay() {
+        assertThat(run(7, new SimulatedSinks(UnaryOperator.identity())))
+                .isEqualTo(run(7, new SimulatedSinks(UnaryOperator.identity())));
+    }
+
+    @Tag("slow")
+    @Test
+    void rowsThatLoseTheirDeduplicationIdAreCaught() {
+        assertCaught(
+                "[exactly once] sink once",
+                command -> command instanceof Command.AppendToSinks append
+                        ? new Command.AppendToSinks(append.rows(), null)
+                        : command);
+    }
+
+    @Tag("slow")
+    @Test
+    void aWorkerThatOpensItsQueueWithCleanStartIsCaught() {
+        assertCaught(
+                " lacks ",
+                command -> command instanceof Command.OpenSession open && SinkQueues.isReserved(open.clientId())
+                        ? new Command.OpenSession(
+                                open.clientId(),
+                                open.owner(),
+                                true,
+                                open.expirySeconds(),
+                                open.receiveMaximum(),
+                                null,
+                                open.ticket(),
+                                open.queue(),
+                                open.user())
+                        : command);
+    }
+
+    private static void assertCaught(String message, UnaryOperator<Command> bug) {
+        assertThatThrownBy(() -> {
+                    for (long seed = 1; seed <= TAMPERED_SEEDS_MAX; seed++) {
+                        run(seed, new SimulatedSinks(bug));
+                    }
+                })
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining(message);
+    }
+}
