@@ -72,6 +72,7 @@ final class CoveyServer implements Drain, Reload.Reloadable {
     private final FileDescriptors descriptors;
     private final RunningNode running;
     private final Backend backend;
+    private final NodeSinks sinks;
     private final GracefulLeave gracefulLeave;
     private final ReadinessProbe readinessProbe = new ReadinessProbe(System::nanoTime);
     private final NodeHealth health;
@@ -111,6 +112,7 @@ final class CoveyServer implements Drain, Reload.Reloadable {
                 new RunningNode(settings.node().membership().minimumMembers(), load::setObserver, this::clusterMillis);
         this.passwords = AuthCacheSync.passwords(settings.cluster());
         this.backend = environment.backend(settings, load, metrics);
+        this.sinks = new NodeSinks(settings, backend);
         this.management = new ManagementPort(
                 managementVertx, settings, metrics, passwords, () -> NodeStorage.usage(backend.spill()));
         this.gracefulLeave = new GracefulLeave(backend, gate::connections, environment::logProgress);
@@ -290,6 +292,11 @@ final class CoveyServer implements Drain, Reload.Reloadable {
     }
 
     @Override
+    public Runnable prepareSinks(Configuration now) {
+        return sinks.prepare(now);
+    }
+
+    @Override
     public void changeRules(Configuration configuration) {
         AuthenticatorChain users = authenticatorChain;
         if (users == null) {
@@ -351,6 +358,7 @@ final class CoveyServer implements Drain, Reload.Reloadable {
         MqttListeners listeners = null;
         Node current = node(incarnation, authenticator, loops.loops());
         running.use(current, loops.loops());
+        sinks.sinks().attach(current);
         health.markJoining();
         backend.attach(current);
         boolean mayOpen = false;
@@ -368,6 +376,7 @@ final class CoveyServer implements Drain, Reload.Reloadable {
                 mayOpen = !complete && gracefulLeave.acceptsClients() && !running.isStopping();
                 if (complete && gracefulLeave.acceptsClients() && !running.isStopping()) {
                     bridges().serve(current);
+                    sinks.serve();
                     descriptors.measure();
                     listeners = await(MqttListeners.open(
                             loops, settings.listeners(), environment.acceptor(current, loops.loops()), gate));
@@ -395,6 +404,7 @@ final class CoveyServer implements Drain, Reload.Reloadable {
                 current, listeners, nodesMin, bridges()::suspend)) { // another node takes over the bridges
             health.listening(false);
             readinessProbe.probe(null);
+            sinks.suspend();
             stop(current);
             backend.leavePermanently();
             gracefulLeave.markDrained();
@@ -459,6 +469,7 @@ final class CoveyServer implements Drain, Reload.Reloadable {
         health.listening(false);
         readinessProbe.probe(null);
         bridges().suspend();
+        sinks.suspend();
         if (event == Event.RESTART) {
             environment.waitingForCluster();
         }

@@ -56,6 +56,9 @@ final class Reload implements Runnable, RunningSettings {
         /** Applies the bridge settings, or throws a {@link ConfigurationException}. */
         void reconfigureBridges(Configuration now);
 
+        /** Validates the sinks and returns the action that applies them, or throws a {@link ConfigurationException}. */
+        Runnable prepareSinks(Configuration now);
+
         /** Applies the ACL rules, or throws a {@link ConfigurationException}. */
         void changeRules(Configuration now);
 
@@ -129,6 +132,7 @@ final class Reload implements Runnable, RunningSettings {
     /** Applies a configuration completely, or not at all. */
     private void apply(Configuration now, boolean rereadRules) {
         Configuration before = effective;
+        Runnable applySinks = target.prepareSinks(now);
         target.reconfigureBridges(now);
         try {
             use(now, rereadRules);
@@ -137,9 +141,10 @@ final class Reload implements Runnable, RunningSettings {
             use(before, false);
             throw invalid;
         }
+        applySinks.run(); // last, because a rule that was removed for a moment would have missed messages
     }
 
-    /** Applies everything except the bridges. The ACL rules come last, because only they can fail. */
+    /** Applies everything except bridges and sinks. The ACL rules come last, because only they can fail. */
     private void use(Configuration now, boolean rereadRules) {
         setLevel(now);
         target.changeLimits(now);

@@ -16,6 +16,7 @@ import io.covey.config.NodeKeys;
 import io.covey.config.StorageKeys;
 import io.covey.connection.SessionSettings;
 import io.covey.local.BucketMemoryTracker;
+import io.covey.sink.SinkSettings;
 import io.covey.storage.Durability;
 import io.covey.storage.StorageSettings;
 import io.covey.wire.ClientLimits;
@@ -56,7 +57,8 @@ record ServerSettings(
         AuthSettings auth,
         @Nullable StorageSettings storage,
         @Nullable ClusterSettings cluster,
-        List<BridgeSettings> bridges) {
+        List<BridgeSettings> bridges,
+        List<SinkSettings> sinks) {
     private static final int DEFAULT_PARTITIONS = 31;
 
     static ServerSettings of(Configuration configuration) {
@@ -101,7 +103,8 @@ record ServerSettings(
                 configuration.get(ClusterKeys.ENABLED)
                         ? ClusterReader.read(configuration, partitions, buckets).withNodeName(nodeName)
                         : null,
-                BridgeSettings.all(configuration, ""));
+                BridgeSettings.all(configuration, ""),
+                SinkSettings.all(configuration));
     }
 
     private static @Nullable StorageSettings storage(Configuration configuration) {

@@ -31,6 +31,7 @@ class ReloadTest {
     /** Notes which configurations the node was told to use. */
     private static class Node implements Reload.Reloadable {
         final List<Configuration> bridges = new ArrayList<>();
+        final List<Configuration> sinks = new ArrayList<>();
         final List<Configuration> rules = new ArrayList<>();
         final List<Configuration> limits = new ArrayList<>();
 
@@ -43,6 +44,11 @@ class ReloadTest {
         @Override
         public void reconfigureBridges(Configuration now) {
             bridges.add(now);
+        }
+
+        @Override
+        public Runnable prepareSinks(Configuration now) {
+            return () -> sinks.add(now);
         }
 
         @Override
@@ -60,6 +66,17 @@ class ReloadTest {
     }
 
     private final Node node = new Node();
+
+    @Test
+    void sinksChangeOnlyIfTheWholeConfigurationIsValid() {
+        Configuration valid = configuration("sinks.a.topics=a");
+        Configuration invalid = configuration("access.rules=mistake");
+
+        new Reload(changes -> valid, node, configuration()).run();
+        new Reload(changes -> invalid, node, valid).run();
+
+        assertThat(node.sinks).containsExactly(valid);
+    }
 
     @Test
     void bridgesLimitsAndTheLevelOfTheLogFollowTheConfiguration() {

@@ -1,0 +1,97 @@
+package io.covey.server;
+
+import io.covey.config.Configuration;
+import io.covey.config.ConfigurationException;
+import io.covey.local.QueueSpill;
+import io.covey.sink.SinkSettings;
+import io.covey.sink.Sinks;
+import io.covey.storage.StorageException;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects the sinks to the node's storage and lifecycle. Thread-safe. */
+final class NodeSinks {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeSinks.class);
+    private static final int SUSPEND_SECONDS_MAX = 3;
+
+    private final ServerSettings settings;
+    private final Backend backend;
+    private final Sinks sinks;
+    private volatile long sharedBytesMax;
+    private volatile String dataId = "";
+    private boolean served;
+    private boolean configured;
+
+    NodeSinks(ServerSettings settings, Backend backend) {
+        this.settings = settings;
+        this.backend = backend;
+        this.configured = !settings.sinks().isEmpty();
+        this.sinks = new Sinks(
+                settings.sinks(),
+                new Sinks.Environment(
+                        settings.nodeName(),
+                        NodeSinks::inNewThread,
+                        () -> dataId,
+                        () -> sharedBytesMax,
+                        new SecureRandom()::nextLong));
+    }
+
+    /** Targets are created rarely, so no pool is kept for that. */
+    private static void inNewThread(Runnable task) {
+        Thread thread = new Thread(task, "covey-sink-setup");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    Sinks sinks() {
+        return sinks;
+    }
+
+    /** Starts the workers, because the node serves clients. May block. */
+    synchronized void serve() {
+        // Sinks are never evicted, so they must leave space for the queues of sessions.
+        QueueSpill spill = backend.spill();
+        boolean spills = LimitReader.spills(settings.configuration());
+        sharedBytesMax = (spill != null && spills ? spill.statistics().bytesMax() : settings.bucketMemoryBytes()) / 2;
+        served = true;
+        readDataId();
+        sinks.serve();
+    }
+
+    /** Reads the id only if there are sinks, because a standalone node writes it to disk on first use. */
+    private void readDataId() {
+        if (served && configured) {
+            dataId = backend.dataId();
+        }
+    }
+
+    /**
+     * Validates the sinks of a reloaded configuration, and returns the action that applies them. May block.
+     *
+     * @throws ConfigurationException if they cannot be applied
+     */
+    synchronized Runnable prepare(Configuration now) {
+        List<SinkSettings> changed = SinkSettings.all(now);
+        configured |= !changed.isEmpty();
+        try {
+            readDataId();
+        } catch (StorageException failure) {
+            throw new ConfigurationException("cannot start the sinks: " + failure.getMessage());
+        }
+        return () -> sinks.configure(changed);
+    }
+
+    /** Stops the workers, and waits briefly for their writes, which the next worker would otherwise send again. */
+    void suspend() throws InterruptedException {
+        try {
+            sinks.suspend().get(SUSPEND_SECONDS_MAX, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException failure) {
+            LOG.warn("the workers of sinks did not stop in time; cause={}", failure.toString());
+        }
+    }
+}
