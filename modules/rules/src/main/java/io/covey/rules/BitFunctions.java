@@ -46,7 +46,7 @@ final class BitFunctions {
             return Nil.MISSING;
         }
         int length = (int) Math.min(wanted, 8L * data.length - start + 1);
-        a.budget().charge(4 + length / 8);
+        a.budget().charge(4 + length / 4);
         if (type.equals("bits")) {
             return wholeBytes(data, start - 1, length);
         }

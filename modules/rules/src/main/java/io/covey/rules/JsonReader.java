@@ -1,11 +1,14 @@
 package io.covey.rules;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import io.covey.protocol.Utf8;
 import io.covey.rules.RuleException.Reason;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -20,14 +23,19 @@ final class JsonReader {
     /** A parsed value takes up to about 100 bytes of heap, so this also bounds the memory of a document. */
     private static final int STEPS_PER_VALUE = 4;
 
+    /** A longer float can need arbitrary-precision arithmetic. */
+    private static final int FAST_FLOAT_LENGTH = 24;
+
+    private static final int REPLACEMENT_CHARACTER = 0xFFFD;
     private static final int[] NO_BINARIES = {};
+
+    /** Without a shared table of field names: publishers could fill it, and each new name would copy it. */
     private static final JsonFactory FACTORY = JsonFactory.builder()
-            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-            .disable(JsonFactory.Feature.CHARSET_DETECTION)
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .enable(StreamReadFeature.USE_FAST_DOUBLE_PARSER)
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxNumberLength(Values.DIGITS_MAX)
-                    .maxNameLength(Budget.OUTPUT_BYTES_MAX)
+                    .maxNameLength(Integer.MAX_VALUE)
                     .maxStringLength(Integer.MAX_VALUE)
                     .build())
             .build();
@@ -52,7 +60,12 @@ final class JsonReader {
     static Object read(byte[] json, int offset, int length, int[] binaries, Budget budget) {
         budget.charge(4 * STEPS_PER_VALUE);
         budget.chargeBytes(length);
-        try (JsonParser parser = FACTORY.createParser(json, offset, length)) {
+        String text = new String(json, offset, length, UTF_8);
+        if (text.indexOf(REPLACEMENT_CHARACTER) >= 0
+                && !Utf8.isWellFormed(Arrays.copyOfRange(json, offset, offset + length))) {
+            throw invalid("it is not UTF-8");
+        }
+        try (JsonParser parser = FACTORY.createParser(text)) {
             Object value = new JsonReader(parser, budget, binaries).value(parser.nextToken(), 0);
             if (parser.nextToken() != null) {
                 throw invalid("it continues after the first value");
@@ -109,6 +122,9 @@ final class JsonReader {
     }
 
     private Object fraction() throws IOException {
+        if (parser.getTextLength() > FAST_FLOAT_LENGTH) {
+            budget.charge(parser.getTextLength());
+        }
         double value = parser.getDoubleValue();
         if (!Double.isFinite(value)) {
             throw invalid("a number is out of range");

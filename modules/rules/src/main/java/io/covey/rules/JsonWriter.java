@@ -56,7 +56,9 @@ final class JsonWriter {
         } else if (value instanceof Long || value instanceof Boolean) {
             ascii(value.toString());
         } else if (value instanceof Double number) {
-            ascii(Values.format(number));
+            String text = Values.format(number);
+            budget.charge(text.length() / 2);
+            ascii(text);
         } else if (value instanceof byte[] bytes) {
             bytes(bytes);
         } else if (value instanceof Nil) {
@@ -148,16 +150,14 @@ final class JsonWriter {
     }
 
     private void escape(int c) {
+        budget.charge(1);
         out.u8('\\');
         switch (c) {
             case '"', '\\' -> out.u8(c);
             case '\n' -> out.u8('n');
             case '\r' -> out.u8('r');
             case '\t' -> out.u8('t');
-            default -> {
-                budget.charge(1);
-                out.u8('u').u8('0').u8('0').u8(HEX.charAt(c >> 4)).u8(HEX.charAt(c & 15));
-            }
+            default -> out.u8('u').u8('0').u8('0').u8(HEX.charAt(c >> 4)).u8(HEX.charAt(c & 15));
         }
     }
 

@@ -49,7 +49,7 @@ final class MathFunctions {
     }
 
     private static double operand(Arguments a, int index) {
-        a.budget().charge(4);
+        a.budget().charge(8);
         return a.number(index).doubleValue();
     }
 

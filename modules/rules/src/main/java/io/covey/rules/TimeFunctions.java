@@ -51,7 +51,7 @@ final class TimeFunctions {
 
     private static void add(FunctionTable table, String name, int min, int max, Function<Arguments, Object> body) {
         table.add(name, min, max, a -> {
-            a.budget().charge(16);
+            a.budget().charge(32);
             try {
                 return body.apply(a);
             } catch (DateTimeException | ArithmeticException e) {

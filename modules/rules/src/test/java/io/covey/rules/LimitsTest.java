@@ -143,6 +143,17 @@ class LimitsTest {
     }
 
     @Test
+    void rejectsPatternsThatRe2jWouldNeverFinishCompiling() {
+        for (String pattern : List.of("(?i)\\x{1c80}", "(?si:\u1c88)", "(?i)[a-\\x{ffff}]", "(?i)[\\t-\\温]")) {
+            assertThatThrownBy(() -> RegexCheck.size(pattern), pattern).hasMessageContaining("U+1C80");
+        }
+        assertThat(run(
+                        "SELECT regex_match(payload, '(?i)^id-温[а-я\\x{4e00}-\\x{9fa5}]+') AS m",
+                        Inputs.of("ID-温Я度\u1c80")))
+                .hasToString("[{\"m\":true}]");
+    }
+
+    @Test
     void limitsTheSizeOfARegularExpression() {
         assertThat(RegexCheck.size("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[^])]{12}\\{999}"))
                 .isLessThan(60);
