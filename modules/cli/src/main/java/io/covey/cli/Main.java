@@ -57,6 +57,7 @@ public final class Main {
             TopicCommands.SubscribeCommand.class,
             PasswordCommand.class,
             AccessCommand.class,
+            RuleCommand.class,
             StorageCommands.DoctorCommand.class,
             StorageCommands.BackupCommand.class,
             StorageCommands.RestoreCommand.class,

@@ -62,6 +62,8 @@ class ArchitectureTest {
     static final ArchRule theCoreReadsNoClockAndDrawsNothing = noClasses()
             .that()
             .resideInAnyPackage(CORE)
+            .or()
+            .resideInAPackage("io.covey.rules..")
             .should()
             .callMethod(System.class, "currentTimeMillis")
             .orShould()
