@@ -3,6 +3,7 @@ package io.covey.targets;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.Key;
+import io.covey.config.SinkKeys;
 import io.covey.config.TargetKeys;
 import io.covey.rules.RuleSyntaxException;
 import io.covey.rules.Template;
@@ -46,6 +47,24 @@ record SinkSection(Configuration configuration, String name, String type) {
         if (text(key).isEmpty()) {
             throw new ConfigurationException(key.named(name) + ": missing (sinks." + name + ".type is " + type
                     + ", from " + configuration.source("sinks." + name + ".type") + "); expected " + expected);
+        }
+    }
+
+    /** Checks that a key that would have no effect is not set. */
+    void forbid(Key<?> key, String condition) {
+        String source = configuration.source(key.named(name));
+        if (!source.equals("default") && !text(key).isEmpty()) {
+            throw new ConfigurationException(
+                    key.named(name) + " (from " + source + ") has no effect unless " + condition + "; remove it");
+        }
+    }
+
+    /** Checks for a library that the embedded broker does not include. */
+    void requireLibrary(String className, String artifact) {
+        try {
+            Class.forName(className, false, SinkSection.class.getClassLoader());
+        } catch (ClassNotFoundException missing) {
+            throw notAllowed(SinkKeys.TYPE, "another type, or " + artifact + " on the class path");
         }
     }
 

@@ -16,6 +16,10 @@ public interface TargetFactory {
         return switch (type) {
             case "http" -> new HttpTargetSettings(section);
             case "sql" -> new SqlTargetSettings(section);
+            case "kafka" -> {
+                section.requireLibrary("org.apache.kafka.clients.producer.Producer", "org.apache.kafka:kafka-clients");
+                yield new KafkaTargetSettings(section);
+            }
             default -> throw new IllegalArgumentException("no target of type " + type);
         };
     }

@@ -73,4 +73,31 @@ class TargetConfigurationTest {
         List<String> valid = List.of("url=jdbc:postgresql://localhost/plant", "statement=CALL p(${a})");
         assertRejected("sql", valid, keys, key, message);
     }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    servers=                                | servers         | missing
+                    servers=localhost:99999                 | servers         | HOST:PORT
+                    topic=                                  | topic           | missing
+                    topic=plant/${a}                        | topic           | ASCII letters
+                    body={${a}                              | body            | JSON
+                    topic=${a} & transactions=true          | position-topic  | missing
+                    position-topic=a                        | position-topic  | unless transactions is true
+                    user-name=a                             | password        | missing
+                    password=s3cret                         | password        | unless user-name is set
+                    properties=linger=5                     | properties      | name of a producer property
+                    properties=linger.ms=soon               | properties      | linger.ms
+                    properties=acks=1                       | properties      | idempotent
+                    properties=transactional.id=a           | properties      | except serializers
+                    properties=ssl.keystore.password=s3cret | properties      | no secrets
+                    properties-file=missing.properties      | properties-file | readable
+                    url=http://localhost                    | url             | does not apply to a sink of type kafka
+                    """)
+    void kafka(String keys, String key, String message) {
+        assertRejected("kafka", List.of("servers=localhost", "topic=plant"), keys, key, message);
+    }
 }
