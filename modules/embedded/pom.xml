@@ -161,6 +161,14 @@
                   <shadedPattern>io.covey.lib.jackson</shadedPattern>
                 </relocation>
                 <relocation>
+                  <pattern>com.google.re2j</pattern>
+                  <shadedPattern>io.covey.lib.re2j</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>org.antlr</pattern>
+                  <shadedPattern>io.covey.lib.antlr</shadedPattern>
+                </relocation>
+                <relocation>
                   <pattern>com.ongres</pattern>
                   <shadedPattern>io.covey.lib.ongres</shadedPattern>
                 </relocation>

@@ -114,7 +114,8 @@ final class KafkaClients {
             }
             if (!name.equals(SERVERS)) { // providers include it in the files that they hand out
                 passedThrough.put(name, properties.getProperty(name));
-            } else if (!List.of(properties.getProperty(name).strip().split("\\s*,\\s*")).equals(servers)) {
+            } else if (!List.of(properties.getProperty(name).strip().split("\\s*,\\s*"))
+                    .equals(servers)) {
                 LOG.warn("ignoring {}, because the sink's servers differ; file={} sink={}", name, file, sink);
             }
         }
