@@ -7,6 +7,7 @@ import io.covey.protocol.Utf8;
 import io.covey.rules.RuleException.Reason;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,14 @@ import java.util.Map;
 final class JsonWriter {
     private static final String HEX = "0123456789abcdef";
     private static final int STEPS_PER_VALUE = 2;
+
+    private static final boolean[] NEEDS_ESCAPE = new boolean[256];
+
+    static {
+        Arrays.fill(NEEDS_ESCAPE, 0, ' ', true);
+        NEEDS_ESCAPE['"'] = true;
+        NEEDS_ESCAPE['\\'] = true;
+    }
 
     private final ByteWriter out;
     private final Budget budget;
@@ -140,7 +149,7 @@ final class JsonWriter {
         int from = 0;
         for (int i = 0; i < utf8.length; i++) {
             int c = utf8[i] & 0xFF;
-            if (c < ' ' || c == '"' || c == '\\') {
+            if (NEEDS_ESCAPE[c]) {
                 out.raw(utf8, from, i - from);
                 escape(c);
                 from = i + 1;
@@ -162,9 +171,7 @@ final class JsonWriter {
     }
 
     private void ascii(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            out.u8(text.charAt(i));
-        }
+        out.raw(text.getBytes(UTF_8));
     }
 
     private void checkCapacity(int extra) {

@@ -8,6 +8,7 @@ import io.covey.protocol.Utf8;
 import io.covey.rules.RuleException.Reason;
 import java.util.Arrays;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +51,7 @@ public final class Row {
     }
 
     static Row ofColumns(Map<String, Object> columns, Budget budget, int sizeMax) {
-        ByteWriter out = new ByteWriter(128).u8(VERSION).u8(JSON);
+        ByteWriter out = new ByteWriter(64 + 32 * columns.size()).u8(VERSION).u8(JSON);
         JsonWriter json = new JsonWriter(out, budget, sizeMax);
         json.write(columns);
         if (!json.binaries().isEmpty()) {
@@ -103,9 +104,12 @@ public final class Row {
      * that is not UTF-8 is written in Base64, followed by {@code "x_encoding":"base64"}.
      */
     public byte[] toJson() {
-        return isPassThrough()
-                ? JsonWriter.toBytes(((RuleInput) decoded()).columns(Budget.unlimited()), Budget.unlimited())
-                : Arrays.copyOfRange(encoded, HEADER_BYTES, jsonEnd());
+        if (!isPassThrough()) {
+            return Arrays.copyOfRange(encoded, HEADER_BYTES, jsonEnd());
+        }
+        Map<String, Object> columns = new LinkedHashMap<>();
+        ((RuleInput) decoded()).addColumns(columns, Budget.unlimited());
+        return JsonWriter.toBytes(columns, Budget.unlimited());
     }
 
     /**

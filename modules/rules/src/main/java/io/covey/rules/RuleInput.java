@@ -37,6 +37,8 @@ public final class RuleInput {
             "node",
             "event");
 
+    private static final Map<String, Object> NO_PROPERTIES = Map.of("User-Property", Map.of());
+
     private final Message message;
     private final String clientId;
     private final @Nullable String username;
@@ -97,7 +99,7 @@ public final class RuleInput {
 
     /**
      * Returns a column or {@link Nil#MISSING}. Rules look every name up here when they run, so another kind of input,
-     * such as an event, only needs its own version of this method and of {@link #columns}.
+     * such as an event, only needs its own version of this method and of {@link #addColumns}.
      */
     Object column(String name, Budget budget) {
         return switch (name) {
@@ -120,14 +122,12 @@ public final class RuleInput {
         };
     }
 
-    /** Returns a new map of all columns. */
-    Map<String, Object> columns(Budget budget) {
+    /** Adds the columns of {@code SELECT *} to a map. */
+    void addColumns(Map<String, Object> columns, Budget budget) {
         budget.charge(2L * COLUMNS.size());
-        Map<String, Object> columns = new LinkedHashMap<>(32);
         for (String name : COLUMNS) {
             columns.put(name, column(name, budget));
         }
-        return columns;
     }
 
     /** Returns the parsed payload. Every rule pays for the parse, so that its outcome does not depend on the others. */
@@ -170,6 +170,9 @@ public final class RuleInput {
 
     private Map<String, Object> properties(Budget budget) {
         budget.charge(4 + 6L * message.properties().entries().size());
+        if (message.properties().isEmpty() && message.expiresAtMillis() == Message.NEVER) {
+            return NO_PROPERTIES;
+        }
         Map<String, Object> named = new LinkedHashMap<>();
         Map<String, Object> user = new LinkedHashMap<>();
         List<Object> pairs = new ArrayList<>();

@@ -9,6 +9,7 @@ import io.covey.rules.RuleSqlParser.StatementContext;
 import io.covey.rules.Statement.Field;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -100,8 +101,14 @@ final class StatementCompiler {
 
     private List<Field> fields(String clause, List<FieldContext> contexts) {
         List<Field> fields = new ArrayList<>();
+        boolean hasStar = false;
         for (FieldContext context : contexts) {
-            fields.add(context.expression() == null ? star() : field(clause, context));
+            if (context.expression() != null) {
+                fields.add(field(clause, context));
+            } else if (!hasStar) { // Another * adds no column, but would keep its own copy of the aliases.
+                fields.add(star());
+                hasStar = true;
+            }
         }
         return List.copyOf(fields);
     }
@@ -111,7 +118,12 @@ final class StatementCompiler {
         Set<String> aliases = names.aliases();
         String itemName = item;
         return (columns, scope) -> {
-            Map<String, Object> all = scope.input().columns(scope.budget);
+            if (itemName == null && aliases.isEmpty()) {
+                scope.input().addColumns(columns, scope.budget);
+                return;
+            }
+            Map<String, Object> all = new LinkedHashMap<>();
+            scope.input().addColumns(all, scope.budget);
             if (itemName != null) {
                 scope.budget.charge(2L * scope.selected.size());
                 all.putAll(scope.selected);

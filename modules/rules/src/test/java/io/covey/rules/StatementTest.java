@@ -54,7 +54,7 @@ class StatementTest {
                 Rule.ofTopics(List.of("#")).evaluate(Inputs.of(PAYLOAD)).get(0);
         assertThat(run("SELECT * FROM \"#\"").get(0).toJson()).isEqualTo(passThrough.toJson());
 
-        Row row = run("SELECT 7 AS qos, *, 3 AS payload.c FROM \"#\"").get(0);
+        Row row = run("SELECT 7 AS qos, *, 3 AS payload.c, * FROM \"#\"").get(0);
         assertThat(row.isPassThrough()).isFalse();
         assertThat(Template.parse("${qos} ${topic} ${payload.a} ${payload.c}").render(row))
                 .isEqualTo("7 t/1 1 3");
