@@ -562,7 +562,11 @@ final class DeliveryQueue implements SpillableQueue {
     private boolean windowAdmits(long entryBytes, int window) {
         return inFlight < window
                 && dispatched.size() < PACKET_IDS
-                && (inFlight == 0 || inFlightBytes + entryBytes <= DISPATCHED_BYTES_MAX);
+                && (inFlight == 0 || inFlightBytes + entryBytes <= dispatchedBytesMax());
+    }
+
+    private long dispatchedBytesMax() {
+        return sessionLimits.equals(QueueLimits.SINK) ? SinkQueues.DISPATCHED_BYTES_MAX : DISPATCHED_BYTES_MAX;
     }
 
     private long dispatch(QueuedMessage entry) {

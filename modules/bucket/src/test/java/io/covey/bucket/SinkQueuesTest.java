@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.protocol.QoS;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -95,6 +96,17 @@ class SinkQueuesTest {
                 .containsExactly(TestBucket.START_MILLIS, appended.timeMillis());
         assertThat(bucket.answer(new Command.Acknowledge(A, first.epoch(), new long[] {1}, new long[0])))
                 .isEqualTo(new Result.Fenced());
+    }
+
+    @Test
+    void aWorkerHasAtMostOneMebibyteInFlight() {
+        TestBucket large = new TestBucket();
+        Command.AppendToSinks.Row row =
+                new Command.AppendToSinks.Row(A, large.message("t", "x".repeat(300_000), QoS.AT_LEAST_ONCE));
+        large.runQuietly(new Command.AppendToSinks(Collections.nCopies(10, row), null));
+        Result.SessionOpened opened = large.runQuietly(new Command.OpenSession(
+                A, large.sender, false, 1, 10, null, Command.OpenSession.IMMEDIATE, QueueLimits.SINK));
+        assertThat(opened.entries()).hasSize(3);
     }
 
     @Test
