@@ -39,6 +39,15 @@ class DiskBudgetTest {
     }
 
     @Test
+    void theQueueOfASinkIsNeverEvicted() {
+        List<DiskBudget.Queue> queues = List.of(queue("$sink/a/0", 1, 9_000), queue("session", 2, 1_100));
+
+        assertThat(budget.victims(10_100, queues))
+                .extracting(victim -> victim.queue().name())
+                .containsExactly("session");
+    }
+
+    @Test
     void hugeQueuesThatShareTheirMessagesAreTrimmedTogetherAndByNoMoreThanTheExcess() {
         List<DiskBudget.Queue> queues = List.of(queue("old", 1, 1_000), sharing("a"), sharing("b"));
 
