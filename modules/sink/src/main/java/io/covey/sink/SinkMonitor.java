@@ -1,6 +1,7 @@
 package io.covey.sink;
 
 import io.covey.protocol.Message;
+import io.covey.rules.RuleException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
@@ -73,7 +74,8 @@ final class SinkMonitor {
                     message.topic(),
                     label,
                     count,
-                    error.getStackTrace().length == 0 ? error.getMessage() : error);
+                    error.getMessage(),
+                    error instanceof RuleException ? error.getCause() : error);
         }
     }
 
