@@ -138,11 +138,16 @@ final class DatabaseServer {
 
     /** Runs statements as the database's own administrator. */
     void run(String sql) throws Exception {
-        Authority.run(
+        query(sql);
+    }
+
+    /** Like {@link #run}, and returns the output; PostgreSQL's has one line per row and no header. */
+    String query(String sql) throws Exception {
+        return Authority.run(
                 product == Product.POSTGRESQL
                         ? List.of(
                                 "psql",
-                                "-q",
+                                "-qAt",
                                 "-v",
                                 "ON_ERROR_STOP=1",
                                 "-h",
@@ -163,16 +168,18 @@ final class DatabaseServer {
         return Files.readString(directory.resolveSibling("database.log"));
     }
 
-    /** The node's settings for it. */
-    List<String> assignments(String user, String password) {
+    /** Returns the JDBC URL. */
+    String url() {
         String options = product == Product.POSTGRESQL
                 ? "postgres?sslmode=verify-full&sslrootcert="
                 : "mqtt?sslMode=verify-full&serverSslCert=";
-        return List.of(
-                "auth.sql.url=jdbc:" + product.name().toLowerCase(Locale.ROOT) + "://localhost:" + port + "/" + options
-                        + authority.file("ca.crt"),
-                "auth.sql.user=" + user,
-                "auth.sql.password=" + password);
+        return "jdbc:" + product.name().toLowerCase(Locale.ROOT) + "://localhost:" + port + "/" + options
+                + authority.file("ca.crt");
+    }
+
+    /** The node's settings for it. */
+    List<String> assignments(String user, String password) {
+        return List.of("auth.sql.url=" + url(), "auth.sql.user=" + user, "auth.sql.password=" + password);
     }
 
     /** Stops it in order. */
