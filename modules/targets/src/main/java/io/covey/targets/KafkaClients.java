@@ -213,6 +213,9 @@ final class KafkaClients {
                 text.append(": ").append(message);
             }
         }
+        if (text.indexOf("not present in metadata") >= 0) { // the client reports both problems with these words
+            text.append(" Check that the servers are reachable and that the topic exists.");
+        }
         return Reasons.line(text.toString());
     }
 }

@@ -14,6 +14,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,9 +102,7 @@ final class TransactionalKafkaWriter implements SinkWriter {
             producer.initTransactions();
             try (Consumer<byte[], byte[]> reader = settings.clients.offsetReader(id)) {
                 group = reader.groupMetadata();
-                OffsetAndMetadata stored = reader.committed(
-                                Set.of(positionPartition), Duration.ofMillis(settings.timeoutMillis))
-                        .get(positionPartition);
+                OffsetAndMetadata stored = committedOffset(reader);
                 if (stored == null) {
                     return;
                 }
@@ -114,6 +113,17 @@ final class TransactionalKafkaWriter implements SinkWriter {
                 }
                 epoch = Long.parseLong(metadata.group(1));
                 position = Long.parseLong(metadata.group(2));
+            }
+        }
+
+        /** Waits while a transaction with an offset is undecided: guessing its outcome could lose or duplicate it. */
+        private @Nullable OffsetAndMetadata committedOffset(Consumer<byte[], byte[]> reader) {
+            try {
+                return reader.committed(Set.of(positionPartition), Duration.ofMillis(settings.timeoutMillis))
+                        .get(positionPartition);
+            } catch (TimeoutException undecided) {
+                throw new KafkaException("timed out reading the position of the group " + id
+                        + "; if this persists, see hanging transactions in docs/sink-kafka.md");
             }
         }
 

@@ -25,6 +25,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -301,6 +302,9 @@ class KafkaTargetTest {
                 TestSink transactional = sink("topic=" + topic + "-tx", "timeout=2s", TRANSACTIONS)) {
             assertThat(deliver(idempotent.writer, numbered(1, 2))).isEmpty();
             assertThat(deliver(transactional.writer, numbered(1, 2))).isEmpty();
+            // A single broker that is killed during a commit may leave it hanging: see docs/sink-kafka.md.
+            Programs.eventually(() -> assertThat(kafka.admin.listTransactions().all().get())
+                    .noneMatch(transaction -> transaction.state() == TransactionState.PREPARE_COMMIT));
             kafka.kill();
             try {
                 assertThat(idempotent.write(numbered(3, 4))).isInstanceOf(Retry.class);
