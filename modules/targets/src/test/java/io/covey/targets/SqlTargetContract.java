@@ -23,6 +23,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -138,13 +139,22 @@ abstract class SqlTargetContract {
     @Test
     void aTimestampInMillisecondsConvertsAsDocumented() throws SQLException {
         createTable("at " + choose("timestamptz", "datetime(3)"));
-        String conversion = choose("to_timestamp(${timestamp} / 1000.0)", "from_unixtime(${timestamp} / 1000.0)");
+        String conversion =
+                choose("to_timestamp(${timestamp} / 1000.0)", "from_unixtime(CAST(${timestamp} AS SIGNED) / 1000)");
+        List<Long> timestamps = LongStream.range(0, 1000)
+                .map(i -> 1_800_000_000_000L + i)
+                .boxed()
+                .toList();
         try (TestSink sink = sink("statement=INSERT INTO t VALUES (" + conversion + ")")) {
-            assertThat(sink.write(numbered(1, 2))).isEqualTo(DELIVERED);
+            assertThat(sink.write(timestamps.stream()
+                            .map(at -> record(at, "{'timestamp':" + at + "}"))
+                            .toList()))
+                    .isEqualTo(DELIVERED);
         }
-        assertThat(database.rows(
-                        "SELECT round(1000 * " + choose("extract(epoch FROM at)", "unix_timestamp(at)") + ") FROM t"))
-                .containsExactly("" + TestSink.TIMESTAMP, "" + TestSink.TIMESTAMP);
+        String seconds = choose("extract(epoch FROM at)", "unix_timestamp(at)");
+        assertThat(database.rows("SELECT round(1000 * " + seconds + ") FROM t ORDER BY at"))
+                .map(Long::valueOf)
+                .isEqualTo(timestamps);
     }
 
     @Test
