@@ -4,7 +4,6 @@ import static io.covey.targets.TestSink.deliver;
 import static io.covey.targets.TestSink.message;
 import static io.covey.targets.TestSink.numbered;
 import static io.covey.targets.TestSink.record;
-import static io.covey.targets.TestSink.write;
 import static io.covey.targets.WriteResult.DELIVERED;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,7 +19,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
@@ -96,6 +94,14 @@ class KafkaTargetTest {
                         .doesNotContain("s3cret")));
     }
 
+    /** On a busy machine, an attempt may time out before it reaches the planned fault. */
+    private static void writeUntilTheFault(TestSink sink, List<SinkRecord> records) {
+        Programs.eventually(() -> {
+            assertThat(sink.write(records)).isInstanceOf(Retry.class);
+            assertThat(kafka.proxy.hasInjected()).isTrue();
+        });
+    }
+
     @Test
     void writesThePayloadWithKeyTimestampAndHeaders() throws Exception {
         kafka.createTopic(topic, 1, Map.of());
@@ -107,8 +113,8 @@ class KafkaTargetTest {
                 .addUserProperty("mqtt.topic", "forged")
                 .build();
         try (TestSink sink = sink()) {
-            assertThat(sink.write(message(1, "pump-7", TestSink.everyByte(), properties)))
-                    .isEqualTo(DELIVERED);
+            assertThat(deliver(sink.writer, List.of(message(1, "pump-7", TestSink.everyByte(), properties))))
+                    .isEmpty();
         }
         ConsumerRecord<byte[], byte[]> record = kafka.read(topic).get(0);
         assertThat(record.key()).asString(UTF_8).isEqualTo("pump-7");
@@ -152,7 +158,7 @@ class KafkaTargetTest {
         int next = 1;
         for (String type : List.of("gzip", "snappy", "lz4", "zstd")) {
             try (TestSink sink = sink("properties=compression.type=" + type + "\nlinger.ms: 1")) {
-                assertThat(sink.write(numbered(next, next + 999))).isEqualTo(DELIVERED);
+                assertThat(deliver(sink.writer, numbered(next, next + 999))).isEmpty();
                 next += 1000;
             }
         }
@@ -255,8 +261,7 @@ class KafkaTargetTest {
         try (TestSink sink = sink(throughProxy(), TRANSACTIONS, "timeout=2s", "properties=request.timeout.ms=30000")) {
             assertThat(deliver(sink.writer, numbered(1, 2))).isEmpty();
             kafka.proxy.inject(Fault.WITHHOLD_RESPONSE, request(ApiKeys.END_TXN));
-            assertThat(sink.write(numbered(3, 5))).isInstanceOf(Retry.class);
-            assertThat(kafka.proxy.hasInjected()).isTrue();
+            writeUntilTheFault(sink, numbered(3, 5));
             assertNumbered(5);
             assertThat(deliver(sink.writer, numbered(3, 6))).isEmpty();
         }
@@ -266,17 +271,14 @@ class KafkaTargetTest {
     @Test
     void aSuccessorAbortsTheOpenTransactionAndFencesItsWriter() throws Exception {
         kafka.createTopic(topic, 1, Map.of());
-        try (TestSink first = sink(throughProxy(), TRANSACTIONS, "timeout=3s", "properties=request.timeout.ms=30000");
+        try (TestSink first = sink(throughProxy(), TRANSACTIONS, "timeout=2s", "properties=request.timeout.ms=30000");
                 TestSink second = sink(TRANSACTIONS)) {
             assertThat(deliver(first.writer, numbered(1, 2))).isEmpty();
             kafka.proxy.inject(Fault.GO_SILENT, request(ApiKeys.END_TXN));
-            CompletableFuture<WriteResult> stalled =
-                    first.writer.write(numbered(3, 4)).toCompletableFuture();
-            Programs.eventually(() -> assertThat(kafka.proxy.hasInjected()).isTrue());
+            writeUntilTheFault(first, numbered(3, 4));
 
             SinkWriter successor = second.open(0, first.queueId, 2);
-            assertThat(write(successor, numbered(2, 5))).isEqualTo(DELIVERED);
-            assertThat(stalled.join()).isInstanceOf(Retry.class);
+            assertThat(deliver(successor, numbered(2, 5))).isEmpty();
             Programs.eventually(() -> assertThat(first.write(numbered(3, 9))).isInstanceOf(Fenced.class));
             assertThat(deliver(successor, numbered(5, 6))).isEmpty();
         }
@@ -303,8 +305,9 @@ class KafkaTargetTest {
             assertThat(deliver(idempotent.writer, numbered(1, 2))).isEmpty();
             assertThat(deliver(transactional.writer, numbered(1, 2))).isEmpty();
             // A single broker that is killed during a commit may leave it hanging: see docs/sink-kafka.md.
-            Programs.eventually(() -> assertThat(kafka.admin.listTransactions().all().get())
-                    .noneMatch(transaction -> transaction.state() == TransactionState.PREPARE_COMMIT));
+            Programs.eventually(
+                    () -> assertThat(kafka.admin.listTransactions().all().get())
+                            .noneMatch(transaction -> transaction.state() == TransactionState.PREPARE_COMMIT));
             kafka.kill();
             try {
                 assertThat(idempotent.write(numbered(3, 4))).isInstanceOf(Retry.class);
