@@ -196,7 +196,17 @@ final class SimulatedSinks implements SimulationAddOn {
     @Override
     public void verify() {
         Map<String, Sent> sent = world().sent().stream().collect(Collectors.toMap(Sent::payload, Function.identity()));
-        checked.forEach(sink -> verify(sink, sent));
+        for (Checked sink : checked) {
+            verify(sink, sent);
+            if (sink.kind == Kind.PURGED
+                    && listed.isEmpty()
+                    && sent.values().stream()
+                            .anyMatch(each -> each.accepted()
+                                    && sink.selects(each)
+                                    && SimulatedTarget.isPoison(each.payload()))) {
+                throw new AssertionError("sink " + sink.name + " has listed none of its rejected rows");
+            }
+        }
     }
 
     private static void verify(Checked sink, Map<String, Sent> sent) {

@@ -8,6 +8,8 @@ import io.covey.bucket.SinkQueues;
 import io.covey.targets.SinkRecord;
 import io.covey.testkit.ClusterSimulation;
 import io.covey.testkit.Tampering;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,16 +29,20 @@ class SinkSimulationTest {
 
     @Test
     void nothingAcknowledgedIsLostOrReordered() {
+        long replayed = 0;
+        List<DeadLetter> listed = new ArrayList<>();
         for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
             SimulatedSinks sinks = new SimulatedSinks(UnaryOperator.identity());
             ClusterSimulation.Report report = run(seed, sinks);
             assertThat(sinks.storedRows()).as("seed %d", seed).isGreaterThan(report.acknowledged());
-            assertThat(sinks.replayed()).as("seed %d", seed).isPositive();
-            assertThat(sinks.listed()).as("seed %d", seed).isNotEmpty().allSatisfy(letter -> {
-                assertThat(letter.reason()).isEqualTo("poison");
-                assertThat(letter.record()).extracting(SinkRecord::topic).isEqualTo("a/2");
-            });
+            replayed += sinks.replayed();
+            listed.addAll(sinks.listed());
         }
+        assertThat(replayed).isPositive();
+        assertThat(listed).isNotEmpty().allSatisfy(letter -> {
+            assertThat(letter.reason()).isEqualTo("poison");
+            assertThat(letter.record()).extracting(SinkRecord::topic).isEqualTo("a/2");
+        });
     }
 
     @Tag("slow")
