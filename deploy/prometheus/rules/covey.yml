@@ -295,6 +295,42 @@ groups:
           summary: "Bridge {{ $labels.bridge }} has {{ $value }} messages in its dead-letter queue"
           description: "The remote broker did not accept them. The log names each cause; fix it, then replay or purge the queue."
 
+      - alert: CoveySinkFull
+        expr: max by (sink) (covey_sink_full{job="covey"}) == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Sink {{ $labels.sink }} is full"
+          description: "Its QoS 1 and 2 publishes are rejected, and it misses QoS 0 messages. Repair the target, purge the dead letters or raise the sink's queue-bytes."
+
+      - alert: CoveySinkLagging
+        expr: max by (sink) (covey_sink_lag_seconds{job="covey"}) > 300 unless min by (sink) (covey_sink_paused{job="covey"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Sink {{ $labels.sink }} is {{ $value | humanizeDuration }} behind"
+          description: "The target is down or too slow. Rows are kept until the sink is full. covey sinks shows the cause."
+
+      - alert: CoveySinkDeadLetters
+        expr: max by (sink) (covey_sink_dead_letters{job="covey"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Sink {{ $labels.sink }} has {{ $value }} rows in its dead-letter queue"
+          description: "covey sinks NAME --dead-letters shows each cause. Fix it, then replay or purge them."
+
+      - alert: CoveySinkRuleFails
+        expr: sum by (sink, reason) (increase(covey_sink_rule_failures_total{job="covey"}[10m])) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The rule of sink {{ $labels.sink }} fails with {{ $labels.reason }}"
+          description: "The sink skips these messages. covey sinks NAME shows the last one."
+
       - alert: CoveyRevocationListExpires
         expr: covey_revocation_list_expiry_seconds{job="covey"} < 3600
         for: 5m

@@ -684,3 +684,43 @@ tests:
             value: 1
           - labels: 'ALERTS{alertname="CoveyBridgeDeadLetters", alertstate="firing", bridge="hub", severity="warning"}'
             value: 1
+
+  - name: CoveySinkFull, CoveySinkLagging, CoveySinkDeadLetters and CoveySinkRuleFails, not for a paused or healthy sink
+    interval: 1m
+    input_series:
+      - series: 'covey_sink_full{job="covey",instance="a:8080",sink="down"}'
+        values: '1x20'
+      - series: 'covey_sink_full{job="covey",instance="a:8080",sink="fine"}'
+        values: '0x20'
+      - series: 'covey_sink_lag_seconds{job="covey",instance="a:8080",sink="down"}'
+        values: '400+60x20'
+      - series: 'covey_sink_lag_seconds{job="covey",instance="b:8080",sink="down"}'
+        values: '400+60x20'
+      - series: 'covey_sink_lag_seconds{job="covey",instance="a:8080",sink="paused"}'
+        values: '400+60x20'
+      - series: 'covey_sink_lag_seconds{job="covey",instance="a:8080",sink="fine"}'
+        values: '1x20'
+      - series: 'covey_sink_paused{job="covey",instance="a:8080",sink="down"}'
+        values: '0x20'
+      - series: 'covey_sink_paused{job="covey",instance="a:8080",sink="paused"}'
+        values: '1x20'
+      - series: 'covey_sink_dead_letters{job="covey",instance="a:8080",sink="down"}'
+        values: '2x20'
+      - series: 'covey_sink_dead_letters{job="covey",instance="a:8080",sink="fine"}'
+        values: '0x20'
+      - series: 'covey_sink_rule_failures_total{job="covey",instance="a:8080",sink="down",reason="invalid_json"}'
+        values: '0+1x20'
+      - series: 'covey_sink_rule_failures_total{job="covey",instance="a:8080",sink="fine",reason="invalid_json"}'
+        values: '7x20'
+    promql_expr_test:
+      - expr: 'ALERTS{alertname=~"CoveySink.*", alertstate="firing"}'
+        eval_time: 10m
+        exp_samples:
+          - labels: 'ALERTS{alertname="CoveySinkFull", alertstate="firing", sink="down", severity="critical"}'
+            value: 1
+          - labels: 'ALERTS{alertname="CoveySinkLagging", alertstate="firing", sink="down", severity="warning"}'
+            value: 1
+          - labels: 'ALERTS{alertname="CoveySinkDeadLetters", alertstate="firing", sink="down", severity="warning"}'
+            value: 1
+          - labels: 'ALERTS{alertname="CoveySinkRuleFails", alertstate="firing", sink="down", severity="warning", reason="invalid_json"}'
+            value: 1

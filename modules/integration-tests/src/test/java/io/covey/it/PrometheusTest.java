@@ -43,6 +43,7 @@ class PrometheusTest {
             "covey_condition{job=\"covey\", instance=~\"$instance\"} == 0",
             "mqtt_publishes_refused_total",
             "mqtt_connections_refused_total",
+            "covey_sink_rule_failures_total",
             "jvm_gc_pause_seconds_sum");
 
     private static final HttpClient CLIENT =
@@ -58,7 +59,8 @@ class PrometheusTest {
     static void startNode() throws Exception {
         int[][] ports = LoopbackPorts.free(1, 2);
         work = NodeProcess.newData("metered");
-        node = NodeProcess.start("prometheus", ports[0][0], ports[0][1], List.of());
+        List<String> sink = List.of("sinks.copy.type=republish", "sinks.copy.topics=in", "sinks.copy.topic=out");
+        node = NodeProcess.start("prometheus", ports[0][0], ports[0][1], sink);
         node.awaitReady();
         Setup setup = Setup.clean(node.mqttPort(), "metered");
         try (LibraryClient client = Library.PAHO_V5.connected(setup)) {

@@ -30,6 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
@@ -198,6 +199,11 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     /** Returns the metrics of a bridge. They are kept until the process exits. */
     public BridgeMetrics bridge(String name) {
         return bridges.computeIfAbsent(name, added -> new BridgeMetrics(meters, added));
+    }
+
+    /** Registers the metrics of sinks. The source is called on every scrape and must not block. */
+    public void addSinks(Consumer<SinkMetrics> source) {
+        registry.getPrometheusRegistry().register(SinkMetrics.collector(source));
     }
 
     /** Registers the time until a listener's certificate revocation lists (CRLs) expire. */

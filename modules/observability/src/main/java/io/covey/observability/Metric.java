@@ -88,6 +88,73 @@ public enum Metric {
             "messages in the dead-letter queue of a bridge that this node runs",
             "Above 0: the log names each message and its cause. Fix that, then replay or purge the queue (docs/bridges.md).",
             "bridge"),
+    SINK_MATCHED(
+            Kind.COUNTER,
+            "covey_sink_matched_total",
+            "messages whose topic a sink selects",
+            "Flat while messages are published: check the sink's topic filters.",
+            "sink"),
+    SINK_RULE_FAILURES(
+            Kind.COUNTER,
+            "covey_sink_rule_failures_total",
+            "messages that a sink skipped because its rule failed",
+            "`covey sinks NAME` shows the last such message. The reasons are in docs/limits.md.",
+            "sink",
+            "reason"),
+    SINK_ROWS(
+            Kind.COUNTER,
+            "covey_sink_rows_total",
+            "rows that a sink's rule produced, including those of rejected publishes",
+            "Flat while messages match: test the rule's conditions with `covey rule test`.",
+            "sink"),
+    SINK_OVER_LIMIT(
+            Kind.COUNTER,
+            "covey_sink_over_limit_total",
+            "messages that had rows while a sink was full",
+            "QoS 1 and 2 publishes were rejected, and QoS 0 messages did not reach the sink.",
+            "sink"),
+    SINK_DELIVERED(Kind.COUNTER, "covey_sink_delivered_total", "rows that a sink's target accepted", "", "sink"),
+    SINK_RETRIES(
+            Kind.COUNTER,
+            "covey_sink_retries_total",
+            "writes to a sink's target that failed temporarily",
+            "Rising steadily: the target is down or throttling. `covey sinks` shows the cause.",
+            "sink"),
+    SINK_DEAD_LETTERED(
+            Kind.COUNTER, "covey_sink_dead_lettered_total", "rows moved to a sink's dead-letter queue", "", "sink"),
+    SINK_QUEUED(
+            Kind.GAUGE,
+            "covey_sink_queued_rows",
+            "rows that a sink has not delivered yet",
+            "Every node reports the whole cluster, so aggregate with max().",
+            "sink"),
+    SINK_QUEUED_BYTES(
+            Kind.GAUGE,
+            "covey_sink_queued_bytes",
+            "size of a sink's queued rows and dead letters, as it counts towards the limit",
+            "Every node reports the whole cluster, so aggregate with max().",
+            "sink"),
+    SINK_LAG(
+            Kind.GAUGE,
+            "covey_sink_lag_seconds",
+            "age of a sink's oldest queued row",
+            "Growing: the target is down or too slow, or the sink is paused. Every node reports the whole "
+                    + "cluster, so aggregate with max().",
+            "sink"),
+    SINK_DEAD_LETTERS(
+            Kind.GAUGE,
+            "covey_sink_dead_letters",
+            "rows in a sink's dead-letter queue",
+            "Above 0: run `covey sinks NAME --dead-letters`, fix the cause, then replay or purge them. Every "
+                    + "node reports the whole cluster, so aggregate with max().",
+            "sink"),
+    SINK_FULL(
+            Kind.GAUGE,
+            "covey_sink_full",
+            "1 while this node rejects publishes because a sink is full",
+            "Repair the target, purge the dead letters or raise `sinks.<name>.queue-bytes`.",
+            "sink"),
+    SINK_PAUSED(Kind.GAUGE, "covey_sink_paused", "1 while a sink is paused on this node", "", "sink"),
     CLIENTS_SLOWED(
             Kind.COUNTER,
             "mqtt_clients_slowed_total",

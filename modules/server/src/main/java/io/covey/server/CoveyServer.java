@@ -113,6 +113,7 @@ final class CoveyServer implements Drain, Reload.Reloadable {
         this.passwords = AuthCacheSync.passwords(settings.cluster());
         this.backend = environment.backend(settings, load, metrics);
         this.sinks = new NodeSinks(settings, backend);
+        metrics.addSinks(sinks::report);
         this.management = new ManagementPort(
                 managementVertx, settings, metrics, passwords, () -> NodeStorage.usage(backend.spill()));
         this.gracefulLeave = new GracefulLeave(backend, gate::connections, environment::logProgress);

@@ -3,11 +3,17 @@ package io.covey.server;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.local.QueueSpill;
+import io.covey.observability.Metric;
+import io.covey.observability.SinkMetrics;
+import io.covey.rules.RuleException;
 import io.covey.sink.SinkSettings;
+import io.covey.sink.SinkStatus;
 import io.covey.sink.Sinks;
 import io.covey.storage.StorageException;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -50,6 +56,37 @@ final class NodeSinks {
 
     Sinks sinks() {
         return sinks;
+    }
+
+    /** Reports the current state of every sink for one scrape. */
+    void report(SinkMetrics metrics) {
+        for (SinkStatus status : sinks.status()) {
+            String name = status.name();
+            SinkStatus.Counters counters = status.counters();
+            metrics.put(Metric.SINK_MATCHED, name, counters.matched());
+            metrics.putRuleFailures(name, withAllReasons(counters.failed()));
+            metrics.put(Metric.SINK_ROWS, name, counters.rows());
+            metrics.put(Metric.SINK_OVER_LIMIT, name, counters.overLimit());
+            metrics.put(Metric.SINK_DELIVERED, name, counters.delivered());
+            metrics.put(Metric.SINK_RETRIES, name, counters.retried());
+            metrics.put(Metric.SINK_DEAD_LETTERED, name, counters.deadLettered());
+            SinkStatus.Backlog backlog = status.backlog();
+            metrics.put(Metric.SINK_QUEUED, name, backlog.queued());
+            metrics.put(Metric.SINK_QUEUED_BYTES, name, backlog.bytes());
+            metrics.put(Metric.SINK_LAG, name, backlog.lagMillis() / 1_000.0);
+            metrics.put(Metric.SINK_DEAD_LETTERS, name, backlog.deadLetters());
+            metrics.put(Metric.SINK_FULL, name, status.full() ? 1 : 0);
+            metrics.put(Metric.SINK_PAUSED, name, status.paused() ? 1 : 0);
+        }
+    }
+
+    /** Adds the reasons that have not occurred, because Prometheus cannot see the increase of a new series. */
+    private static Map<String, Long> withAllReasons(Map<String, Long> failures) {
+        Map<String, Long> all = new TreeMap<>(failures);
+        for (RuleException.Reason reason : RuleException.Reason.values()) {
+            all.putIfAbsent(reason.label(), 0L);
+        }
+        return all;
     }
 
     /** Starts the workers, because the node serves clients. May block. */
