@@ -49,6 +49,18 @@
     </dependency>
     <dependency>
       <groupId>io.covey</groupId>
+      <artifactId>covey-rules</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.covey</groupId>
+      <artifactId>covey-targets</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.covey</groupId>
+      <artifactId>covey-sink</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.covey</groupId>
       <artifactId>covey-protocol</artifactId>
     </dependency>
     <dependency>

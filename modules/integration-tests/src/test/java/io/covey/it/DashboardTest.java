@@ -34,6 +34,7 @@ class DashboardTest {
             "receivers?topic=home%2Flamp",
             "messages",
             "bridges",
+            "sinks",
             "users",
             "configuration",
             "changes");

@@ -34,7 +34,14 @@ class ManagementApiTest {
     @BeforeAll
     static void start(@TempDir Path files) throws Exception {
         Path users = Files.writeString(files.resolve("users"), "# none yet\n");
-        cluster = ClusterProcesses.start(3, List.of("auth.password-file=" + users, "auth.allow-anonymous=true"));
+        cluster = ClusterProcesses.start(
+                3,
+                List.of(
+                        "auth.password-file=" + users,
+                        "auth.allow-anonymous=true",
+                        "sinks.copy.type=republish",
+                        "sinks.copy.topics=copy/in",
+                        "sinks.copy.topic=copy/out"));
         probe = cluster.probe(0, Mqtt.V5);
         far = cluster.probe(2, Mqtt.V311);
     }
@@ -95,8 +102,9 @@ class ManagementApiTest {
             if (schema == null) {
                 continue;
             }
-            String real =
-                    path.replace("{clientId}", encoded(probe.id("documented"))).substring("/api/v1".length());
+            String real = path.replace("{clientId}", encoded(probe.id("documented")))
+                    .replace("{name}", "copy")
+                    .substring("/api/v1".length());
             JsonObject answer = get(1, real + "?" + samples.getOrDefault(path, ""));
             mistakes.addAll(mistakes(document, schema, answer, path));
             checked.add(path);

@@ -45,6 +45,9 @@ final class ClientDiagnostics {
     /** The subscriptions that match the topic, in the format of {@code GET /api/v1/subscriptions}. */
     List<JsonObject> receivers = List.of();
 
+    /** The names of the enabled sinks that select the topic. */
+    List<String> sinks = List.of();
+
     boolean retainedKnown;
 
     @Nullable

@@ -57,6 +57,8 @@ final class DashboardFiles {
             "receivers.js",
             "refusals.js",
             "retained.js",
+            "rule-tester.js",
+            "sinks.js",
             "text.js",
             "timeline.js",
             "trace.js",

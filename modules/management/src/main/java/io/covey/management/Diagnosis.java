@@ -62,6 +62,9 @@ final class Diagnosis {
         if (facts.topic != null) {
             explainRetained();
         }
+        if (!facts.sinks.isEmpty()) {
+            add(Finding.SINKS, "sinks", String.join(", ", facts.sinks));
+        }
         if (!facts.silentNodes.isEmpty() || facts.partitionsMissing > 0) {
             add(
                     Finding.MISSING,

@@ -13,6 +13,8 @@ import io.covey.protocol.Message;
 import io.covey.protocol.TopicFilters;
 import io.covey.rpc.ClusterRpc;
 import io.covey.rpc.ClusterRpc.RpcResult;
+import io.covey.sink.SinkStatus;
+import io.covey.sink.Sinks;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
@@ -40,6 +42,7 @@ public final class ExplainRoutes implements Routes {
     private final Sessions sessions;
     private final RunningBroker broker;
     private final BrokerMetrics metrics;
+    private final Sinks sinks;
     private final SimilarClientIds near;
 
     /** Creates the route and registers the RPC handlers that serve other nodes' diagnoses. */
@@ -49,13 +52,15 @@ public final class ExplainRoutes implements Routes {
             ClientHistories histories,
             Sessions sessions,
             RunningBroker broker,
-            BrokerMetrics metrics) {
+            BrokerMetrics metrics,
+            Sinks sinks) {
         this.vertx = vertx;
         this.clusterRpc = clusterRpc;
         this.histories = histories;
         this.sessions = sessions;
         this.broker = broker;
         this.metrics = metrics;
+        this.sinks = sinks;
         this.near = new SimilarClientIds(vertx, clusterRpc, sessions, metrics.history());
         clusterRpc.on(CLUES, this::respondWithDiagnostics);
     }
@@ -77,10 +82,19 @@ public final class ExplainRoutes implements Routes {
         gathering.askHistory();
         gathering.askClues();
         if (facts.topic != null) {
+            facts.sinks = sinksOf(facts.topic);
             gathering.askReceivers(node, facts.topic);
             gathering.askRetained(node, facts.topic);
         }
         gathering.asked();
+    }
+
+    private List<String> sinksOf(String topic) {
+        return sinks.status().stream()
+                .filter(SinkStatus::enabled)
+                .filter(sink -> sink.topicFilters().stream().anyMatch(filter -> TopicFilters.matches(filter, topic)))
+                .map(SinkStatus::name)
+                .toList();
     }
 
     private void conclude(RoutingContext context, ClientDiagnostics facts) {

@@ -179,6 +179,7 @@ enum Finding {
     NOT_RETAINED(
             Result.INFO,
             "{topic} has no retained message, so a new subscription receives nothing until the next publish."),
+    SINKS(Result.INFO, "These sinks select messages on {topic}: {sinks}."),
     MISSING(
             Result.UNKNOWN,
             "The diagnosis is incomplete. Nodes not responding: {nodes}. Unavailable partitions:" + " {partitions}.");

@@ -49,13 +49,14 @@ final class MessageJson {
                 .put("properties", properties(message.properties()));
     }
 
-    private static String time(long millis, long clusterMillis) {
+    /** Formats a cluster timestamp as wall-clock time. */
+    static String time(long millis, long clusterMillis) {
         return Instant.ofEpochMilli(millis - clusterMillis + System.currentTimeMillis())
                 .toString();
     }
 
     /** Adds the payload as text if it is UTF-8, even if truncation splits a character, and otherwise as Base64. */
-    private static void putPayload(JsonObject json, byte[] payload, int bytesMax) {
+    static void putPayload(JsonObject json, byte[] payload, int bytesMax) {
         int length = Math.min(payload.length, bytesMax);
         int cut = length < payload.length ? CHARACTER_BYTES_MAX : 1;
         String text = null;

@@ -93,6 +93,11 @@ final class ParameterCheck {
         return context.get(IS_DRY_RUN, false);
     }
 
+    /** Marks a request that never changes anything, although its method is not GET. */
+    static void markDryRun(RoutingContext context) {
+        context.put(IS_DRY_RUN, true);
+    }
+
     void check(RoutingContext context) {
         String method = context.request().method().name();
         String path = context.normalizedPath();

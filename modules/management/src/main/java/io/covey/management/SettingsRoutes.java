@@ -174,7 +174,11 @@ public final class SettingsRoutes implements Routes {
             throw new ApiException(
                     "the body must be a JSON object of keys and values, such as {\"log.level\": \"debug\"}");
         }
-        Map<String, String> changes = texts(body);
+        change(context, texts(body));
+    }
+
+    /** Overrides keys on all nodes, and responds with the nodes that did not apply them. */
+    void change(RoutingContext context, Map<String, String> changes) {
         AuditLog.setWhat(context, "changes " + String.join(", ", changes.keySet()));
         // Apply locally first, so that an invalid value is rejected before any node changes.
         after(

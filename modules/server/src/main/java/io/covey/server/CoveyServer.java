@@ -115,7 +115,7 @@ final class CoveyServer implements Drain, Reload.Reloadable {
         this.sinks = new NodeSinks(settings, backend);
         metrics.addSinks(sinks::report);
         this.management = new ManagementPort(
-                managementVertx, settings, metrics, passwords, () -> NodeStorage.usage(backend.spill()));
+                managementVertx, settings, metrics, passwords, sinks.sinks(), () -> NodeStorage.usage(backend.spill()));
         this.gracefulLeave = new GracefulLeave(backend, gate::connections, environment::logProgress);
         this.health = new NodeHealth(running, backend, gracefulLeave, readinessProbe);
         this.statistics = new NodeStatistics(settings, metrics, load, gate, running, backend);

@@ -18,8 +18,10 @@ import io.covey.management.ManagementServer;
 import io.covey.management.OpenApiRoutes;
 import io.covey.management.RefusalRoutes;
 import io.covey.management.Routes;
+import io.covey.management.RuleRoutes;
 import io.covey.management.RunningSettings;
 import io.covey.management.SettingsRoutes;
+import io.covey.management.SinkRoutes;
 import io.covey.management.TopicRoutes;
 import io.covey.management.TraceRoutes;
 import io.covey.observability.BrokerMetrics;
@@ -27,6 +29,7 @@ import io.covey.observability.Health;
 import io.covey.observability.SpillUsage;
 import io.covey.rpc.ClusterRpc;
 import io.covey.rpc.ExpectedNodes;
+import io.covey.sink.Sinks;
 import io.covey.wire.ListenerFailure;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -45,6 +48,7 @@ final class ManagementPort {
     private final ServerSettings settings;
     private final BrokerMetrics metrics;
     private final VerifiedPasswordCache passwords;
+    private final Sinks sinks;
     private final Supplier<SpillUsage> spill;
     private final LocalToken localToken;
     private volatile @Nullable ManagementUsers users;
@@ -60,7 +64,9 @@ final class ManagementPort {
             ServerSettings settings,
             BrokerMetrics metrics,
             VerifiedPasswordCache passwords,
+            Sinks sinks,
             Supplier<SpillUsage> spill) {
+        this.sinks = sinks;
         this.spill = spill;
         this.passwords = passwords;
         this.vertx = vertx;
@@ -151,17 +157,22 @@ final class ManagementPort {
         List<Routes> all = new ArrayList<>(List.of(
                 new DashboardRoutes(),
                 new TraceRoutes(vertx, rpc, node, settings.nodeName()),
-                new ExplainRoutes(vertx, rpc, histories, node, node, metrics),
+                new ExplainRoutes(vertx, rpc, histories, node, node, metrics, sinks),
                 new OpenApiRoutes(settings.nodeName(), cluster),
                 new ClusterRoutes(vertx, cluster, node, rpc, metrics, health, drain, bridges, spill),
                 new TopicRoutes(vertx, node, rpc),
                 new BackupRoutes(vertx, backup),
                 new ClientRoutes(vertx, node, rpc, metrics.history(), histories, health),
+                new RuleRoutes(settings.nodeName()),
                 new RefusalRoutes(histories)));
         RunningSettings changed = changeable;
+        ExpectedNodes roster = roster(rpc, node);
+        SettingsRoutes settingsRoutes = null;
         if (changed != null) {
-            all.add(new SettingsRoutes(vertx, settings.nodeName(), rpc, roster(rpc, node), changed));
+            settingsRoutes = new SettingsRoutes(vertx, settings.nodeName(), rpc, roster, changed);
+            all.add(settingsRoutes);
         }
+        all.add(new SinkRoutes(node, rpc, roster, sinks, settingsRoutes));
         return all;
     }
 

@@ -14,6 +14,7 @@ import {Overview} from './overview.js';
 import {Receivers} from './receivers.js';
 import {Refusals} from './refusals.js';
 import {Retained} from './retained.js';
+import {Sinks} from './sinks.js';
 import {Users} from './users.js';
 
 /** The name in the address, the title, the page, and the icon in the menu; what is not in the menu marks another page there. */
@@ -26,6 +27,7 @@ const PAGES = [
   ['receivers', t('frame.subscribers'), Receivers, 'M4 5h9v2H4zm0 6h7v2H4zm0 6h9v2H4zm11-9 5 4-5 4v-3h-2v-2h2z'],
   ['messages', t('common.mqttClient'), Messages, 'M3 4h18v13H8l-5 4zm2 2v10.800L7.300 15H19V6z'],
   ['bridges', t('common.bridges'), Bridges, 'M2 6h20v2h-2v10h-2v-2a6 6 0 0 0-12 0v2H4V8H2z'],
+  ['sinks', t('sinks.title'), Sinks, 'M11 2h2v9l3-3 1.400 1.400L12 14.800 6.600 9.400 8 8l3 3zM3 14h2v5h14v-5h2v7H3z'],
   ['users', t('common.users'), Users, 'M12 3a4.500 4.500 0 1 1 0 9 4.500 4.500 0 0 1 0-9zM3 21c0-4 4-7 9-7s9 3 9 7z'],
   ['configuration', t('common.configuration'), Configuration, 'M3 6h9v2H3zm13 0h5v2h-5zm-3-2h2v6h-2zM3 16h4v2H3zm8 0h10v2H11zm-3-2h2v6H8z'],
   ['changes', t('common.auditLog'), Changes, 'M12 3a9 9 0 1 1-9 9h2a7 7 0 1 0 2-4.900L9.500 9.500H3V3l2.600 2.600A9 9 0 0 1 12 3zm-1 4h2v5l3.500 2-1 1.700L11 13z'],

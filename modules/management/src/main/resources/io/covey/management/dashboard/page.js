@@ -3,4 +3,5 @@ import {h} from './preact.js';
 import htm from './htm.js';
 
 export {render} from './preact.js';
+/** @type {(strings: TemplateStringsArray, ...values: unknown[]) => object} */
 export const html = htm.bind(h);
