@@ -155,7 +155,7 @@ final class ClusterCommands {
     }
 
     /** Prints the nodes that have not applied a change. Returns the exit status. */
-    private static int reportSkippedNodes(JsonObject response) {
+    static int reportSkippedNodes(JsonObject response) {
         JsonArray failed = response.getJsonArray("failed");
         JsonArray missing = response.getJsonObject("missing").getJsonArray("nodes");
         for (Object each : failed) {

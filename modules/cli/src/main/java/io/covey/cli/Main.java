@@ -40,6 +40,7 @@ public final class Main {
             HealthCommand.class,
             DrainCommand.class,
             SessionsCommand.class,
+            SinksCommand.class,
             ClientCommands.ClientsCommand.class,
             ClientCommands.ClientCommand.class,
             ClientCommands.ExplainCommand.class,
