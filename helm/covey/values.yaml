@@ -9,6 +9,10 @@ replicaCount: 3
 # auth.allow-anonymous and auth.password-file). Example: {mqtt: {max-packet-size: 262144}}
 config: {}
 
+# The credentials and certificates of the sinks in config.sinks, from existing Secrets, by sink and configuration key.
+# Example: {archive: {password: {name: postgres-app, key: password}}}
+sinkSecrets: {}
+
 image:
   # The image repository.
   repository: covey

@@ -62,6 +62,12 @@ containers:
         value: /etc/covey/cluster-former/secret
       {{- end }}
       {{- end }}
+      {{- range $sink, $keys := .Values.sinkSecrets }}
+      {{- range $key, $secret := $keys }}
+      - name: {{ printf "COVEY_SINKS__%s__%s_FILE" $sink (trimSuffix "-file" $key) | upper | replace "-" "_" }}
+        value: /etc/covey/sinks/{{ $secret.name }}/{{ $secret.key }}
+      {{- end }}
+      {{- end }}
       {{- with .Values.javaOptions }}
       - name: COVEY_JAVA_OPTS
         value: {{ . | quote }}
@@ -170,6 +176,11 @@ The Secrets other than the password file. Each is mounted as a directory, so tha
 {{- end -}}
 {{- with .Values.management.usersSecret }}{{- $volumes = append $volumes (dict "name" "management-users" "path" "management/users" "secret" .) }}{{- end -}}
 {{- with .Values.management.tokensSecret }}{{- $volumes = append $volumes (dict "name" "management-tokens" "path" "management/tokens" "secret" .) }}{{- end -}}
+{{- $sinkSecrets := list -}}
+{{- range .Values.sinkSecrets }}{{- range . }}{{- $sinkSecrets = append $sinkSecrets .name }}{{- end }}{{- end -}}
+{{- range $index, $name := uniq $sinkSecrets -}}
+{{- $volumes = append $volumes (dict "name" (printf "sink-secret-%d" $index) "path" (printf "sinks/%s" $name) "secret" $name) -}}
+{{- end -}}
 {{- toYaml $volumes -}}
 {{- end -}}
 

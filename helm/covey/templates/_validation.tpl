@@ -9,6 +9,16 @@
 {{- end -}}
 {{- end -}}
 {{- end -}}
+{{- range $sink, $keys := .Values.sinkSecrets -}}
+{{- if not (has (printf "sinks.%s.type" $sink) $flat) -}}
+{{- fail (printf "sinkSecrets.%s: there is no such sink; set config.sinks.%s.type" $sink $sink) -}}
+{{- end -}}
+{{- range $key, $_ := $keys -}}
+{{- if has (printf "sinks.%s.%s" $sink $key) $flat -}}
+{{- fail (printf "sinkSecrets.%s.%s: cannot be combined with config.sinks.%s.%s" $sink $key $sink $key) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
 {{- $clusterKeys := dict -}}
 {{- with .Values.config.cluster }}{{- if kindIs "map" . }}{{- $clusterKeys = . }}{{- end }}{{- end -}}
 {{- $founders := int (include "covey.founders" .) -}}

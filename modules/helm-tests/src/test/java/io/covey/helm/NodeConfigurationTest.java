@@ -35,27 +35,19 @@ import org.junit.jupiter.params.provider.MethodSource;
 class NodeConfigurationTest {
     private static final String SAMPLE_USERS = "sample:$2b$10$abcdefghijklmnopqrstuuuuuuuuuuuuuuuuuuuuuuuuuuuuuuuuu\n";
     /** What the pod mounts from secrets, by its path below /etc/covey. */
-    private static final Map<String, String> SECRETS = Map.of(
-            "cluster/secret",
-            "what only the nodes know",
-            "cluster-former/secret",
-            "what they knew before that",
-            "cluster-tls/tls.crt",
-            resource("tls.crt"),
-            "cluster-tls/tls.key",
-            resource("tls.key"),
-            "cluster-tls/ca.crt",
-            resource("tls.crt"),
-            "tls/tls.crt",
-            resource("tls.crt"),
-            "tls/tls.key",
-            resource("tls.key"),
-            "client-ca/ca.crt",
-            resource("tls.crt"),
-            "management/users/users",
-            SAMPLE_USERS,
-            "management/tokens/tokens",
-            "read 0123456789abcdefghij\n");
+    private static final Map<String, String> SECRETS = Map.ofEntries(
+            Map.entry("cluster/secret", "what only the nodes know"),
+            Map.entry("cluster-former/secret", "what they knew before that"),
+            Map.entry("cluster-tls/tls.crt", resource("tls.crt")),
+            Map.entry("cluster-tls/tls.key", resource("tls.key")),
+            Map.entry("cluster-tls/ca.crt", resource("tls.crt")),
+            Map.entry("tls/tls.crt", resource("tls.crt")),
+            Map.entry("tls/tls.key", resource("tls.key")),
+            Map.entry("client-ca/ca.crt", resource("tls.crt")),
+            Map.entry("management/users/users", SAMPLE_USERS),
+            Map.entry("management/tokens/tokens", "read 0123456789abcdefghij\n"),
+            Map.entry("sinks/hook/token", "Bearer hook-token"),
+            Map.entry("sinks/hook/ca.crt", resource("tls.crt")));
 
     private static final String POD = Chart.NAME + "-1";
     private static final String ADDRESS = "10.1.2.3";
@@ -127,6 +119,19 @@ class NodeConfigurationTest {
                 .contains("cluster.minimum-members = 2  #");
         assertThat(Chart.render("replicaCount: 5").configuration()).contains("minimum-members: 3\n");
         assertThat(Chart.render("replicaCount: 4").configuration()).contains("minimum-members: 3\n");
+    }
+
+    @Test
+    void sinksReadTheirCredentialsFromMountedSecrets() throws IOException, InterruptedException {
+        Manifests manifests = Chart.render(ValueSets.of("sinks"));
+
+        assertThat(Manifests.maps(Manifests.at(manifests.container(), "volumeMounts")))
+                .filteredOn(mount -> "/etc/covey/sinks/hook".equals(mount.get("mountPath")))
+                .hasSize(1);
+        assertThat(checked("sinks"))
+                .containsPattern("sinks.hot-pumps.authorization = .*/sinks/hook/token")
+                .containsPattern("sinks.hot-pumps.ca-file = .*/sinks/hook/ca.crt")
+                .doesNotContain("hook-token");
     }
 
     @Test

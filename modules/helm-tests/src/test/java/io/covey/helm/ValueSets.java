@@ -29,6 +29,20 @@ final class ValueSets {
                   managementFrom: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]
                 """);
         ALL.put(
+                "sinks",
+                """
+                config:
+                  sinks:
+                    hot-pumps:
+                      type: http
+                      sql: SELECT payload.temp AS temp FROM "plant/+/state" WHERE temp > 80
+                      url: https://alerts.example/hook/${clientid}
+                sinkSecrets:
+                  hot-pumps:
+                    authorization: {name: hook, key: token}
+                    ca-file: {name: hook, key: ca.crt}
+                """);
+        ALL.put(
                 "everything",
                 """
                 replicaCount: 5

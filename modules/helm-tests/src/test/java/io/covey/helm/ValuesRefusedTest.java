@@ -83,6 +83,10 @@ class ValuesRefusedTest {
                 refused(
                         "replicaCount: 5\nconfig: {cluster: {minimum-members: 2}}",
                         "config.cluster.minimum-members: must be a majority of the 5 nodes, but is 2"),
+                refused("sinkSecrets: {db: {password: {name: s, key: k}}}", "sinkSecrets.db: there is no such sink"),
+                refused(
+                        "{config: {sinks: {db: {type: sql, password: p}}}, sinkSecrets: {db: {password: {name: s, key: k}}}}",
+                        "sinkSecrets.db.password: cannot be combined with config.sinks.db.password"),
                 refused("ingress: {enabled: true}", "ingress.enabled: an Ingress carries only MQTT over WebSocket"),
                 refused(
                         "auth: {existingSecret: s, password: p}",
