@@ -36,6 +36,9 @@
     <module>modules/config</module>
     <module>modules/tls</module>
     <module>modules/bridge</module>
+    <module>modules/rules</module>
+    <module>modules/targets</module>
+    <module>modules/sink</module>
     <module>modules/server</module>
     <module>modules/cli</module>
     <module>modules/embedded</module>
@@ -70,7 +73,10 @@
     <postgresql.version>42.7.15</postgresql.version>
     <mariadb.version>3.5.11</mariadb.version>
     <hikaricp.version>7.0.2</hikaricp.version>
+    <kafka.version>4.4.0</kafka.version>
     <h2.version>2.3.232</h2.version>
+    <antlr.version>4.13.2</antlr.version>
+    <re2j.version>1.8</re2j.version>
     <picocli.version>4.7.7</picocli.version>
     <snakeyaml.version>2.10</snakeyaml.version>
     <commons-text.version>1.14.0</commons-text.version>
@@ -253,9 +259,29 @@
         <version>${hikaricp.version}</version>
       </dependency>
       <dependency>
+        <groupId>org.apache.kafka</groupId>
+        <artifactId>kafka-clients</artifactId>
+        <version>${kafka.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kafka</groupId>
+        <artifactId>kafka_2.13</artifactId>
+        <version>${kafka.version}</version>
+      </dependency>
+      <dependency>
         <groupId>com.h2database</groupId>
         <artifactId>h2</artifactId>
         <version>${h2.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.antlr</groupId>
+        <artifactId>antlr4-runtime</artifactId>
+        <version>${antlr.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.re2j</groupId>
+        <artifactId>re2j</artifactId>
+        <version>${re2j.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>
@@ -360,6 +386,21 @@
       <dependency>
         <groupId>io.covey</groupId>
         <artifactId>covey-outbound</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.covey</groupId>
+        <artifactId>covey-rules</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.covey</groupId>
+        <artifactId>covey-targets</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.covey</groupId>
+        <artifactId>covey-sink</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -62,6 +62,8 @@ class ArchitectureTest {
     static final ArchRule theCoreReadsNoClockAndDrawsNothing = noClasses()
             .that()
             .resideInAnyPackage(CORE)
+            .or()
+            .resideInAPackage("io.covey.rules..")
             .should()
             .callMethod(System.class, "currentTimeMillis")
             .orShould()
@@ -183,6 +185,9 @@ class ArchitectureTest {
                     "io.covey.access",
                     "io.covey.auth",
                     "io.covey.bridge",
+                    "io.covey.rules",
+                    "io.covey.targets",
+                    "io.covey.sink",
                     "io.covey.storage",
                     "io.covey.observability",
                     "io.covey.rpc",

@@ -28,7 +28,12 @@ final class Settings {
                     AuthKeys.KEYS,
                     AccessKeys.KEYS,
                     MqttKeys.KEYS,
-                    BridgeKeys.KEYS)
+                    BridgeKeys.KEYS,
+                    SinkKeys.KEYS,
+                    TargetKeys.KEYS,
+                    HttpSinkKeys.KEYS,
+                    SqlSinkKeys.KEYS,
+                    KafkaSinkKeys.KEYS)
             .flatMap(group -> group.settings().stream())
             .toList();
 
