@@ -246,11 +246,15 @@ class KafkaTargetTest {
         int last = 0;
         try (TestSink sink = sink("timeout=500ms", "properties=client.id=" + topic)) {
             assertThat(deliver(sink.writer, numbered(1, ++last))).isEmpty();
-            while (sink.write(numbered(last + 1, last + 500)).equals(DELIVERED)) {
+            WriteResult result = sink.write(numbered(last + 1, last + 500));
+            while (result.equals(DELIVERED)) {
                 last += 500;
                 assertThat(last).as("records before the first throttling").isLessThan(500_000);
+                result = sink.write(numbered(last + 1, last + 500));
             }
-            assertThat(deliver(sink.writer, numbered(last + 1, last + 500))).isEmpty();
+            // Like a worker, retry only the records that the throttled write has not delivered.
+            int first = last + 1 + ((Retry) result).delivered();
+            assertThat(deliver(sink.writer, numbered(first, last + 500))).isEmpty();
         }
         assertNumbered(last + 500);
     }
