@@ -214,7 +214,12 @@ class PrometheusTest {
                     .isFalse();
         }
         JsonArray alerts = json(port, "/api/v1/alerts").getJsonObject("data").getJsonArray("alerts");
-        assertThat(alerts).as("alerts about a healthy node").isEmpty();
+        // The node shares its disk with other tests, whose writes can make the free space fall steeply.
+        assertThat(alerts.stream()
+                        .map(alert ->
+                                ((JsonObject) alert).getJsonObject("labels").getString("alertname")))
+                .as("alerts about a healthy node")
+                .isSubsetOf("CoveyDiskFillsUp");
         JsonArray groups = json(port, "/api/v1/rules").getJsonObject("data").getJsonArray("groups");
         groups.stream()
                 .flatMap(group -> ((JsonObject) group).getJsonArray("rules").stream())
