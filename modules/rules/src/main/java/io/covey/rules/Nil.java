@@ -1,6 +1,6 @@
 package io.covey.rules;
 
-/** The two values without content. EMQX's dialect tells them apart, and both are written as JSON {@code null}. */
+/** The two values without content. EMQX's dialect distinguishes them, and both are written as JSON {@code null}. */
 enum Nil {
     /** A column or field that does not exist; EMQX calls it {@code undefined}. */
     MISSING,
