@@ -99,10 +99,13 @@ final class Takeovers { // [MQTT311-3.1.4-2]
         }
     }
 
-    /** Returns whether a node has left the cluster and will never respond. */
+    /**
+     * Returns whether a node has left the cluster and will never respond. Until its lease ends, it may deliver publishes
+     * of the client's earlier connection, which the new one must not overtake [message ordering].
+     */
     static boolean isGone(Shard shard, long node, int attempts) {
         MembershipView members = shard.lanes.state.members();
-        if (members.nodes().contains(node)) {
+        if (members.nodes().contains(node) || shard.lanes.state.mayStillServe(node)) {
             return false;
         }
         return members.departed().contains(node) || attempts > UNKNOWN_ATTEMPTS_MAX;

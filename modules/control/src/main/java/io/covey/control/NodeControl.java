@@ -369,6 +369,7 @@ public final class NodeControl implements ControlPlane {
                 maintenance.departed(node);
             }
         }
+        ports.state().setDepartedLeaseHolders(departing);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.covey.control;
 
+import java.util.Set;
 import io.covey.bucket.ApplyContext;
 import io.covey.protocol.Properties;
 import io.covey.routing.RouteTable;
@@ -24,6 +25,7 @@ public final class NodeState {
     private volatile AgreedTerm agreement = NOTHING_AGREED;
     private volatile boolean serving;
     private volatile MembershipView members;
+    private volatile Set<Long> departedLeaseHolders = Set.of();
     private volatile boolean storageFull;
     private volatile Predicate<Properties> bridgeLoopDetector = properties -> false;
     private volatile int membersNeeded;
@@ -72,6 +74,15 @@ public final class NodeState {
     /** Returns whether the node may serve clients, which requires the lease and a fully loaded route table. */
     public boolean serving() {
         return serving;
+    }
+
+    /** Returns whether a node that the view lists as departed may still hold its lease, and serve its clients. */
+    public boolean mayStillServe(long departed) {
+        return departedLeaseHolders.contains(departed);
+    }
+
+    void setDepartedLeaseHolders(Set<Long> nodes) {
+        departedLeaseHolders = Set.copyOf(nodes);
     }
 
     /** Returns the current membership view. */
