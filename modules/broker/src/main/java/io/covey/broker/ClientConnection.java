@@ -18,6 +18,11 @@ public interface ClientConnection extends PacketOutput {
     /** Returns the peer's address, for logs. */
     String remoteAddress();
 
+    /** Returns the address and port that the client connected to, or the empty string for an in-process client. */
+    default String localAddress() {
+        return "";
+    }
+
     /** Returns the name of the listener that accepted the connection, for metrics. */
     String listener();
 

@@ -1,6 +1,8 @@
 package io.covey.broker;
 
+import io.covey.bucket.ClientDetails;
 import io.covey.bucket.DropReport;
+import io.covey.bucket.SelfTestClient;
 import io.covey.connection.ConnectionEffects;
 import io.covey.connection.ConnectionEvent;
 import io.covey.connection.DisconnectInfo;
@@ -33,6 +35,14 @@ final class ClientEffects implements ConnectionEffects, ClientName {
     private @Nullable ProtocolVersion version;
     private @Nullable Map<ConnectionEvent, Long> drops;
 
+    // Kept for client events, which something may select only after the client has connected.
+    private boolean bridge;
+    private boolean cleanStart;
+    private int keepAliveSeconds;
+    private long expirySeconds;
+    private long connectedAtMillis;
+    private boolean identified;
+
     ClientEffects(ShardConnection client, Shard shard, WireOutput output, ConnectionSubscriptions subscriptions) {
         this.client = client;
         this.shard = shard;
@@ -57,7 +67,32 @@ final class ClientEffects implements ConnectionEffects, ClientName {
 
     @Override
     public void open(OpenRequest request) {
+        bridge = request.connect().bridge();
+        cleanStart = request.cleanStart();
+        keepAliveSeconds = request.connect().keepAliveSeconds();
+        expirySeconds = request.expirySeconds();
+        connectedAtMillis = shard.lastMillis();
         client.open(request);
+    }
+
+    /** Returns the details for client events if they are needed and the bucket has not been sent them, else null. */
+    @Nullable
+    ClientDetails takeDetails() {
+        EventInterest interest = shard.lanes.eventInterest;
+        if (identified || interest.current() == 0 || SelfTestClient.matches(client.clientId())) {
+            return null;
+        }
+        identified = true;
+        int level = Objects.requireNonNull(version).level();
+        return new ClientDetails(
+                interest.nodeName(),
+                output.listener(),
+                userName,
+                output.remoteAddress(),
+                output.localAddress(),
+                connectedAtMillis,
+                new ClientDetails.Options(
+                        level, bridge, cleanStart, keepAliveSeconds, client.receiveMaximum(), expirySeconds));
     }
 
     @Override
@@ -148,6 +183,7 @@ final class ClientEffects implements ConnectionEffects, ClientName {
     @Override
     public void reportLoss(DropReport drop) {
         client.events().lost(drop);
+        shard.eventReports.dropped(client, drop);
     }
 
     @Override

@@ -84,15 +84,22 @@ final class ConnectionSubscriptions {
             return;
         }
         List<Boolean> existed = new ArrayList<>(filters.size());
-        filters.forEach(filter -> existed.add(shard.subscriptions.remove(connection, filter)));
+        filters.forEach(filter -> existed.add(remove(filter)));
         shard.loop.atEndOfTurn(() -> unsubscribed(packetId, existed));
+    }
+
+    private boolean remove(String filter) {
+        if (!connection.persistent()) { // a persistent session's bucket records the event
+            shard.eventReports.unsubscribing(connection, filter);
+        }
+        return shard.subscriptions.remove(connection, filter);
     }
 
     /** Removes subscriptions that could not be completed. */
     void withdraw(List<String> filters) {
         filters.forEach(filter -> {
             connection.memberships().leave(filter);
-            shard.subscriptions.remove(connection, filter);
+            remove(filter);
         });
         shard.announceRoutes(null);
         if (connection.persistent()) {

@@ -3,6 +3,7 @@ package io.covey.broker;
 import io.covey.bucket.Command;
 import io.covey.connection.DisconnectInfo;
 import io.covey.connection.SharedDeliveryCallback;
+import io.covey.protocol.ReasonCode;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +18,8 @@ final class ConnectionTeardown {
     private final ShardConnection connection;
     private final Shard shard;
     private final PublishPipeline pipeline;
-    private Command.@Nullable CloseSession closing;
+    private @Nullable DisconnectInfo closing;
+    private ReasonCode reason = ReasonCode.UNSPECIFIED_ERROR;
     /** Whether the CloseSession command is in flight. */
     private boolean reporting;
 
@@ -55,13 +57,9 @@ final class ConnectionTeardown {
     }
 
     /** Reports the closed connection to its bucket. */
-    void close(DisconnectInfo end, boolean hasWill) {
-        closing = new Command.CloseSession(
-                connection.clientId(),
-                connection.epoch(),
-                end.expirySeconds(),
-                end.publishWill(),
-                end.lastSentSequence());
+    void close(DisconnectInfo end, ReasonCode closeReason, boolean hasWill) {
+        closing = end;
+        reason = closeReason;
         if (end.expirySeconds() >= 0 || hasWill && !end.publishWill()) {
             // The client's DISCONNECT changed the session expiry or discarded the will. Report that immediately, so
             // that the next connection sees it.
@@ -70,8 +68,15 @@ final class ConnectionTeardown {
     }
 
     private void close() {
-        Command.CloseSession command = closing;
-        if (command != null) {
+        DisconnectInfo end = closing;
+        if (end != null) {
+            Command command = new Command.CloseSession(
+                    connection.clientId(),
+                    connection.epoch(),
+                    end.expirySeconds(),
+                    end.publishWill(),
+                    end.lastSentSequence(),
+                    shard.eventReports.disconnecting(connection, reason));
             closing = null;
             reporting = true;
             connection.queue().flushAcknowledgements(); // they must reach the bucket before the close

@@ -49,6 +49,7 @@ final class FanOut {
     private long newestArrivedMillis;
 
     private boolean delivering;
+    private @Nullable DeduplicationId deliveringOrigin;
     private final List<ShardConnection> goneWhileDelivering = new ArrayList<>();
 
     /**
@@ -344,14 +345,22 @@ final class FanOut {
         local.message = message;
         local.nowMillis = nowMillis;
         delivering = true;
+        deliveringOrigin = origin;
         subscriptions.match(message.topic(), message.qos(), publisher, local);
         delivering = false;
+        deliveringOrigin = null;
         local.message = null;
         local.last = null;
         if (!goneWhileDelivering.isEmpty()) {
             goneWhileDelivering.forEach(subscriptions::removeAll);
             goneWhileDelivering.clear();
         }
+    }
+
+    /** Returns the origin of the publish that is being delivered to this shard's connections, or null. */
+    @Nullable
+    DeduplicationId deliveringOrigin() {
+        return deliveringOrigin;
     }
 
     /** Delivers one of the broker's own messages to this shard's connections. */

@@ -219,6 +219,11 @@ final class Lane implements BucketGateway.BatchCallback, BackPressureSource {
             awaiting.add(handlers.remove());
         }
         waitingBytes -= bytes;
+        Command recordEvents = lanes.eventInterest.command();
+        if (recordEvents != null) {
+            taken.add(0, recordEvents);
+            awaiting.add(0, result -> {});
+        }
 
         sentAtMicros = lanes.loop.monotonicMicros();
         // Commands that did not fit are already due, and go in the next batch.

@@ -30,6 +30,7 @@ final class Lanes implements BackPressureSource {
     final BrokerEvents events;
     final OutboxHandler outbox;
     final Consumer<String> endIncarnation;
+    final EventInterest eventInterest;
     private final Lane[] lanes;
     private final List<ShardConnection> paused = new ArrayList<>();
     private long waitingBytes;
@@ -69,6 +70,7 @@ final class Lanes implements BackPressureSource {
         this.events = events;
         this.outbox = outbox;
         this.endIncarnation = endIncarnation;
+        this.eventInterest = new EventInterest(state);
         this.lanes = new Lane[gateway.partitionCount()];
         for (int partition = 0; partition < lanes.length; partition++) {
             lanes[partition] = new Lane(this, partition);

@@ -106,6 +106,7 @@ public final class Node {
                     this::endIncarnation);
             shards.add(new Shard(new ShardAddress(incarnation, index), loops.get(index), ports));
         }
+        state.onEventInterest(() -> eachShard(shard -> shard.eventReports.identifyAll()));
         this.control = controls.apply(new ControlPlane.Dependencies(
                 settings.membership(),
                 settings.maintenance().tickMillis(),
@@ -126,6 +127,11 @@ public final class Node {
     public void start(MembershipView view) {
         loops.get(0).submit(() -> control.start(view));
         eachShard(Shard::start);
+    }
+
+    /** Sets the node's name in client events. Call it before {@link #start}. */
+    public void setName(String name) {
+        shards.forEach(shard -> shard.lanes.eventInterest.setNodeName(name));
     }
 
     /** Applies a membership change. Views must arrive in ascending order. Thread-safe. */

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Executes the entries of bucket outboxes: publishes wills, and passes Shared Subscription messages to members or back
+ * Executes the entries of bucket outboxes: publishes wills and client events, and passes Shared Subscription messages to members or back
  * to the group. Then removes the entries. Bounded by the outboxes. Confined to the shard's event loop.
  *
  * <p>A shard executes an entry once. The bucket may list the entry again until it is removed; the client may have
@@ -75,6 +75,8 @@ final class OutboxDelivery implements Publication.Owner {
             Command command = new SharedCommand.ReturnToGroup(
                     back.filter(), back.clientId(), back.incarnation(), back.messages(), back.left(), origin);
             lane(shard.lanes.partitionOfShared(back.filter())).submit(command, true, result -> done(key));
+        } else if (entry.effect() instanceof OutboxEffect.PublishEvents page) {
+            new EventPublisher(shard, partition, entry.number(), page, () -> done(key, true)).dispatch();
         }
     }
 
@@ -119,12 +121,17 @@ final class OutboxDelivery implements Publication.Owner {
     }
 
     private void done(EntryKey key) {
+        done(key, false);
+    }
+
+    /** @param urgent whether other entries wait for the removal of this one */
+    private void done(EntryKey key, boolean urgent) {
         InFlightEntry work = inFlight.get(key);
         if (work != null) {
             work.delivered = true;
             Command finish = new Command.FinishOutbox(new long[] {key.number});
             // The response to the same batch may still list the entry.
-            lane(key.partition).submit(finish, false, result -> shard.loop.atEndOfTurn(() -> finished(key, work)));
+            lane(key.partition).submit(finish, urgent, result -> shard.loop.atEndOfTurn(() -> finished(key, work)));
         }
     }
 

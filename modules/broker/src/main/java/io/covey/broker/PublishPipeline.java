@@ -333,6 +333,9 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
         } else {
             // Buckets report no matches for a duplicate, so 0x10 could deny a delivery of the first transmission.
             boolean unmatched = publication.matched == 0 && !publication.resent; // [MQTT 5.0, 3.5.2.1]
+            if (unmatched && !publication.returned) {
+                shard.eventReports.unrouted(connection, publication.message);
+            }
             answer(publication, unmatched ? ReasonCode.NO_MATCHING_SUBSCRIBERS : ReasonCode.SUCCESS);
         }
     }

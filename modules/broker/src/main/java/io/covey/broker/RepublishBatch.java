@@ -36,7 +36,8 @@ final class RepublishBatch implements Publication.Owner {
         }
         long floor = items.get(0).position();
         for (SinkPort.Republished item : items) {
-            DeduplicationId origin = new DeduplicationId("r:" + source, 0, item.position(), floor);
+            DeduplicationId origin =
+                    new DeduplicationId(DeduplicationId.REPUBLISH_PREFIX + source, 0, item.position(), floor);
             Publication publication =
                     new Publication(this, item.input().message(), source, publications.size(), 0, origin, 0);
             publications.add(publication);

@@ -170,7 +170,8 @@ final class SessionOpener {
                 request.will(),
                 Command.OpenSession.NO_TICKET,
                 output.queueLimits(),
-                sessionUser));
+                sessionUser,
+                client.effects().takeDetails()));
     }
 
     private void ask(Command.OpenSession command) {

@@ -69,6 +69,7 @@ final class Shard implements BucketCommands {
     final UnreadMemoryBudget unread;
     final SystemTopics systemTopics;
     final SinkAppends sinkAppends = new SinkAppends(this);
+    final EventReports eventReports = new EventReports(this);
 
     /** The open queues of sinks, by client id. */
     final Map<String, SinkQueueReader> sinkReaders = new HashMap<>();
@@ -194,6 +195,11 @@ final class Shard implements BucketCommands {
 
     void disconnectRevoked() {
         new RevocationScan(this, List.copyOf(connections).iterator()).run();
+    }
+
+    /** Returns a copy of the list of this shard's connections. */
+    List<ShardConnection> allConnections() {
+        return List.copyOf(connections);
     }
 
     /** Adds 1 or -1 to the number of stuck sessions. */
@@ -396,6 +402,7 @@ final class Shard implements BucketCommands {
             pendingTakeovers.resend();
             takeovers.resend();
             reconciler.reconcileAll();
+            eventReports.identifyAll(); // the last member of an older release may have left
         }
     }
 

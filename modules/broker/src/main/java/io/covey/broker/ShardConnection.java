@@ -142,6 +142,10 @@ final class ShardConnection implements ClientInput, Subscriber {
         return effects;
     }
 
+    ClientEffects effects() {
+        return effects;
+    }
+
     /** Returns the receiver of this connection's events. */
     BrokerEvents events() {
         return events;
@@ -327,10 +331,11 @@ final class ShardConnection implements ClientInput, Subscriber {
             return;
         }
         if (opening.isKicked(epoch)) {
-            leave().close(new DisconnectInfo(-1, true, -1), hasWill);
+            leave().close(new DisconnectInfo(-1, true, -1), ReasonCode.SESSION_TAKEN_OVER, hasWill);
             return;
         }
         phase = Phase.OPEN;
+        shard.eventReports.identify(this);
         progress.opened(shard.nowMillis());
         continuedMillis =
                 opened.sessionPresent() ? shard.fanOut.notBeforeArrivedMillis(shard.nowMillis()) : Long.MIN_VALUE;
@@ -490,7 +495,7 @@ final class ShardConnection implements ClientInput, Subscriber {
     /** Starts the teardown after the connection has closed. */
     void ended(DisconnectInfo end) {
         if (phase == Phase.OPEN) {
-            leave().close(end, hasWill); // [MQTT311-3.1.2-12]
+            leave().close(end, connection.closeReason(), hasWill); // [MQTT311-3.1.2-12]
         }
     }
 

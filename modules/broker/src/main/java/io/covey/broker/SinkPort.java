@@ -47,6 +47,8 @@ public final class SinkPort {
     /** Sets the rules for this shard's subsequent publishes, or null for none. Thread-safe. */
     public void setRouter(@Nullable SinkRouter router) {
         shard.sinkAppends.setRouter(router);
+        shard.lanes.eventInterest.selectForSinks(router == null ? 0 : router.eventInterest());
+        shard.loop.submit(shard.eventReports::identifyAll);
     }
 
     /** Returns false while a member runs a release without sinks. No rule is evaluated then. Thread-safe. */

@@ -10,6 +10,11 @@ public interface SinkRouter {
     /** Returns whether any sink selects from this topic. */
     boolean matches(String topic);
 
+    /** Returns the client events that sinks select; see {@link io.covey.protocol.EventTopics#interestOf}. Thread-safe. */
+    default int eventInterest() {
+        return 0;
+    }
+
     /**
      * Evaluates the rules that the preceding call of {@link #matches} has found.
      *

@@ -194,6 +194,7 @@ final class SubscribeFlow {
             List<Boolean> existed = new ArrayList<>(subscriptions.size());
             for (Subscription subscription : subscriptions) {
                 existed.add(shard.subscriptions.add(connection, subscription));
+                shard.eventReports.subscribed(connection, subscription);
             }
             planReads(existed);
             active = pipeline.holdBack(OrderingBarrier.ROUTES_MILLIS_MAX);

@@ -133,6 +133,10 @@ final class WireOutput implements PacketOutput {
         return wire.remoteAddress();
     }
 
+    String localAddress() {
+        return wire.localAddress();
+    }
+
     @Nullable
     String certificateRevocation() {
         return wire.certificateRevocation();

@@ -36,11 +36,11 @@ class SystemTopicsTest {
     @Test
     void subscribersOfEveryShardOfTheNodeHearWhatHasChanged() {
         TestClient transientOne = one.client(0).connect("t", true, 0);
-        transientOne.subscribe("$SYS/#", QoS.EXACTLY_ONCE);
+        transientOne.subscribe("$SYS/broker/#", QoS.EXACTLY_ONCE);
         TestClient persistentOne = one.client(1).connect("s", true, 60);
         persistentOne.subscribe("$SYS/broker/+/connected", QoS.AT_LEAST_ONCE);
         TestClient elsewhere = two.client().connect("e", true, 0);
-        elsewhere.subscribe("$SYS/#", QoS.AT_LEAST_ONCE);
+        elsewhere.subscribe("$SYS/broker/#", QoS.AT_LEAST_ONCE);
 
         tell("$SYS/broker/clients/connected", "1");
         tell("$SYS/broker/clients/connected", "1");

@@ -136,6 +136,9 @@ public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Co
                     PURGE_QUEUE,
                     PIN_QUEUE,
                     LIST_SINK_QUEUES,
+                    RECORD_EVENTS,
+                    IDENTIFY_CLIENT,
+                    REPORT_EVENT,
                     FIND_RETAINED -> before;
         };
     }

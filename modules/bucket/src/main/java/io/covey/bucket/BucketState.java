@@ -18,6 +18,8 @@ final class BucketState {
     private final BatchRetryCache senders;
     private final SubscriptionIndex index = new SubscriptionIndex();
     private final Outbox outbox;
+    private final EventLog eventLog;
+    private final EventRecorder events;
     private final DeduplicationTable appendOrigins;
     private final DeduplicationTable retainOrigins;
     private final SessionTable sessions;
@@ -45,7 +47,10 @@ final class BucketState {
         // deduplication table.
         appendOrigins = new DeduplicationTable(memoryAccount);
         retainOrigins = new DeduplicationTable(memoryAccount);
-        sessions = new SessionTable(memoryAccount, index, outbox);
+        eventLog = new EventLog(memoryAccount, outbox);
+        sessions = new SessionTable(memoryAccount, index, outbox, eventLog);
+        events = sessions.events();
+        memoryAccount.drops().reportTo(events);
         groups = new SharedGroups(memoryAccount, index.routes(), outbox, appendOrigins);
         handOvers = new SharedMessageTransfer(memoryAccount, sessions, appendOrigins);
         queues = new MessageQueues(memoryAccount, index, sessions, appendOrigins, groups);
@@ -79,14 +84,27 @@ final class BucketState {
     /** Applies one command and returns its result. */
     Result apply(Command command, long nowMillis) {
         // Fast path: the most frequent command skips the virtual call and the switch.
-        return command instanceof Command.Append append
-                ? queues.append(append, nowMillis)
-                : applyByType(command, nowMillis);
+        return command instanceof Command.Append append ? append(append, nowMillis) : applyByType(command, nowMillis);
+    }
+
+    /** With a full queue, an event that pushes out a message and thereby raises the next event would empty the queue. */
+    private Result append(Command.Append append, long nowMillis) {
+        events.mute(DeduplicationId.mayStemFromEvent(append.origin()));
+        Result result = queues.append(append, nowMillis);
+        events.mute(false);
+        return result;
+    }
+
+    private Result appendToSinks(Command.AppendToSinks append, long nowMillis) {
+        events.mute(DeduplicationId.mayStemFromEvent(append.origin()));
+        Result result = sinks.append(append, batchOwner, nowMillis);
+        events.mute(false);
+        return result;
     }
 
     private Result applyByType(Command command, long nowMillis) {
         return switch (command.type()) {
-            case APPEND -> queues.append((Command.Append) command, nowMillis);
+            case APPEND -> append((Command.Append) command, nowMillis);
             case ACKNOWLEDGE -> queues.acknowledge((Command.Acknowledge) command, nowMillis);
             case OPEN_SESSION -> sessions.open((Command.OpenSession) command, nowMillis);
             case CLOSE_SESSION -> sessions.close((Command.CloseSession) command, nowMillis);
@@ -107,8 +125,11 @@ final class BucketState {
             case DESCRIBE_SESSION -> connections.describe((Command.DescribeSession) command);
             case COMPLETE_TAKEOVER -> sessions.settle((Command.CompleteTakeover) command);
             case READ_NODES -> new Result.NodeList(nodes().boxed().toList());
-            case APPEND_TO_SINKS -> sinks.append((Command.AppendToSinks) command, batchOwner, nowMillis);
+            case APPEND_TO_SINKS -> appendToSinks((Command.AppendToSinks) command, nowMillis);
             case LIST_SINK_QUEUES -> sinks.list();
+            case RECORD_EVENTS -> events.start((EventCommand.RecordEvents) command, nowMillis);
+            case IDENTIFY_CLIENT -> connections.identify((EventCommand.IdentifyClient) command);
+            case REPORT_EVENT -> events.report((EventCommand.ReportEvent) command);
             case JOIN -> groups.join((SharedCommand.Join) command, nowMillis);
             case LEAVE -> groups.leave((SharedCommand.Leave) command);
             case MEMBER_OFFLINE -> groups.markOffline((SharedCommand.MemberOffline) command);
@@ -189,6 +210,7 @@ final class BucketState {
 
     /** Builds the batch's result from the command results, the route changes and the new outbox entries. */
     BatchResult finishBatch(List<Result> results) {
+        events.finishBatch(timeMillis);
         RouteDelta delta = index.routes().takeDelta();
         if (routesRequested) {
             routesRequested = false;
@@ -251,6 +273,10 @@ final class BucketState {
 
     Outbox outbox() {
         return outbox;
+    }
+
+    EventLog eventLog() {
+        return eventLog;
     }
 
     DeduplicationTable appendOrigins() {

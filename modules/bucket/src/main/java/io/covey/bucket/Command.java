@@ -49,6 +49,7 @@ public sealed interface Command {
      * @param queue the limits of the session's queue
      * @param user the authenticated user to bind the session to, or {@link #ANONYMOUS}. Null disables binding: any
      *     client may open the session, and an existing binding is removed
+     * @param client null unless something selects client events
      */
     record OpenSession(
             String clientId,
@@ -59,7 +60,8 @@ public sealed interface Command {
             @Nullable Will will,
             long ticket,
             QueueLimits queue,
-            @Nullable String user)
+            @Nullable String user,
+            @Nullable ClientDetails client)
             implements Command {
         /**
          * The {@code user} of a client without an authenticated user. It cannot open a bound session and binds none.
@@ -73,6 +75,20 @@ public sealed interface Command {
          * formats 1 and 2 are read with this value.
          */
         public static final long IMMEDIATE = -1;
+
+        /** Creates a command without the details for client events. */
+        public OpenSession(
+                String clientId,
+                ShardAddress owner,
+                boolean cleanStart,
+                long expirySeconds,
+                int receiveMaximum,
+                @Nullable Will will,
+                long ticket,
+                QueueLimits queue,
+                @Nullable String user) {
+            this(clientId, owner, cleanStart, expirySeconds, receiveMaximum, will, ticket, queue, user, null);
+        }
 
         /** Creates a command that does not bind the session to a user. */
         public OpenSession(
@@ -107,13 +123,16 @@ public sealed interface Command {
 
         @Override
         public long sizeBytes() {
-            return BYTES + (will == null ? 0 : will.message().sizeBytes()) + (user == null ? 0 : 2L * user.length());
+            return BYTES
+                    + (will == null ? 0 : will.message().sizeBytes())
+                    + (user == null ? 0 : 2L * user.length())
+                    + (client == null ? 0 : client.bytes());
         }
 
         /** Returns a copy of this command with the given ticket, for the retry of the same CONNECT. */
         public OpenSession withTicket(long ticket) {
             return new OpenSession(
-                    clientId, owner, cleanStart, expirySeconds, receiveMaximum, will, ticket, queue, user);
+                    clientId, owner, cleanStart, expirySeconds, receiveMaximum, will, ticket, queue, user, client);
         }
 
         @Override
@@ -130,9 +149,22 @@ public sealed interface Command {
      * @param publishWill true to publish the will after its delay, false to discard it
      * @param lastSentSequence the highest sequence sent to the client, or -1 if unknown, in which case all dispatched
      *     messages count as sent
+     * @param reason the reason in the client event, or null unless something selects client events
      */
-    record CloseSession(String clientId, long epoch, long expirySeconds, boolean publishWill, long lastSentSequence)
+    record CloseSession(
+            String clientId,
+            long epoch,
+            long expirySeconds,
+            boolean publishWill,
+            long lastSentSequence,
+            @Nullable String reason)
             implements Command {
+        /** Creates a command that raises no client event. */
+        public CloseSession(
+                String clientId, long epoch, long expirySeconds, boolean publishWill, long lastSentSequence) {
+            this(clientId, epoch, expirySeconds, publishWill, lastSentSequence, null);
+        }
+
         public CloseSession {
             check(expirySeconds >= -1 && expirySeconds <= 0xFFFF_FFFFL, "expirySeconds");
             check(lastSentSequence >= -1, "lastSentSequence");
@@ -159,6 +191,9 @@ public sealed interface Command {
 
     /** The extension point for {@link MaintenanceCommand}, which is declared in its own file. */
     non-sealed interface MaintenanceBase extends Command {}
+
+    /** The extension point for {@link EventCommand}, which is declared in its own file. */
+    non-sealed interface EventBase extends Command {}
 
     /** Adds or replaces subscriptions of a persistent session, including Shared Subscriptions. */
     record Subscribe(String clientId, long epoch, List<Subscription> subscriptions) implements Command {

@@ -22,7 +22,7 @@ final class CommandCodec {
 
     private static ByteWriter writeByType(ByteWriter out, Command command) {
         CommandType type = command.type();
-        out.u8(type == CommandType.OPEN_SESSION ? openTag((Command.OpenSession) command) : type.tag());
+        out.u8(tagOf(command));
         return switch (type) {
             case APPEND -> writeAppend(out, (Command.Append) command);
             case ACKNOWLEDGE -> writeAcknowledge(out, (Command.Acknowledge) command);
@@ -47,6 +47,9 @@ final class CommandCodec {
             case READ_NODES -> out;
             case APPEND_TO_SINKS -> SinkCodec.writeAppend(out, (Command.AppendToSinks) command);
             case LIST_SINK_QUEUES -> out;
+            case RECORD_EVENTS -> EventCodec.writeRecord(out, (EventCommand.RecordEvents) command);
+            case IDENTIFY_CLIENT -> EventCodec.writeIdentify(out, (EventCommand.IdentifyClient) command);
+            case REPORT_EVENT -> EventCodec.writeReport(out, (EventCommand.ReportEvent) command);
             case JOIN -> SharedCommandCodec.writeJoin(out, (SharedCommand.Join) command);
             case LEAVE -> SharedCommandCodec.writeLeave(out, (SharedCommand.Leave) command);
             case MEMBER_OFFLINE -> SharedCommandCodec.writeMemberOffline(out, (SharedCommand.MemberOffline) command);
@@ -90,7 +93,7 @@ final class CommandCodec {
             case APPEND -> readAppend(in);
             case ACKNOWLEDGE -> readAcknowledge(in);
             case OPEN_SESSION -> readOpenSession(in, tag, format);
-            case CLOSE_SESSION -> new Command.CloseSession(in.string(), in.varLong(), in.i64(), in.bool(), in.i64());
+            case CLOSE_SESSION -> readCloseSession(in, tag);
             case SUBSCRIBE -> new Command.Subscribe(in.string(), in.varLong(), ListCodec.read(in, Subscription::read));
             case UNSUBSCRIBE ->
                 new Command.Unsubscribe(in.string(), in.varLong(), ListCodec.read(in, ByteReader::string));
@@ -111,6 +114,9 @@ final class CommandCodec {
             case READ_NODES -> new Command.ReadNodes();
             case APPEND_TO_SINKS -> SinkCodec.readAppend(in);
             case LIST_SINK_QUEUES -> new MaintenanceCommand.ListSinkQueues();
+            case RECORD_EVENTS -> EventCodec.readRecord(in);
+            case IDENTIFY_CLIENT -> EventCodec.readIdentify(in);
+            case REPORT_EVENT -> EventCodec.readReport(in);
             case JOIN -> SharedCommandCodec.readJoin(in);
             case LEAVE -> SharedCommandCodec.readLeave(in);
             case MEMBER_OFFLINE -> SharedCommandCodec.readMemberOffline(in);
@@ -158,6 +164,7 @@ final class CommandCodec {
     }
 
     private static Command readOpenSession(ByteReader in, int tag, int format) {
+        boolean withClient = tag == CommandType.OPEN_WITH_CLIENT_TAG;
         return new Command.OpenSession(
                 in.string(),
                 ShardAddress.read(in),
@@ -167,14 +174,27 @@ final class CommandCodec {
                 in.bool() ? Will.read(in) : null,
                 format < 3 ? Command.OpenSession.IMMEDIATE : in.i64(),
                 tag == CommandType.OPEN_SESSION.tag() ? QueueLimits.BUCKET_DEFAULTS : QueueLimits.read(in),
-                tag == CommandType.OPEN_WITH_USER_TAG ? in.string() : null);
+                tag == CommandType.OPEN_WITH_USER_TAG || withClient && in.bool() ? in.string() : null,
+                withClient ? ClientDetails.read(in) : null);
+    }
+
+    private static Command readCloseSession(ByteReader in, int tag) {
+        return new Command.CloseSession(
+                in.string(),
+                in.varLong(),
+                in.i64(),
+                in.bool(),
+                in.i64(),
+                tag == CommandType.CLOSE_WITH_REASON_TAG ? in.string() : null);
     }
 
     private static ByteWriter writeCloseSession(ByteWriter out, Command.CloseSession close) {
-        return writeHead(close.clientId(), close.epoch(), out)
+        String reason = close.reason();
+        writeHead(close.clientId(), close.epoch(), out)
                 .i64(close.expirySeconds())
                 .bool(close.publishWill())
                 .i64(close.lastSentSequence());
+        return reason == null ? out : out.string(reason);
     }
 
     private static ByteWriter writeSubscribe(ByteWriter out, Command.Subscribe subscribe) {
@@ -248,7 +268,19 @@ final class CommandCodec {
     }
 
     /** Returns the oldest tag that can represent the command, so that older releases can read it where possible. */
+    private static int tagOf(Command command) {
+        if (command instanceof Command.OpenSession open) {
+            return openTag(open);
+        }
+        return command instanceof Command.CloseSession close && close.reason() != null
+                ? CommandType.CLOSE_WITH_REASON_TAG
+                : command.type().tag();
+    }
+
     private static int openTag(Command.OpenSession open) {
+        if (open.client() != null) {
+            return CommandType.OPEN_WITH_CLIENT_TAG;
+        }
         if (open.user() != null) {
             return CommandType.OPEN_WITH_USER_TAG;
         }
@@ -271,10 +303,14 @@ final class CommandCodec {
         if (openTag(open) != CommandType.OPEN_SESSION.tag()) {
             open.queue().write(out);
         }
+        ClientDetails client = open.client();
+        if (client != null) {
+            out.bool(user != null);
+        }
         if (user != null) {
             out.string(user);
         }
-        return out;
+        return client == null ? out : client.write(out);
     }
 
     private static ByteWriter writeHead(String clientId, long epoch, ByteWriter out) {

@@ -33,6 +33,9 @@ public enum CommandType {
     COMPLETE_TAKEOVER(20),
     READ_NODES(21),
     APPEND_TO_SINKS(24),
+    RECORD_EVENTS(25),
+    IDENTIFY_CLIENT(26),
+    REPORT_EVENT(27),
     JOIN(64),
     LEAVE(65),
     MEMBER_OFFLINE(66),
@@ -60,6 +63,12 @@ public enum CommandType {
     /** The tag of an {@link #OPEN_SESSION} command that also carries queue limits and a user. */
     static final int OPEN_WITH_USER_TAG = 23;
 
+    /** The tag of an {@link #OPEN_SESSION} command that also carries queue limits, an optional user and the client. */
+    static final int OPEN_WITH_CLIENT_TAG = 28;
+
+    /** The tag of a {@link #CLOSE_SESSION} command that also carries a reason. */
+    static final int CLOSE_WITH_REASON_TAG = 29;
+
     private static final @Nullable CommandType[] BY_TAG = new CommandType[256];
 
     static {
@@ -68,6 +77,8 @@ public enum CommandType {
         }
         register(OPEN_WITH_QUEUE_LIMITS_TAG, OPEN_SESSION);
         register(OPEN_WITH_USER_TAG, OPEN_SESSION);
+        register(OPEN_WITH_CLIENT_TAG, OPEN_SESSION);
+        register(CLOSE_WITH_REASON_TAG, CLOSE_SESSION);
     }
 
     private final int tag;

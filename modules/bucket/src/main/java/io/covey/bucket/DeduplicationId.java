@@ -15,6 +15,11 @@ import org.jspecify.annotations.Nullable;
  * @param floor the low watermark: the lowest unfinished number. No publish below it will be retried
  */
 public record DeduplicationId(String source, long incarnation, long number, long floor) {
+    /** The prefix of the source of a republish sink's messages. */
+    public static final String REPUBLISH_PREFIX = "r:";
+
+    private static final String EVENT_PREFIX = "e:";
+
     /** Returns the origin of a QoS 2 publish of a persistent session. */
     public static DeduplicationId ofClient(String clientId, long incarnation, long number, long floor) {
         return new DeduplicationId("c:" + clientId, incarnation, number, floor);
@@ -31,6 +36,20 @@ public record DeduplicationId(String source, long incarnation, long number, long
      */
     public static DeduplicationId ofOutbox(int partition, long number, long lowest) {
         return new DeduplicationId("o:" + partition, 0, number, lowest);
+    }
+
+    /**
+     * Returns the origin of a client event. Its low watermark is its own number, so a target that has it also drops
+     * every earlier event of the partition, and a late second attempt cannot reorder them [ordered events]. The time
+     * keeps the ids growing when the partition is restored from an older state.
+     */
+    public static DeduplicationId ofEvent(int partition, long timeMillis, long number) {
+        return new DeduplicationId(EVENT_PREFIX + partition, timeMillis, number, number);
+    }
+
+    /** Returns whether the publish is a client event, or a republished message, which a rule may have made of one. */
+    public static boolean mayStemFromEvent(@Nullable DeduplicationId origin) {
+        return origin != null && (origin.source.startsWith(EVENT_PREFIX) || origin.source.startsWith(REPUBLISH_PREFIX));
     }
 
     /** Serializes an origin, which may be null. */

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class DropRecorder {
     private record Key(String receiver, DropReport.Cause cause, long limit) {}
 
+    private @Nullable EventRecorder events;
     private boolean recording;
     private @Nullable Map<Key, DropReport> drops;
 
@@ -27,7 +28,15 @@ final class DropRecorder {
         recording = false;
     }
 
+    /** Passes all drops, on every replica, to the recorder of client events. */
+    void reportTo(EventRecorder recorder) {
+        events = recorder;
+    }
+
     void record(DropReport drop) {
+        if (events != null) {
+            events.dropped(drop);
+        }
         if (!recording || drop.count() == 0 || SelfTestClient.matches(drop.receiver())) {
             return;
         }

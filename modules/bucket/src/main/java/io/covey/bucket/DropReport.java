@@ -1,6 +1,8 @@
 package io.covey.bucket;
 
+import io.covey.protocol.EventKind;
 import io.covey.protocol.Message;
+import java.util.Locale;
 
 /**
  * Reports QoS 1 or 2 messages that the broker accepted and then dropped for one receiver. It is input for the log, and
@@ -64,7 +66,24 @@ public record DropReport(String receiver, Cause cause, long limit, String topic,
         /** The bucket's outbox was at its limit of entries, so messages could not return to their group. */
         OUTBOX_FULL,
         /** The message returned over bridges to the cluster that it came from. The receiver is its publisher. */
-        BRIDGE_LOOP
+        BRIDGE_LOOP,
+        /** A client event was not recorded, because too many were waiting to be published. */
+        EVENTS_FULL,
+        /** A client event did not reach the receivers in a bucket, because a quota rejected it there. */
+        EVENT_REJECTED;
+
+        /** Returns the {@code reason} in log lines and in client events. */
+        public String reason() {
+            return switch (this) {
+                case QUEUE_MESSAGES, QUEUE_BYTES, TRANSIENT_QUEUE_MESSAGES, TRANSIENT_QUEUE_BYTES -> "queue_full";
+                case UNREAD_BYTES, NODE_UNREAD_BYTES -> "slow_reader";
+                case MESSAGE_EXPIRED, QUEUE_EXPIRED -> "expired";
+                case EVICTED_FOR_BUCKET, EVICTED_FOR_NODE, EVICTED_FOR_DISK -> "evicted";
+                case GROUP_FULL -> "shared_no_room";
+                case GROUP_ENDED -> "no_member";
+                default -> name().toLowerCase(Locale.ROOT);
+            };
+        }
     }
 
     boolean isExpiry() {
@@ -78,6 +97,11 @@ public record DropReport(String receiver, Cause cause, long limit, String topic,
     /** Returns the report for one message. */
     public static DropReport of(String receiver, Cause cause, long limit, Message message) {
         return new DropReport(receiver, cause, limit, message.topic(), 1);
+    }
+
+    /** Returns the report for one lost client event, which has no single receiver. */
+    public static DropReport ofEvent(Cause cause, EventKind kind) {
+        return new DropReport("$events", cause, 0, kind.topic(), 1);
     }
 
     /** Returns the report for a message whose Message Expiry Interval has passed. */

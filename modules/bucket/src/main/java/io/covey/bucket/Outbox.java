@@ -47,6 +47,7 @@ final class Outbox {
     private long createdBytes;
     private long lastNumber;
     private long dropped;
+    private boolean hasEvents;
 
     Outbox(MemoryAccount memoryAccount) {
         this.memoryAccount = memoryAccount;
@@ -71,6 +72,20 @@ final class Outbox {
     /** Returns whether groups of Shared Subscriptions may add an entry. */
     boolean admitsShared() {
         return entries.size() < SHARED_ENTRIES_MAX;
+    }
+
+    /** Returns whether the next page of client events may be added, which requires that the previous one is finished. */
+    boolean admitsEvents() {
+        return !hasEvents && entries.size() < ENTRIES_MAX;
+    }
+
+    boolean hasEvents() {
+        return hasEvents;
+    }
+
+    /** Counts a client event that was dropped before it reached the outbox. */
+    void countDropped() {
+        dropped++;
     }
 
     /** Adds an effect. Returns its number, or 0 when it was dropped because the outbox is full. */
@@ -142,6 +157,7 @@ final class Outbox {
                 memoryAccount.add(-bytes(effect));
                 effect.messages().forEach(memoryAccount::releasePayload);
                 removeWill(number, effect);
+                hasEvents &= !(effect instanceof OutboxEffect.PublishEvents);
             }
         }
     }
@@ -189,6 +205,7 @@ final class Outbox {
     /** Adds an entry with the given number. Also used to restore a snapshot. */
     void add(long number, OutboxEffect effect) {
         entries.put(number, effect);
+        hasEvents |= effect instanceof OutboxEffect.PublishEvents;
         memoryAccount.add(bytes(effect));
         effect.messages().forEach(memoryAccount::holdPayload);
         if (effect instanceof OutboxEffect.PublishWill will) {

@@ -33,6 +33,31 @@ public sealed interface OutboxEffect {
     record ReturnToGroup(String filter, String clientId, long incarnation, List<Message> messages, boolean left)
             implements OutboxEffect {}
 
+    /**
+     * Publishes a page of client events, in order.
+     *
+     * @param timeMillis when the page entered the outbox
+     */
+    record PublishEvents(long timeMillis, List<ClientEvent> events) implements OutboxEffect {
+        /** The maximum number of events in a page. */
+        public static final int EVENTS_MAX = 512;
+
+        @Override
+        public List<Message> messages() {
+            return List.of();
+        }
+
+        @Override
+        public long bytes() {
+            return events.stream().mapToLong(ClientEvent::bytes).sum();
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            ListCodec.write(events, EventCodec::write, out.u8(5).i64(timeMillis));
+        }
+    }
+
     /** Returns the messages that this effect carries. */
     default List<Message> messages() {
         if (this instanceof PublishWill publish) {
@@ -87,7 +112,8 @@ public sealed interface OutboxEffect {
                 new OfferToConnection(in.string(), in.string(), in.varLong(), ShardAddress.read(in), Message.read(in));
             case 4 ->
                 new ReturnToGroup(in.string(), in.string(), in.varLong(), ListCodec.read(in, Message::read), in.bool());
-            default -> throw new UnknownFormatException("an outbox effect", tag, 4);
+            case 5 -> new PublishEvents(in.i64(), ListCodec.read(in, EventCodec::read));
+            default -> throw new UnknownFormatException("an outbox effect", tag, 5);
         };
     }
 }

@@ -1,5 +1,6 @@
 package io.covey.bucket;
 
+import io.covey.protocol.EventKind;
 import io.covey.routing.Subscription;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -13,11 +14,13 @@ final class SessionCommands {
     private final MemoryAccount memoryAccount;
     private final SubscriptionIndex index;
     private final SessionTable sessions;
+    private final EventRecorder events;
 
     SessionCommands(MemoryAccount memoryAccount, SubscriptionIndex index, SessionTable sessions) {
         this.memoryAccount = memoryAccount;
         this.index = index;
         this.sessions = sessions;
+        this.events = sessions.events();
     }
 
     Result subscribe(Command.Subscribe subscribe) {
@@ -33,6 +36,9 @@ final class SessionCommands {
         List<Boolean> existed = new ArrayList<>(subscribe.subscriptions().size());
         for (Subscription subscription : subscribe.subscriptions()) {
             existed.add(durable.subscribe(subscription, index));
+            if (events.wants(EventKind.SUBSCRIBED)) {
+                events.record(durable.session(), new ClientEvent.Subscribed(subscription.filter(), subscription.qos()));
+            }
         }
         sessions.update(durable.session());
         return new Result.SubscriptionsChanged(existed);
@@ -57,10 +63,27 @@ final class SessionCommands {
         }
         List<Boolean> existed = new ArrayList<>(unsubscribe.filters().size());
         for (String filter : unsubscribe.filters()) {
+            Subscriber present = events.wants(EventKind.UNSUBSCRIBED) ? durable.subscriber(filter) : null;
+            if (present != null) {
+                events.record(
+                        durable.session(),
+                        new ClientEvent.Unsubscribed(
+                                filter, present.subscription().qos()));
+            }
             existed.add(durable.unsubscribe(filter, index)); // [MQTT-3.10.4-1]
         }
         sessions.update(durable.session());
         return new Result.SubscriptionsChanged(existed);
+    }
+
+    Result identify(EventCommand.IdentifyClient identify) {
+        SessionState session = sessions.find(identify.clientId(), identify.epoch());
+        if (session == null || session.owner() == null) {
+            return EmptyResults.FENCED;
+        }
+        session.identify(identify.client());
+        sessions.update(session);
+        return EmptyResults.DONE;
     }
 
     Result receive(Command.ReceiveQos2 receive) {

@@ -31,6 +31,9 @@ final class SessionState {
     /** The only user who may open this session, or null if any client may. */
     private @Nullable String user;
 
+    /** The details of the latest connection, or null unless something selects client events. */
+    private @Nullable ClientDetails client;
+
     private int window;
     private long expirySeconds;
     private @Nullable Will will;
@@ -85,6 +88,15 @@ final class SessionState {
         return user;
     }
 
+    @Nullable
+    ClientDetails client() {
+        return client;
+    }
+
+    void identify(@Nullable ClientDetails details) {
+        client = details;
+    }
+
     void bindTo(@Nullable String newUser) {
         user = Command.OpenSession.ANONYMOUS.equals(newUser) ? null : newUser;
     }
@@ -135,6 +147,7 @@ final class SessionState {
         ticket = open.ticket() > Command.OpenSession.NO_TICKET ? open.ticket() : newEpoch;
         owner = open.owner();
         bindTo(open.user());
+        client = open.client();
         window = newWindow;
         expirySeconds = open.expirySeconds();
         will = open.will();
@@ -201,7 +214,9 @@ final class SessionState {
 
     /** Updates the memory account with the current size of this session, excluding its queue. */
     void account(MemoryAccount memoryAccount) {
-        long bytes = baseBytes(clientId, will, user) + (durable == null ? 0 : durable.bytes());
+        long bytes = baseBytes(clientId, will, user)
+                + (durable == null ? 0 : durable.bytes())
+                + (client == null ? 0 : client.bytes());
         memoryAccount.add(bytes - accountedBytes);
         accountedBytes = bytes;
     }

@@ -1,5 +1,6 @@
 package io.covey.bucket;
 
+import io.covey.protocol.EventKind;
 import io.covey.protocol.Message;
 import io.covey.routing.ShardAddress;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ final class SessionTable {
     private final MemoryAccount memoryAccount;
     private final SubscriptionIndex index;
     private final Outbox outbox;
+    private final EventRecorder events;
     private final SupersededConnections predecessors;
     private final Map<String, SessionState> sessions = new LinkedHashMap<>();
 
@@ -41,11 +43,16 @@ final class SessionTable {
     /** The number of {@link SelfTestClient} sessions, all of which are connected. */
     private int selfTests;
 
-    SessionTable(MemoryAccount memoryAccount, SubscriptionIndex index, Outbox outbox) {
+    SessionTable(MemoryAccount memoryAccount, SubscriptionIndex index, Outbox outbox, EventLog eventLog) {
         this.memoryAccount = memoryAccount;
         this.index = index;
         this.outbox = outbox;
+        this.events = new EventRecorder(eventLog, sessions::get);
         this.predecessors = new SupersededConnections(memoryAccount);
+    }
+
+    EventRecorder events() {
+        return events;
     }
 
     /** Returns the session of this client id, or null. */
@@ -110,6 +117,9 @@ final class SessionTable {
         }
         session.connect(epoch, open, memoryAccount.limits().window(open.receiveMaximum()));
         connected++;
+        if (open.client() != null) {
+            events.record(session, new ClientEvent.Connected(continued != null));
+        }
         List<QueueEntry> entries = new ArrayList<>();
         DurableState durable = session.durable();
         if (durable != null) {
@@ -195,7 +205,7 @@ final class SessionTable {
     private @Nullable SessionState endEarlierConnection(SessionState session, boolean cleanStart, long nowMillis) {
         if (session.owner() != null) {
             // A takeover closes the old connection without DISCONNECT from its client [MQTT-3.1.4-3].
-            endConnection(session, true, nowMillis);
+            endConnection(session, true, ClientEvent.Disconnected.TAKEN_OVER, nowMillis);
         } else {
             finishIfDue(session, nowMillis);
         }
@@ -228,7 +238,7 @@ final class SessionTable {
         if (close.expirySeconds() >= 0) {
             session.expireAfter(close.expirySeconds());
         }
-        endConnection(session, close.publishWill(), nowMillis);
+        endConnection(session, close.publishWill(), close.reason(), nowMillis);
         returnUnsent(session);
         return new Result.SessionClosed(!sessions.containsKey(close.clientId()));
     }
@@ -243,7 +253,7 @@ final class SessionTable {
             }
         }
         for (SessionState session : orphans) {
-            endConnection(session, true, nowMillis);
+            endConnection(session, true, ClientEvent.Disconnected.NODE_LOST, nowMillis);
             returnUnsent(session);
         }
         predecessors.removeNode(node);
@@ -365,7 +375,14 @@ final class SessionTable {
         update(session);
     }
 
-    private void endConnection(SessionState session, boolean publishWill, long nowMillis) {
+    /** @param reason the reason in the client event, or null for no event */
+    private void endConnection(SessionState session, boolean publishWill, @Nullable String reason, long nowMillis) {
+        if (reason != null && events.wants(EventKind.DISCONNECTED)) {
+            events.record(session, new ClientEvent.Disconnected(reason));
+        }
+        if (!events.wants(EventKind.EXPIRED) && !events.wants(EventKind.DROPPED)) {
+            session.identify(null); // no event needs the details of an offline session
+        }
         session.disconnect(nowMillis);
         connected--;
         if (!publishWill) { // [MQTT-3.1.2-10]
@@ -393,6 +410,7 @@ final class SessionTable {
     private boolean finishIfDue(SessionState session, long nowMillis) {
         if (session.expiresAtMillis() <= nowMillis) {
             memoryAccount.countExpiredSession();
+            events.record(session, new ClientEvent.Expired(session.expirySeconds(), session.disconnectedAtMillis()));
             end(session, DropReport.Cause.SESSION_EXPIRED, nowMillis);
             return false;
         }

@@ -27,7 +27,7 @@ final class SnapshotReader {
      * Creates a reader.
      *
      * @param format the snapshot's format version: predecessors exist from version 2, tickets from version 3,
-     *     per-session queue limits from version 4, and messages on disk from version 6
+     *     per-session queue limits from version 4, messages on disk from version 6, and client events from version 7
      */
     SnapshotReader(ByteReader in, int format) {
         this.in = in;
@@ -57,6 +57,9 @@ final class SnapshotReader {
         state.index().routes().restoreVersion(in.varLong());
         retained(state.retained());
         outbox(state.outbox());
+        if (format >= 7) {
+            ListCodec.read(in, EventCodec::read).forEach(state.eventLog()::restore);
+        }
         origins(state.appendOrigins());
         origins(state.retainOrigins());
         senders(senders);
@@ -71,6 +74,7 @@ final class SnapshotReader {
         int flags = in.u8();
         SessionState session = new SessionState(clientId, incarnation, (flags & 1) != 0, memoryAccount);
         session.bindTo((flags & 16) != 0 ? in.string() : null);
+        session.identify((flags & 32) != 0 ? ClientDetails.read(in) : null);
         ShardAddress owner = (flags & 2) != 0 ? ShardAddress.read(in) : null;
         Will will = (flags & 4) != 0 ? Will.read(in) : null;
         session.restoreConnection(epoch, ticket, owner, in.varInt());

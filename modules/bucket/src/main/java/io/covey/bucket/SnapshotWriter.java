@@ -13,10 +13,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotWriter {
     /**
-     * The newest format version, used only while messages are on disk, a queue is pinned, or the retry cache refers to
-     * spilling. Older versions remain readable.
+     * The newest format version, used only while the bucket has client events or the details of a client. Older
+     * versions remain readable.
      */
-    static final int FORMAT = 6;
+    static final int FORMAT = 7;
+
+    /** The format version used while messages are on disk, a queue is pinned, or the retry cache refers to spilling. */
+    private static final int FORMAT_WITH_SPILL = 6;
 
     /** The format version of a snapshot with back-references to payloads, or a session that is bound to a user. */
     static final int FORMAT_WITH_REFERENCES = 5;
@@ -43,7 +46,9 @@ final class SnapshotWriter {
 
     void write(BucketVersion version, long owner, long timeMillis, BatchRetryCache senders, BucketState state) {
         this.timeMillis = timeMillis;
-        format = usesSpill(senders, state) ? FORMAT : oldestSufficientFormat(state);
+        format = usesEvents(senders, state)
+                ? FORMAT
+                : usesSpill(senders, state) ? FORMAT_WITH_SPILL : oldestSufficientFormat(state);
         out.u8(format);
         version.write(out);
         out.i64(owner).i64(timeMillis);
@@ -61,6 +66,9 @@ final class SnapshotWriter {
         out.varLong(state.index().routes().version());
         retained(state.retained());
         outbox(state.outbox());
+        if (format == FORMAT) {
+            ListCodec.write(List.copyOf(state.eventLog().pending()), EventCodec::write, out);
+        }
         origins(state.appendOrigins());
         origins(state.retainOrigins());
         senders(senders);
@@ -74,7 +82,24 @@ final class SnapshotWriter {
 
     /** Returns whether each queue states if it has messages on disk. */
     boolean hasSpilledQueues() {
-        return format >= FORMAT;
+        return format >= FORMAT_WITH_SPILL;
+    }
+
+    private static boolean usesEvents(BatchRetryCache senders, BucketState state) {
+        return state.outbox().hasEvents()
+                || !state.eventLog().pending().isEmpty()
+                || senders.senders().values().stream().anyMatch(last -> hasEvents(last.result()))
+                || state.sessions().sessions().stream().anyMatch(session -> session.client() != null);
+    }
+
+    private static boolean hasEvents(BatchResult result) {
+        return hasEvents(result.outbox())
+                || result.results().stream()
+                        .anyMatch(each -> each instanceof Result.TickResult tick && hasEvents(tick.outbox()));
+    }
+
+    private static boolean hasEvents(List<OutboxEntry> entries) {
+        return entries.stream().anyMatch(entry -> entry.effect() instanceof OutboxEffect.PublishEvents);
     }
 
     private static boolean usesSpill(BatchRetryCache senders, BucketState state) {
@@ -89,7 +114,7 @@ final class SnapshotWriter {
         for (SessionState session : state.sessions().sessions()) {
             DurableState durable = session.durable();
             if (durable != null && durable.queue().backlog().isPinned(state.timeMillis())) {
-                return FORMAT;
+                return FORMAT_WITH_SPILL;
             }
             if (session.user() != null) {
                 format = FORMAT_WITH_REFERENCES;
@@ -109,6 +134,7 @@ final class SnapshotWriter {
         ShardAddress owner = session.owner();
         Will will = session.will();
         String user = session.user();
+        ClientDetails client = session.client();
         DurableState durable = session.durable();
         out.string(session.clientId()).varLong(session.incarnation()).varLong(session.epoch());
         out.varLong(session.epoch() - session.ticket());
@@ -117,9 +143,13 @@ final class SnapshotWriter {
                 | (owner != null ? 2 : 0)
                 | (will != null ? 4 : 0)
                 | (limited ? 8 : 0)
-                | (user != null ? 16 : 0));
+                | (user != null ? 16 : 0)
+                | (client != null ? 32 : 0));
         if (user != null) {
             out.string(user);
+        }
+        if (client != null) {
+            client.write(out);
         }
         if (owner != null) {
             owner.write(out);

@@ -83,6 +83,7 @@ class BatchCodecTest {
         Set<Class<?>> all = new HashSet<>(List.of(Command.class.getPermittedSubclasses()));
         all.remove(Command.SharedBase.class);
         all.addAll(List.of(SharedCommand.class.getPermittedSubclasses()));
+        all.remove(Command.EventBase.class); // EventLogTest sends these through the codec
         all.remove(Command.MaintenanceBase.class);
         all.addAll(List.of(MaintenanceCommand.class.getPermittedSubclasses()));
         assertThat(commands).isEqualTo(all);

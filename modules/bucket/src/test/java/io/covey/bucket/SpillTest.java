@@ -308,7 +308,7 @@ class SpillTest {
         int old = format();
         bucket.spillAll(CHUNK_BYTES);
         bucket.tick();
-        assertThat(format()).isEqualTo(SnapshotWriter.FORMAT).isGreaterThan(old);
+        assertThat(format()).isEqualTo(6).isGreaterThan(old);
 
         assertThat(queues.drain("c")).isEqualTo(names(0, 5));
         assertThat(format()).isEqualTo(old);

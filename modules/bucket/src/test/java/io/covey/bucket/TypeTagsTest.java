@@ -30,6 +30,9 @@ class TypeTagsTest {
         if (type == Command.SharedBase.class) {
             return records(SharedCommand.class);
         }
+        if (type == Command.EventBase.class) {
+            return records(EventCommand.class);
+        }
         if (type == Command.MaintenanceBase.class) {
             return records(MaintenanceCommand.class);
         }

@@ -52,6 +52,7 @@ public final class Connection {
     private @Nullable LiveSession live;
     private List<SharedDeliveryCallback> uncompletedShared = List.of();
     private boolean writable = true;
+    private ReasonCode closeReason = ReasonCode.UNSPECIFIED_ERROR;
 
     /** The Will to authorize again when the connection closes, or null. */
     private @Nullable WillAuthorization will;
@@ -367,6 +368,7 @@ public final class Connection {
     private void end(ReasonCode reason, boolean publishWill, long expirySeconds) {
         long lastSent = live().deliveries.lastSentSequence();
         boolean refused = publishWill && will != null && !live().inbound.mayPublish(will);
+        closeReason = reason;
         close();
         if (refused) {
             effects.report(ConnectionEvent.PUBLISH_REFUSED, ReasonCode.NOT_AUTHORIZED);
@@ -625,6 +627,11 @@ public final class Connection {
         if (wasConnected) {
             effects.report(ConnectionEvent.DISCONNECTED, reason);
         }
+    }
+
+    /** Returns the reason code of the DISCONNECT that either side sent, or 0x80 if the network connection was lost. */
+    public ReasonCode closeReason() {
+        return closeReason;
     }
 
     /** Returns the next sequence that this connection expects from the bucket; 0 while no session is open. */

@@ -1,6 +1,7 @@
 package io.covey.connection;
 
 import io.covey.protocol.Connect;
+import io.covey.protocol.EventTopics;
 import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
 import io.covey.protocol.Publish;
@@ -100,9 +101,12 @@ final class PublishChecks {
                 || TextLength.exceeds(topic, settings.packets().topicBytesMax())) {
             return ReasonCode.TOPIC_NAME_INVALID;
         }
-        // Only $SYS and $share are reserved; clients of other brokers use other topics that start with $
+        // Only $SYS, $events and $share are reserved; clients of other brokers use other topics that start with $
         // [MQTT 5.0, 4.7.2].
-        boolean reserved = topic.startsWith("$SYS/") || topic.equals("$SYS") || TopicFilters.isShared(topic);
+        boolean reserved = topic.startsWith("$SYS/")
+                || topic.equals("$SYS")
+                || EventTopics.isUnderEvents(topic)
+                || TopicFilters.isShared(topic);
         return reserved ? ReasonCode.NOT_AUTHORIZED : null;
     }
 

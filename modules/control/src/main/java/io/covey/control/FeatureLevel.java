@@ -9,13 +9,16 @@ package io.covey.control;
  */
 public final class FeatureLevel {
     /** The level that this node announces. */
-    public static final int CURRENT = 3;
+    public static final int CURRENT = 4;
 
     /** Buckets may spill queues to disk, and nodes serve each other's reads of them. */
     public static final int SPILL = 2;
 
     /** Buckets have queues of sinks. */
     public static final int SINKS = 3;
+
+    /** Buckets record client events. */
+    public static final int EVENTS = 4;
 
     private FeatureLevel() {}
 }

@@ -1,9 +1,9 @@
 package io.covey.control;
 
-import java.util.Set;
 import io.covey.bucket.ApplyContext;
 import io.covey.protocol.Properties;
 import io.covey.routing.RouteTable;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -28,6 +28,7 @@ public final class NodeState {
     private volatile Set<Long> departedLeaseHolders = Set.of();
     private volatile boolean storageFull;
     private volatile Predicate<Properties> bridgeLoopDetector = properties -> false;
+    private volatile Runnable eventInterestListener = () -> {};
     private volatile int membersNeeded;
     private volatile int membersExpected;
 
@@ -132,7 +133,16 @@ public final class NodeState {
 
     /** Publishes a route table to all shards. */
     public void setRoutes(RouteTable newest) {
+        boolean changed = newest.eventInterest() != routes.eventInterest();
         routes = newest;
+        if (changed) {
+            eventInterestListener.run();
+        }
+    }
+
+    /** Sets the action that runs on the control's event loop when the routes select other client events than before. */
+    public void onEventInterest(Runnable listener) {
+        eventInterestListener = listener;
     }
 
     /** Sets the expiry time of the lease, or {@link #NO_LEASE} to revoke it. */

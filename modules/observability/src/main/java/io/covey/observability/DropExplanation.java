@@ -59,6 +59,12 @@ record DropExplanation(String reason, String limit, long value, String remedy) {
             case OUTBOX_FULL ->
                 new DropExplanation(
                         "outbox_full", "OutboxEntries", value, "The limit is fixed; check for overloaded nodes");
+            case EVENTS_FULL ->
+                withoutLimit(
+                        "events_full",
+                        "Client events arise faster than they are published; check for stalled nodes, or select fewer");
+            case EVENT_REJECTED ->
+                withoutLimit("event_rejected", "A subscriber's queue or a partition is full; raise its limit");
             case NOT_AUTHORIZED ->
                 withoutLimit("not_authorized", "Allow the topic in the ACL, or narrow the subscription");
             case SESSION_CLOSED ->

@@ -10,14 +10,21 @@ import org.jspecify.annotations.Nullable;
 public final class RouteTable {
     /** A table without routes. */
     public static final RouteTable EMPTY =
-            new RouteTable(HashTrie.empty(), RouteNode.EMPTY, new @Nullable ShardAddress[0]);
+            new RouteTable(HashTrie.empty(), RouteNode.EMPTY, new @Nullable ShardAddress[0], 0);
 
     private final HashTrie<String, Destinations> exact;
     private final RouteNode wildcards;
     /** The shards by index, as referenced by {@link Destinations}. */
     private final @Nullable ShardAddress[] shards;
 
-    RouteTable(HashTrie<String, Destinations> exact, RouteNode wildcards, @Nullable ShardAddress[] shards) {
+    private final int eventInterest;
+
+    RouteTable(
+            HashTrie<String, Destinations> exact,
+            RouteNode wildcards,
+            @Nullable ShardAddress[] shards,
+            int eventInterest) {
+        this.eventInterest = eventInterest;
         this.exact = exact;
         this.wildcards = wildcards;
         this.shards = shards;
@@ -72,6 +79,11 @@ public final class RouteTable {
         if (child != null) {
             match(child, topic, end + 1, false, scratch);
         }
+    }
+
+    /** Returns the client events that some route can match; see {@link io.covey.protocol.EventTopics#interestOf}. */
+    public int eventInterest() {
+        return eventInterest;
     }
 
     /** Returns how many filters the table has. */

@@ -39,6 +39,7 @@ public final class RouteTableWriter {
     private final Interner<Destinations> commonDestinations = new Interner<>();
 
     private final Interner<RouteNode> commonNodes = new Interner<>();
+    private final EventRouteCounts eventRoutes = new EventRouteCounts();
 
     /** The filters of one partition or shard. Their flags are stored in the table's {@link Destinations}. */
     private static final class RouteSource {
@@ -208,7 +209,9 @@ public final class RouteTableWriter {
         }
         if (flags == 0) {
             source.filters.remove(filter);
+            eventRoutes.count(topicFilter, -1);
         } else if (flagsBefore == 0) {
+            eventRoutes.count(topicFilter, 1);
             String known = exact.key(filter);
             source.filters.putIfAbsent(
                     known == null ? filter : known); // share one string instance between all sources of the filter
@@ -255,7 +258,7 @@ public final class RouteTableWriter {
     /** Returns the table with all current routes. The instance is reused until something changes. */
     public RouteTable current() {
         if (changed) {
-            current = new RouteTable(exact.build(), wildcards, shardsByIndex);
+            current = new RouteTable(exact.build(), wildcards, shardsByIndex, eventRoutes.interest());
             shardsShared = true;
             changed = false;
         }

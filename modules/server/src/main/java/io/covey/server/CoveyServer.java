@@ -358,6 +358,7 @@ final class CoveyServer implements Drain, Reload.Reloadable {
             throws InterruptedException {
         MqttListeners listeners = null;
         Node current = node(incarnation, authenticator, loops.loops());
+        current.setName(settings.nodeName());
         running.use(current, loops.loops());
         sinks.sinks().attach(current);
         health.markJoining();

@@ -653,6 +653,11 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
         return text(remote);
     }
 
+    @Override
+    public String localAddress() {
+        return text(channel.localAddress());
+    }
+
     static String text(@Nullable SocketAddress address) {
         return address instanceof InetSocketAddress ip ? NetUtil.toSocketAddressString(ip) : "unknown";
     }

@@ -1,0 +1,188 @@
+package io.covey.broker;
+
+import io.covey.bucket.ClientDetails;
+import io.covey.bucket.ClientEvent;
+import io.covey.bucket.DeduplicationId;
+import io.covey.bucket.DropReport;
+import io.covey.bucket.EventCommand;
+import io.covey.protocol.EventKind;
+import io.covey.protocol.EventTopics;
+import io.covey.protocol.Message;
+import io.covey.protocol.Properties;
+import io.covey.protocol.ReasonCode;
+import io.covey.routing.Subscription;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends a client's bucket what it needs for client events and cannot see itself. The bucket orders all events of a
+ * client id [ordered events]. Confined to the shard's event loop.
+ */
+final class EventReports {
+    /** Publishers must not be slowed down by the reports of their drops, so further ones are dropped and counted. */
+    static final int DROPS_IN_FLIGHT_MAX = 4_096;
+
+    /** The largest payload that the event of a dropped message includes. */
+    static final int PAYLOAD_BYTES_MAX = 16 << 10;
+
+    private static final long DROP_BYTES_IN_FLIGHT_MAX = 4 << 20;
+    private static final int IDENTIFIED_PER_STEP = 500;
+    private static final int IDENTIFY_STEP_MICROS = 10_000;
+    private static final byte[] NO_PAYLOAD = {};
+
+    private record DropKey(ShardConnection connection, String reason) {}
+
+    private final Shard shard;
+
+    /** The drops of this turn, summed up so that an overflowing queue causes few events. */
+    private final Map<DropKey, ClientEvent.Dropped> drops = new LinkedHashMap<>();
+
+    private Iterator<ShardConnection> unidentified = Collections.emptyIterator();
+    private boolean identifying;
+    private boolean recording;
+    private int dropsInFlight;
+    private long dropBytesInFlight;
+
+    EventReports(Shard shard) {
+        this.shard = shard;
+    }
+
+    private boolean wants(EventKind kind) {
+        return shard.lanes.eventInterest.includes(kind);
+    }
+
+    /**
+     * Sends the details of all open connections if events have just been selected, so that the events are complete even
+     * if this node fails.
+     */
+    void identifyAll() {
+        boolean before = recording;
+        recording = shard.lanes.eventInterest.current() != 0;
+        if (recording && !before) {
+            unidentified = shard.allConnections().iterator();
+            if (!identifying) {
+                identifySome();
+            }
+        }
+    }
+
+    private void identifySome() {
+        for (int i = 0; i < IDENTIFIED_PER_STEP && unidentified.hasNext() && !shard.lanes.isAboveHighWatermark(); i++) {
+            ShardConnection connection = unidentified.next();
+            if (connection.isOpen()) {
+                identify(connection);
+            }
+        }
+        identifying = unidentified.hasNext() && !shard.isOver();
+        if (identifying) {
+            shard.loop.schedule(IDENTIFY_STEP_MICROS, this::identifySome);
+        } else {
+            unidentified = Collections.emptyIterator();
+        }
+    }
+
+    /** Sends the details of a connection whose session is open, unless they are not needed or have been sent. */
+    void identify(ShardConnection connection) {
+        ClientDetails details = connection.effects().takeDetails();
+        if (details != null) {
+            EventCommand command = new EventCommand.IdentifyClient(connection.clientId(), connection.epoch(), details);
+            connection.lane().submit(command, false, result -> {});
+        }
+    }
+
+    /** Returns the reason for the event of a disconnect that is about to be reported, or null for no event. */
+    @Nullable
+    String disconnecting(ShardConnection connection, ReasonCode reason) {
+        if (!wants(EventKind.DISCONNECTED)) {
+            return null;
+        }
+        identify(connection);
+        return switch (reason) { // EMQX's names where it has them
+            case SUCCESS -> "normal";
+            case UNSPECIFIED_ERROR -> "tcp_closed";
+            case KEEP_ALIVE_TIMEOUT -> "keepalive_timeout";
+            case SESSION_TAKEN_OVER -> ClientEvent.Disconnected.TAKEN_OVER;
+            case ADMINISTRATIVE_ACTION -> "kicked";
+            default -> reason.name().toLowerCase(Locale.ROOT);
+        };
+    }
+
+    /** Reports a subscription of a transient session. */
+    void subscribed(ShardConnection connection, Subscription subscription) {
+        if (wants(EventKind.SUBSCRIBED)) {
+            report(connection, new ClientEvent.Subscribed(subscription.filter(), subscription.qos()), () -> {});
+        }
+    }
+
+    /** Reports that a transient session's subscription is about to be removed, if it exists. */
+    void unsubscribing(ShardConnection connection, String filter) {
+        Subscription present =
+                wants(EventKind.UNSUBSCRIBED) ? shard.subscriptions.subscription(connection, filter) : null;
+        if (present != null) {
+            report(connection, new ClientEvent.Unsubscribed(filter, present.qos()), () -> {});
+        }
+    }
+
+    /** Reports a client's publish that matched no subscription and no sink. */
+    void unrouted(ShardConnection publisher, Message message) {
+        if (wants(EventKind.DROPPED)) {
+            byte[] payload = message.payload();
+            Message kept = new Message(
+                    message.topic(),
+                    payload.length <= PAYLOAD_BYTES_MAX ? payload : NO_PAYLOAD,
+                    message.qos(),
+                    message.retain(),
+                    Properties.EMPTY,
+                    message.publishedAtMillis(),
+                    Message.NEVER);
+            reportDrop(publisher, new ClientEvent.Unrouted(kept, payload.length));
+        }
+    }
+
+    /** Reports messages that a connection has dropped, unless an event caused that, which could repeat forever. */
+    void dropped(ShardConnection receiver, DropReport drop) {
+        if (!wants(EventKind.DROPPED)
+                || drop.count() == 0
+                || EventTopics.isEvent(drop.topic())
+                || DeduplicationId.mayStemFromEvent(shard.fanOut.deliveringOrigin())) {
+            return;
+        }
+        if (drops.isEmpty()) {
+            shard.loop.atEndOfTurn(this::flushDrops);
+        }
+        String reason = drop.cause().reason();
+        drops.merge(
+                new DropKey(receiver, reason),
+                new ClientEvent.Dropped(reason, drop.topic(), drop.count()),
+                (first, next) -> new ClientEvent.Dropped(reason, first.topic(), first.count() + next.count()));
+    }
+
+    private void flushDrops() {
+        drops.forEach((key, dropped) -> reportDrop(key.connection, dropped));
+        drops.clear();
+    }
+
+    private void reportDrop(ShardConnection connection, ClientEvent.Detail detail) {
+        if (dropsInFlight >= DROPS_IN_FLIGHT_MAX || dropBytesInFlight >= DROP_BYTES_IN_FLIGHT_MAX) {
+            shard.events.dropped(DropReason.OUTBOX_FULL, 1);
+            shard.events.lost(DropReport.ofEvent(DropReport.Cause.EVENTS_FULL, EventKind.DROPPED));
+            return;
+        }
+        dropsInFlight++;
+        dropBytesInFlight += detail.bytes();
+        report(connection, detail, () -> {
+            dropsInFlight--;
+            dropBytesInFlight -= detail.bytes();
+        });
+    }
+
+    private void report(ShardConnection connection, ClientEvent.Detail detail, Runnable confirmed) {
+        identify(connection);
+        EventCommand command = new EventCommand.ReportEvent(connection.clientId(), connection.epoch(), detail);
+        connection.lane().submit(command, true, result -> confirmed.run());
+    }
+}
