@@ -1,9 +1,13 @@
 package io.covey.rules;
 
+import io.covey.protocol.EventKind;
+import io.covey.protocol.EventTopics;
 import io.covey.protocol.TopicFilters;
 import java.time.ZoneId;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Selects messages by topic and turns each into zero or more rows. Immutable and thread-safe. */
@@ -12,7 +16,8 @@ public final class Rule {
     private final Function<RuleInput, List<Row>> statement;
 
     private Rule(List<String> topicFilters, Function<RuleInput, List<Row>> statement) {
-        this.topicFilters = topicFilters.stream().distinct().toList();
+        this.topicFilters =
+                topicFilters.stream().map(EventTopics::canonical).distinct().toList();
         this.statement = statement;
     }
 
@@ -60,8 +65,9 @@ public final class Rule {
         if (TopicFilters.isShared(TopicFilters.canonical(filter))) {
             return quoted + " is a Shared Subscription; use its Topic Filter without the prefix";
         }
-        if (filter.equals("$events") || filter.startsWith("$events/")) {
-            return quoted + " selects client events, which are not supported yet; rules can select only messages";
+        if (EventTopics.isUnderEvents(filter) && EventTopics.interestOf(EventTopics.canonical(filter)) == 0) {
+            return quoted + " matches no client event; the events are "
+                    + Arrays.stream(EventKind.values()).map(EventKind::topic).collect(Collectors.joining(", "));
         }
         if (filter.startsWith("$bridges/") || filter.startsWith("$sources/")) {
             return quoted + " is an EMQX data source; select from the local topics of a bridge instead";

@@ -2,11 +2,13 @@ package io.covey.rules;
 
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
+import io.covey.protocol.EventTopics;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
 import io.covey.protocol.UserProperty;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,11 +49,13 @@ public final class RuleInput {
     private final long timestampMillis;
     private final long messageId;
     private final LongSupplier random;
+    private final boolean isEvent;
 
     /** The parsed payload, or the {@link RuleException} that says why it is not JSON. */
     private @Nullable Object parsedPayload;
 
     private long parseSteps;
+    private @Nullable Map<String, Object> eventFields;
 
     /**
      * Creates the input without copying or parsing anything.
@@ -79,6 +83,7 @@ public final class RuleInput {
         this.timestampMillis = timestampMillis;
         this.messageId = messageId;
         this.random = random;
+        this.isEvent = EventTopics.isUnderEvents(message.topic());
     }
 
     public Message message() {
@@ -97,11 +102,28 @@ public final class RuleInput {
         return random.getAsLong();
     }
 
-    /**
-     * Returns a column or {@link Nil#MISSING}. Rules look every name up here when they run, so another kind of input,
-     * such as an event, only needs its own version of this method and of {@link #addColumns}.
-     */
+    /** Returns whether the message is a client event, whose columns are the fields of its JSON. */
+    boolean isEvent() {
+        return isEvent;
+    }
+
+    private Map<String, Object> eventFields(Budget budget) {
+        if (eventFields == null) {
+            Map<String, Object> fields = new LinkedHashMap<>(Values.map(parsedPayload(budget)));
+            fields.replaceAll((name, value) -> value instanceof Nil ? Nil.MISSING : value);
+            if ("base64".equals(fields.remove("payload_encoding")) && fields.get("payload") instanceof String text) {
+                fields.put("payload", Base64.getDecoder().decode(text));
+            }
+            eventFields = fields;
+        }
+        return eventFields;
+    }
+
+    /** Returns a column or {@link Nil#MISSING}. */
     Object column(String name, Budget budget) {
+        if (isEvent) {
+            return eventFields(budget).getOrDefault(name, Nil.MISSING);
+        }
         return switch (name) {
             case "payload" -> message.payload();
             case "clientid" -> clientId;
@@ -125,6 +147,10 @@ public final class RuleInput {
     /** Adds the columns of {@code SELECT *} to a map. */
     void addColumns(Map<String, Object> columns, Budget budget) {
         budget.charge(2L * COLUMNS.size());
+        if (isEvent) {
+            columns.putAll(eventFields(budget));
+            return;
+        }
         for (String name : COLUMNS) {
             columns.put(name, column(name, budget));
         }

@@ -43,7 +43,7 @@ final class Scope {
     /** Returns the parsed payload, and fails if it is not JSON. */
     Object payload() {
         if (payload == null) {
-            payload = input().parsedPayload(budget);
+            payload = input().isEvent() ? container(input().column("payload", budget)) : input().parsedPayload(budget);
         }
         return payload;
     }

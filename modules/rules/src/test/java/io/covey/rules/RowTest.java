@@ -102,7 +102,7 @@ class RowTest {
     @Test
     void rejectsTopicFiltersThatARuleCannotSelectFrom() {
         assertThatIllegalArgumentException().isThrownBy(() -> Rule.ofTopics(List.of()));
-        for (String filter : List.of("", "a/#/b", "$share/g/t", "$queue/t", "$events/#", "$bridges/mqtt:x")) {
+        for (String filter : List.of("", "a/#/b", "$share/g/t", "$queue/t", "$events/other", "$bridges/mqtt:x")) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> Rule.ofTopics(List.of("t", filter)))
                     .withMessageStartingWith("\"" + filter + "\"");

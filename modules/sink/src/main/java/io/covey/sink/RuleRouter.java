@@ -5,6 +5,7 @@ import io.covey.broker.SinkRouter;
 import io.covey.bucket.Command;
 import io.covey.bucket.QuotaReason;
 import io.covey.bucket.SelfTestClient;
+import io.covey.protocol.EventTopics;
 import io.covey.routing.FilterEntry;
 import io.covey.routing.TopicTrie;
 import io.covey.rules.Row;
@@ -24,12 +25,14 @@ final class RuleRouter implements SinkRouter {
     private static final String OPERATOR = "$operator";
 
     private static final String INTERNAL_ERROR = "internal_error";
+    private static final String SYSTEM_TOPICS = "$SYS/";
 
     private final TopicTrie<Route> routes = new TopicTrie<>();
     private final List<Target> matched = new ArrayList<>();
     private final Consumer<Route> collector = this::collect;
     private final String node;
     private final LongSupplier random;
+    private final int eventInterest;
     private long messageId;
 
     /** Counts the calls of {@link #matches}, so that a sink with overlapping filters is collected once. */
@@ -55,10 +58,22 @@ final class RuleRouter implements SinkRouter {
         this.node = node;
         this.random = random::nextLong;
         this.messageId = random.nextLong();
+        int interest = 0;
         for (Sink sink : sinks) {
             Target target = new Target(sink);
-            sink.settings().selection.rule().topicFilters().forEach(filter -> routes.add(new Route(filter, target)));
+            for (String filter : sink.settings().selection.rule().topicFilters()) {
+                if (!filter.startsWith(SYSTEM_TOPICS)) { // rules see each event once, under $events
+                    routes.add(new Route(filter, target));
+                    interest |= EventTopics.interestOf(filter);
+                }
+            }
         }
+        this.eventInterest = interest;
+    }
+
+    @Override
+    public int eventInterest() {
+        return eventInterest;
     }
 
     @Override
