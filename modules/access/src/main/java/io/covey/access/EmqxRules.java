@@ -51,7 +51,10 @@ final class EmqxRules {
         for (String who : who(parts.get(1), term, location)) {
             for (String action : actions(parts.size() < 3 ? "all" : parts.get(2), term, location)) {
                 Rule read = RuleParser.parse(parts.get(0) + who + action + topics, location);
-                // A rule without topics covers all topics, including those that start with $.
+                if (allTopics && read.allow()) {
+                    rules.add(eventsDenied(read, term, location));
+                }
+                // A rule without topics covers all other topics, including those that start with $.
                 List<TopicPattern> meant =
                         allTopics ? List.of(new TopicPattern("#", false, false, true)) : read.topics();
                 rules.add(
@@ -59,6 +62,18 @@ final class EmqxRules {
             }
         }
         return rules;
+    }
+
+    /** EMQX has no such topics, so a catch-all written for it must not expose other clients' addresses and messages. */
+    private static Rule eventsDenied(Rule allowAll, Term term, RuleLocation location) {
+        return new Rule(
+                location,
+                term.text() + " (does not cover $events/#; allow that in an earlier rule)",
+                false,
+                allowAll.clients(),
+                allowAll.operations(),
+                List.of(new TopicPattern("$events/#", false, false, false)),
+                false);
     }
 
     /** Translates a client condition into a list of alternatives, any of which may match. */

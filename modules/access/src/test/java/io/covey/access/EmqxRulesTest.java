@@ -62,6 +62,16 @@ class EmqxRulesTest {
     }
 
     @Test
+    void aCatchAllDoesNotAllowClientEvents() {
+        assertThat(subscribe(rules("ann", "10.0.0.1", DEFAULT), "$events/client_connected"))
+                .isFalse();
+        assertThat(rules("ann", "10.0.0.1", DEFAULT).allow("$events/message_dropped", Operation.RECEIVE))
+                .isFalse();
+        String explicit = "{allow, {username, \"ann\"}, subscribe, [\"$events/#\"]}.\n{allow, all}.";
+        assertThat(subscribe(rules("ann", "10.0.0.1", explicit), "$events/#")).isTrue();
+    }
+
+    @Test
     void conditionsAndLimitsHold() {
         String file =
                 """

@@ -22,8 +22,8 @@ final class SqlRules {
     static final Set<String> COLUMNS = Set.of("is_superuser", "acl", "publish_acl", "subscribe_acl");
 
     /** The ACL of a superuser. */
-    static final String ALL =
-            object(List.of(Map.of("permission", "allow", "action", "all", "topics", List.of("#", "$SYS/#"))));
+    static final String ALL = object(
+            List.of(Map.of("permission", "allow", "action", "all", "topics", List.of("#", "$SYS/#", "$events/#"))));
 
     private static final Map<String, Object> NOTHING_ELSE =
             Map.of("permission", "deny", "action", "all", "topics", List.of("#"));
