@@ -7,6 +7,7 @@ import io.covey.bucket.BatchResult;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.Command;
 import io.covey.bucket.DeduplicationId;
+import io.covey.bucket.EventCommand;
 import io.covey.bucket.OutboxEffect;
 import io.covey.bucket.OutboxEntry;
 import io.covey.bucket.QueueEntry;
@@ -19,6 +20,7 @@ import io.covey.control.NodeLink;
 import io.covey.control.NodeMessage;
 import io.covey.control.NodeState;
 import io.covey.control.SteadyClock;
+import io.covey.protocol.EventTopics;
 import io.covey.protocol.Message;
 import io.covey.routing.ShardAddress;
 import java.util.ArrayList;
@@ -178,11 +180,19 @@ final class BugInjector {
         for (Command command : batch.commands()) {
             commands.add(addOn.tamper(command(command, batch.sender())));
         }
+        if (tampering == Tampering.DEPARTURE_WITHOUT_EVENTS
+                && commands.get(0) instanceof EventCommand.RecordEvents
+                && commands.stream().anyMatch(Command.NodeDeparted.class::isInstance)) {
+            commands.set(0, new EventCommand.RecordEvents(0, ""));
+        }
         return new Batch(batch.sender(), batch.sequence(), batch.timeMillis(), commands);
     }
 
     private Command command(Command command, ShardAddress sender) {
-        if (tampering == Tampering.DEDUPLICATION_LOST && command instanceof Command.Append append) {
+        if (command instanceof Command.Append append
+                && (tampering == Tampering.DEDUPLICATION_LOST
+                        || tampering == Tampering.EVENT_PUBLISHED_AGAIN
+                                && EventTopics.isEvent(append.message().topic()))) {
             return new Command.Append(append.message(), append.publisher(), null, append.shared());
         }
         if (tampering == Tampering.DEDUPLICATION_LOST_AT_TAKEOVER

@@ -6,6 +6,8 @@ import io.covey.testkit.SimulatedClient.SessionOptions;
 import io.covey.testkit.SimulatedPublisher.PublishPattern;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Creates the clients of a run and randomly disconnects them. */
 final class ClientPopulation {
@@ -21,12 +23,27 @@ final class ClientPopulation {
     private final List<SimulatedSubscriber> subscribers = new ArrayList<>();
     private final List<SimulatedRetainedReader> readers = new ArrayList<>();
     private final List<SimulatedDevice> devices = new ArrayList<>();
+    private @Nullable SimulatedEventReader auditor;
     private boolean calm;
 
     ClientPopulation(EventQueue events, Scenario scenario, SimulatedClient.Environment world) {
         this.events = events;
         this.scenario = scenario;
         this.world = world;
+    }
+
+    /** Adds subscribers to client events, unless the queues are so small that they would drop them. */
+    void readEvents() {
+        if (!scenario.has(Feature.SMALL_QUEUES)) {
+            auditor = new SimulatedEventReader(world, "auditor", "$events/#", SessionOptions.PERSISTENT);
+            all.add(auditor);
+            all.add(new SimulatedEventReader(
+                    world, "presence", "$SYS/brokers/+/clients/+/+", SessionOptions.TRANSIENT));
+        }
+    }
+
+    private List<String> lackingEvents() {
+        return auditor == null ? List.of() : auditor.lacks(all);
     }
 
     /** Schedules all clients to connect within the next few seconds. */
@@ -220,6 +237,7 @@ final class ClientPopulation {
             readers.forEach(SimulatedRetainedReader::expectLast);
         }
         return published
+                && lackingEvents().isEmpty()
                 && devices.stream().allMatch(SimulatedClient::isIdle)
                 && readers.stream().allMatch(SimulatedClient::isIdle)
                 && subscribers.stream().allMatch(s -> s.isConnected() && s.isSubscribed());
@@ -227,9 +245,10 @@ final class ClientPopulation {
 
     /** Returns the clients that have not finished, for a failure message. */
     List<String> unsettled() {
-        return all.stream()
+        Stream<String> busy = all.stream()
                 .filter(client -> !client.isIdle() || !client.isConnected())
-                .map(client -> client.id + (client.isConnected() ? " connected" : " not connected"))
+                .map(client -> client.id + (client.isConnected() ? " connected" : " not connected"));
+        return Stream.concat(busy, lackingEvents().stream().map(id -> id + " lacks a client event"))
                 .toList();
     }
 }

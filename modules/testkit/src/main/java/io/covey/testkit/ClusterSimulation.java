@@ -116,6 +116,9 @@ public final class ClusterSimulation {
     public Report run() {
         try {
             hosts.form(scenario.hosts() - (scenario.has(Scenario.Feature.GROWTH) ? 1 : 0));
+            if (tampering == Tampering.NONE ? SimulatedEventReader.isPartOf(seed) : tampering.concernsEvents()) {
+                population.readEvents();
+            }
             population.start();
             disturbances.start();
             runUntil(ACTIVE_MICROS);

@@ -70,6 +70,9 @@ abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
     private @Nullable SimulatedSocket socket;
     private @Nullable SimulatedProcess peer;
     private final List<SimulatedSocket> forgotten = new ArrayList<>();
+    /** When the client sent each CONNECT that was accepted. */
+    private final List<Long> acceptedMicros = new ArrayList<>();
+
     private boolean connected;
     private boolean stopped;
     private boolean offline;
@@ -102,6 +105,16 @@ abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
 
     boolean isConnected() {
         return connected;
+    }
+
+    /** Returns whether the client has disconnected permanently. */
+    boolean isGone() {
+        return gone;
+    }
+
+    /** Returns how many CONNECTs that the client sent after the given time were accepted. */
+    long acceptedSince(long micros) {
+        return acceptedMicros.stream().filter(sent -> sent > micros).count();
     }
 
     /** Stops the client from starting new activity. */
@@ -245,6 +258,7 @@ abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
             drop();
             return;
         }
+        acceptedMicros.add(connectSentMicros);
         knownAliveMicros = connectSentMicros;
         pingSentMicros = History.NEVER;
         connected = true;

@@ -34,6 +34,11 @@ abstract class SimulatedReceiver extends SimulatedClient {
     /** Handles a message. QoS 2 duplicates are already filtered out. */
     protected abstract void message(Publish publish, @Nullable PublishKey key);
 
+    /** Returns the publish that a payload identifies, or null for the deletion of a retained message. */
+    protected @Nullable PublishKey keyOf(byte[] payload) {
+        return payload.length == 0 ? null : PublishKey.parse(new String(payload, StandardCharsets.UTF_8));
+    }
+
     /** Forgets the Packet Identifiers of the last session. */
     protected void forgetReceived() {
         received.clear();
@@ -57,10 +62,7 @@ abstract class SimulatedReceiver extends SimulatedClient {
     private void publish(Publish publish) {
         int packetId = publish.packetId();
         if (publish.qos() != QoS.EXACTLY_ONCE || received.add(packetId)) {
-            byte[] payload = publish.payload(); // empty for a retained deletion
-            message(
-                    publish,
-                    payload.length == 0 ? null : PublishKey.parse(new String(payload, StandardCharsets.UTF_8)));
+            message(publish, keyOf(publish.payload()));
         }
         if (publish.qos() == QoS.AT_LEAST_ONCE) {
             respondLater(new PubAck(packetId, ReasonCode.SUCCESS, Properties.EMPTY));

@@ -57,6 +57,10 @@ public enum Tampering {
     HANDED_OVER_AGAIN,
     /** Messages that a member did not acknowledge are not returned to the group. */
     GIVEN_BACK_NEVER,
+    /** A client event has no deduplication id, so a second attempt delivers it again. */
+    EVENT_PUBLISHED_AGAIN,
+    /** A bucket records no client events when it disconnects the clients of a departed node. */
+    DEPARTURE_WITHOUT_EVENTS,
     /** A publish that a full queue has rejected counts as queued. */
     REFUSAL_IGNORED,
     /** Owners do not agree on a term with a majority, so a bucket's generation only counts its owners. */
@@ -86,6 +90,11 @@ public enum Tampering {
             case TERM_CONSTANT -> scenario.has(Feature.OWNERS_CUT_OFF);
             default -> !concernsDisks() || scenario.spill() != null;
         };
+    }
+
+    /** Returns whether the bug shows only in client events. The other bugs are injected without them. */
+    boolean concernsEvents() {
+        return this == EVENT_PUBLISHED_AGAIN || this == DEPARTURE_WITHOUT_EVENTS;
     }
 
     /** Returns whether the bug is in the handling of queues on disk. The other bugs are injected without spilling. */
