@@ -306,6 +306,16 @@ public final class Bucket {
         return bucket;
     }
 
+    /** Returns the state, for a {@link Redistribution}. */
+    BucketState state() {
+        return state;
+    }
+
+    /** Sets the version of a bucket that a {@link Redistribution} has built. */
+    void continueFrom(BucketVersion earlier) {
+        version = earlier;
+    }
+
     /** Returns the cluster time of the last batch, which never decreases. */
     public long timeMillis() {
         return state.timeMillis();

@@ -18,7 +18,7 @@ public record DeduplicationId(String source, long incarnation, long number, long
     /** The prefix of the source of a republish sink's messages. */
     public static final String REPUBLISH_PREFIX = "r:";
 
-    private static final String EVENT_PREFIX = "e:";
+    static final String EVENT_PREFIX = "e:";
 
     /** Returns the origin of a QoS 2 publish of a persistent session. */
     public static DeduplicationId ofClient(String clientId, long incarnation, long number, long floor) {

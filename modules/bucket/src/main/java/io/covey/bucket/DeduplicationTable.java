@@ -5,6 +5,8 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +33,8 @@ final class DeduplicationTable {
 
     /** Sources without unfinished publishes, least recently used first. */
     private final Map<String, SourceRecord> idle = new LinkedHashMap<>();
+
+    private final FormerPartitions former = new FormerPartitions(this);
 
     private long unfinishedBytes;
     private long evicted;
@@ -126,6 +130,7 @@ final class DeduplicationTable {
 
     /** Advances a source's low watermark and discards its numbers below it. */
     void raiseFloor(Command.AdvanceWatermark raise, long nowMillis) {
+        former.raiseFloor(raise, nowMillis);
         SourceRecord seen = find(raise.source());
         if (seen != null && seen.incarnation == raise.incarnation()) {
             remove(raise.source());
@@ -184,6 +189,23 @@ final class DeduplicationTable {
         seen.numbers = numbers;
         seen.size = numbers.length;
         put(source, seen, usedAtMillis);
+        former.restored(source);
+    }
+
+    /** Returns the records from before a change of the partition count. */
+    FormerPartitions former() {
+        return former;
+    }
+
+    boolean isEmpty() {
+        return unfinished.isEmpty() && idle.isEmpty();
+    }
+
+    void removeIf(Predicate<String> source) {
+        Stream.concat(unfinished.keySet().stream(), idle.keySet().stream())
+                .filter(source)
+                .toList()
+                .forEach(this::remove);
     }
 
     void restoreEvicted(long restoredForgotten) {

@@ -44,6 +44,12 @@ final class MessageQueues {
         // [MQTT-4.5.0-1] [MQTT-3.3.2-3] [MQTT311-3.1.2-5]
         List<DurableState> matched = index.match(message.topic(), append.publisher());
         List<SharedGroup> shared = groups.findServed(append.shared());
+        if (origins.former().mayHave(origin)) {
+            matched.removeIf(durable -> origins.former().sessionHas(origin, durable.clientId()));
+            shared = shared.stream()
+                    .filter(group -> !origins.former().groupHas(origin, group.filter()))
+                    .toList();
+        }
         int count = matched.size() + shared.size();
         if (count == 0) {
             return NOT_MATCHED;

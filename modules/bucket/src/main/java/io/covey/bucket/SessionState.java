@@ -18,7 +18,7 @@ final class SessionState {
     private static final int WILL_BYTES = 48;
 
     private final String clientId;
-    private final long incarnation;
+    private long incarnation;
     private final @Nullable DurableState durable;
     private long epoch;
     /**
@@ -58,6 +58,11 @@ final class SessionState {
 
     long incarnation() {
         return incarnation;
+    }
+
+    /** Changes the incarnation of a session that leaves its bucket in a {@link Redistribution}. */
+    void renumber(long newIncarnation) {
+        incarnation = newIncarnation;
     }
 
     @Nullable

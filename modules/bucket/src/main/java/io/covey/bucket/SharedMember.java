@@ -9,7 +9,7 @@ final class SharedMember {
     private static final int MEMBER_BYTES = 192;
 
     final String clientId;
-    final long incarnation;
+    long incarnation;
     long epoch;
     /** The shard of the member's connection, or null while the member is offline. */
     @Nullable

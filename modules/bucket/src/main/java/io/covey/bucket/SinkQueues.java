@@ -6,6 +6,7 @@ import io.covey.routing.ShardAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Appends to the queues of sinks, and lists them. Such a queue is a persistent session without subscriptions, marked by
@@ -22,7 +23,7 @@ public final class SinkQueues {
     static final long DISPATCHED_BYTES_MAX = 1L << 20;
 
     /** The same publish may also arrive as a {@link Command.Append}, so sinks deduplicate under another source. */
-    private static final String SOURCE_PREFIX = "s";
+    static final String SOURCE_PREFIX = "s";
 
     private static final int[] NO_IDS = {};
 
@@ -65,13 +66,17 @@ public final class SinkQueues {
         if (origin != null) {
             origins.record(origin, nowMillis);
         }
-        return new Result.SinksAppended(nowMillis, queue(append.rows(), owner, nowMillis), null);
+        return new Result.SinksAppended(nowMillis, queue(append.rows(), origin, owner, nowMillis), null);
     }
 
-    private List<Result.SinksAppended.Dispatch> queue(List<Command.AppendToSinks.Row> rows, long owner, long now) {
+    private List<Result.SinksAppended.Dispatch> queue(
+            List<Command.AppendToSinks.Row> rows, @Nullable DeduplicationId origin, long owner, long now) {
         List<Result.SinksAppended.Dispatch> dispatched = List.of();
         for (int i = 0; i < rows.size(); i++) {
             Command.AppendToSinks.Row row = rows.get(i);
+            if (origins.former().sessionHas(origin, row.queue())) {
+                continue;
+            }
             SessionState session = sessions.sinkQueue(row.queue(), owner, now);
             RefCountedMessage held = new RefCountedMessage(stamped(row.message(), now));
             long sequence = Objects.requireNonNull(session.durable())

@@ -9,6 +9,7 @@ import io.covey.routing.Subscription;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotReader {
     private final ByteReader in;
     private final int format;
+    private final Function<Message, RefCountedMessage> holder;
     private final List<RefCountedMessage> messages = new ArrayList<>();
 
     /** The Shared Subscriptions of the session being read, which its queue entries reference by index. */
@@ -30,8 +32,14 @@ final class SnapshotReader {
      *     per-session queue limits from version 4, messages on disk from version 6, and client events from version 7
      */
     SnapshotReader(ByteReader in, int format) {
+        this(in, format, RefCountedMessage::new);
+    }
+
+    /** @param holder wraps each queued message that is read, and may return the same object for equal ones */
+    SnapshotReader(ByteReader in, int format, Function<Message, RefCountedMessage> holder) {
         this.in = in;
         this.format = format;
+        this.holder = holder;
     }
 
     ByteReader in() {
@@ -64,6 +72,13 @@ final class SnapshotReader {
         origins(state.retainOrigins());
         senders(senders);
         memoryAccount.read(in);
+    }
+
+    /** Adds the groups of a {@link BucketFragment} to a bucket, and returns its sessions for the caller to add. */
+    List<SessionState> readFragment(BucketState state) {
+        List<SessionState> sessions = ListCodec.read(in, unused -> session(state.index(), state.memoryAccount()));
+        groups(state.groups());
+        return sessions;
     }
 
     private SessionState session(SubscriptionIndex index, MemoryAccount memoryAccount) {
@@ -155,7 +170,7 @@ final class SnapshotReader {
         int[] ids = ListCodec.readInts(in);
         int index = in.varInt();
         if (index == messages.size()) {
-            messages.add(new RefCountedMessage(Message.read(in)));
+            messages.add(holder.apply(Message.read(in)));
         }
         QueuedMessage entry =
                 new QueuedMessage(messages.get(index), QoS.of(flags >>> 1 & 3), (flags & 8) != 0, ids, share);

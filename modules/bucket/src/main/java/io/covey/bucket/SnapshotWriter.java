@@ -3,6 +3,7 @@ package io.covey.bucket;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
 import io.covey.routing.ShardAddress;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +58,7 @@ final class SnapshotWriter {
         for (SessionState session : state.sessions().sessions()) {
             session(session);
         }
-        groups(state.groups());
+        groups(state.groups().groups());
         out.varInt(state.sessions().predecessors().all().size());
         state.sessions().predecessors().all().forEach((clientId, all) -> {
             out.string(clientId);
@@ -73,6 +74,15 @@ final class SnapshotWriter {
         origins(state.retainOrigins());
         senders(senders);
         state.memoryAccount().write(out);
+    }
+
+    /** Writes the sessions and groups of a {@link BucketFragment}, in the newest format. */
+    void writeFragment(long bucketMillis, List<SessionState> sessions, List<SharedGroup> groups) {
+        timeMillis = bucketMillis;
+        format = FORMAT;
+        out.varInt(sessions.size());
+        sessions.forEach(this::session);
+        groups(groups);
     }
 
     /** Returns the time of the bucket's last batch. */
@@ -190,9 +200,9 @@ final class SnapshotWriter {
         }
     }
 
-    private void groups(SharedGroups groups) {
-        out.varInt(groups.groups().size());
-        for (SharedGroup group : groups.groups()) {
+    private void groups(Collection<SharedGroup> groups) {
+        out.varInt(groups.size());
+        for (SharedGroup group : groups) {
             out.string(group.filter()).varInt(group.members().size());
             group.members().forEach(this::member);
             out.varInt(group.ready().size());

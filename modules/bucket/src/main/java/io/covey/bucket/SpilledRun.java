@@ -21,7 +21,7 @@ final class SpilledRun {
     /** A run is rewritten when about this fraction of its expiring messages has expired. */
     private static final int EXPIRED_DIVISOR = 4;
 
-    private final RunId id;
+    private RunId id;
     private long first;
     private long end;
     private RunSize size = RunSize.ZERO;
@@ -36,6 +36,11 @@ final class SpilledRun {
 
     RunId id() {
         return id;
+    }
+
+    /** Changes the id of a run that leaves its bucket in a {@link Redistribution}. */
+    void rename(RunId newId) {
+        id = newId;
     }
 
     long first() {

@@ -44,6 +44,18 @@ final class TestDisk implements ChunkSource {
         }
     }
 
+    List<Chunk> all() {
+        return runs.values().stream().flatMap(run -> run.values().stream()).toList();
+    }
+
+    /** Stores a chunk from a backup file. */
+    void add(Chunk chunk) {
+        assertThat(runs.computeIfAbsent(chunk.range().run(), id -> new TreeMap<>())
+                        .put(chunk.range().to(), chunk))
+                .as("no position is written twice")
+                .isNull();
+    }
+
     @Override
     public List<Chunk> read(ChunkRange range, long bytesMax) {
         reads++;

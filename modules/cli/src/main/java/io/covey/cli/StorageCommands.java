@@ -4,6 +4,7 @@ import io.covey.config.ConfigurationException;
 import io.covey.storage.BackupContents;
 import io.covey.storage.BackupFile;
 import io.covey.storage.BackupRestore;
+import io.covey.storage.RestoreResult;
 import io.covey.storage.StorageCheck;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -111,6 +112,9 @@ final class StorageCommands {
             description = "Creates a node's directory from a backup file. To restore a cluster, restore one node and"
                     + " start it first; the others start with empty directories.")
     static final class RestoreCommand implements Callable<Integer> {
+        private static final int PARTITIONS_MAX = 4096;
+        private static final long MIB = 1 << 20;
+
         @Spec
         @Nullable
         CommandSpec spec;
@@ -131,18 +135,35 @@ final class StorageCommands {
                         + " standalone node")
         String cluster = "";
 
+        @Option(
+                names = "--partitions",
+                paramLabel = "N",
+                description = "redistribute the data to this cluster.partitions, preferably a multiple of the backup's"
+                        + " count (default: the backup's count)")
+        @Nullable
+        Integer partitions;
+
         @Override
         public Integer call() {
             checkName("--node", node);
             if (!cluster.isEmpty()) {
                 checkName("--cluster", cluster);
             }
-            BackupContents contents = BackupRestore.restore(file, data, node, cluster);
+            if (partitions != null && (partitions < 1 || partitions > PARTITIONS_MAX)) {
+                throw new ConfigurationException(
+                        "--partitions: '" + partitions + "' is not allowed; expected 1 to " + PARTITIONS_MAX);
+            }
+            RestoreResult result =
+                    BackupRestore.restore(file, data, node, cluster, partitions == null ? 0 : partitions);
+            BackupContents contents = result.backup();
             PrintWriter out = out(spec);
             out.println("restored " + contents.summary() + " to " + data);
+            if (result.partitions() != contents.partitions()) {
+                printRedistribution(result, out);
+            }
             out.println("start the node with storage.directory=" + data + " node.name=" + node
                     + (cluster.isEmpty() ? "" : " cluster.name=" + cluster) + " cluster.partitions="
-                    + contents.partitions());
+                    + result.partitions());
             out.println(
                     cluster.isEmpty()
                             ? "this directory is for a standalone node; for a cluster node, restore with --cluster NAME"
@@ -153,6 +174,15 @@ final class StorageCommands {
                 return OperatorCommand.INCOMPLETE;
             }
             return 0;
+        }
+
+        private static void printRedistribution(RestoreResult result, PrintWriter out) {
+            out.println("redistributed them to " + result.partitions() + " partitions; the largest takes "
+                    + (result.largestBucketBytes() + MIB - 1) / MIB + " MiB of mqtt.bucket.bytes");
+            if (result.droppedMessages() > 0) {
+                out.println("dropped " + result.droppedMessages() + " messages of Shared Subscriptions that were for"
+                        + " connections without a persistent session");
+            }
         }
 
         /** Rejects a name that the directory's identity file cannot store, since no node could open it afterwards. */

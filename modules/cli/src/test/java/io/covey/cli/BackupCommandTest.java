@@ -190,6 +190,17 @@ class BackupCommandTest {
     }
 
     @Test
+    void restoreChangesThePartitionCountWithinItsLimits() throws Exception {
+        assertThat(restore(BACKUP, "a", "--node", "n1", "--partitions", "4097")).isEqualTo(2);
+        assertThat(restore(BACKUP, "a", "--node", "n1", "--partitions", "0")).isEqualTo(2);
+        assertThat(printed.toString()).contains("--partitions: '0' is not allowed; expected 1 to 4096");
+
+        assertThat(restore(BACKUP, "a", "--node", "n1", "--partitions", "6")).isZero();
+        assertThat(printed.toString()).contains("redistributed them to 6 partitions", "cluster.partitions=6");
+        assertThat(restore(PARTIAL, "b", "--node", "n1", "--partitions", "6")).isEqualTo(1);
+    }
+
+    @Test
     void missingPartitionsAreNoSuccess() throws Exception {
         assertThat(restore(PARTIAL, "a", "--node", "n1")).isEqualTo(1);
         assertThat(printed.toString()).contains("in 1 of 2 partitions", "the missing partitions start empty");

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
@@ -72,6 +73,35 @@ class ReleasedDataTest {
         assertNothingIsMissing();
     }
 
+    /** The file is the response of {@code GET /api/v1/backup} at bb93239, whose clients are owed the same. */
+    @Test
+    void ofABackupFileRestoredToAnotherPartitionCount() throws Exception {
+        Path data = NodeProcess.newData("redistributed");
+        Path file = Files.createDirectories(data).resolve("covey.backup");
+        try (InputStream backup =
+                new GZIPInputStream(ReleasedDataTest.class.getResourceAsStream("/released/bb93239/one.backup.gz"))) {
+            Files.copy(backup, file);
+        }
+
+        String first = data.resolve("data0").toString();
+        assertThat(covey(
+                        "restore",
+                        "--from",
+                        file.toString(),
+                        "--data",
+                        first,
+                        "--node",
+                        "n0",
+                        "--cluster",
+                        "probe",
+                        "--partitions",
+                        "47"))
+                .contains("in 31 of 31 partitions", "redistributed them to 47 partitions", "cluster.partitions=47");
+        startCluster(data, "cluster.partitions=47");
+
+        assertNothingIsMissing();
+    }
+
     static String covey(String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -87,18 +117,19 @@ class ReleasedDataTest {
     }
 
     /** Starts the first node before the others, as a restore requires. */
-    private void startCluster(Path data) throws IOException, InterruptedException {
+    private void startCluster(Path data, String... settings) throws IOException, InterruptedException {
         int[][] ports = LoopbackPorts.free(3, 4);
         String members = String.join(
                 ",", Arrays.stream(ports).map(node -> "127.0.0.1:" + node[2]).toList());
         for (int i = 0; i < ports.length; i++) {
-            List<String> cluster = List.of(
+            List<String> cluster = new ArrayList<>(List.of(
                     "cluster.enabled=true",
                     "cluster.name=probe",
                     "cluster.host=127.0.0.1",
                     "cluster.port=" + ports[i][2],
                     "cluster.event-bus-port=" + ports[i][3],
-                    "cluster.members=" + members);
+                    "cluster.members=" + members));
+            cluster.addAll(List.of(settings));
             nodes.add(NodeProcess.start("n" + i, ports[i][0], ports[i][1], data.resolve("data" + i), cluster));
             if (i == 0) {
                 Waiting.until("the first node waits for the others", () -> nodes.get(0)

@@ -1,7 +1,5 @@
 package io.covey.storage;
 
-import io.covey.bucket.Bucket;
-import io.covey.bucket.Chunk;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -21,6 +19,15 @@ public final class BackupRestore {
      * @throws StorageException if the directory is not empty or not writable, or the file is not a valid backup
      */
     public static BackupContents restore(Path file, Path directory, String node, String cluster) {
+        return restore(file, directory, node, cluster, 0).backup();
+    }
+
+    /**
+     * Like {@link #restore(Path, Path, String, String)}, but redistributes the data to another partition count.
+     *
+     * @param partitions the new count, or 0 for that of the backup
+     */
+    public static RestoreResult restore(Path file, Path directory, String node, String cluster, int partitions) {
         if (!Files.exists(file)) {
             throw new StorageException("cannot restore " + file + ": no such file");
         }
@@ -28,7 +35,12 @@ public final class BackupRestore {
         try (InputStream in = Files.newInputStream(file);
                 NioDisk disk = NioDisk.open(directory)) {
             try {
-                return restore(new BackupReader(in, file.toString()), disk, node, cluster);
+                return restore(
+                        new BackupReader(in, file.toString()),
+                        disk,
+                        new RedistributingSink(disk, directory, partitions),
+                        node,
+                        cluster);
             } catch (IOException | RuntimeException | OutOfMemoryError failure) {
                 for (Path path : created) {
                     Files.delete(path);
@@ -52,19 +64,19 @@ public final class BackupRestore {
         return missing;
     }
 
-    private static BackupContents restore(BackupReader reader, Disk disk, String node, String cluster)
-            throws IOException {
+    private static RestoreResult restore(
+            BackupReader reader, Disk disk, RedistributingSink sink, String node, String cluster) throws IOException {
         ChunkDatabases databases = disk.chunkDatabases();
         if (!disk.list().isEmpty() || !databases.list().isEmpty()) {
             throw new StorageException(disk + " is not empty; move it away, or restore to another directory");
         }
         try {
-            BackupContents contents;
-            try (DirectorySink sink = new DirectorySink(disk)) {
-                contents = reader.readTo(sink);
+            RestoreResult result;
+            try (sink) {
+                result = sink.finish(reader.readTo(sink));
             }
-            new NodeIdentity(node, cluster, contents.partitions()).write(disk);
-            return contents;
+            new NodeIdentity(node, cluster, result.partitions()).write(disk);
+            return result;
         } catch (IOException | RuntimeException | OutOfMemoryError failure) {
             for (String name : disk.list()) { // the directory was empty and is locked, so all files are ours
                 disk.delete(name);
@@ -74,38 +86,6 @@ public final class BackupRestore {
             }
             disk.delete(RocksDatabases.DIRECTORY);
             throw failure;
-        }
-    }
-
-    /** Writes everything but the identity, without which no node starts from an interrupted restore. */
-    private static final class DirectorySink implements BackupReader.Sink, AutoCloseable {
-        private final Disk disk;
-        private ChunkStore store = ChunkStore.none(0);
-
-        DirectorySink(Disk disk) {
-            this.disk = disk;
-        }
-
-        @Override
-        public void head(int format, int partitions, int buckets) throws IOException {
-            store = ChunkStore.open(disk.chunkDatabases(), partitions, false, StorageEvents.NONE);
-        }
-
-        @Override
-        public void bucket(int partition, Bucket bucket, byte[] bytes) throws IOException {
-            new SnapshotFile(partition, 0, true).write(disk, bucket.version(), bytes, bytes.length);
-        }
-
-        @Override
-        public void chunks(int partition, List<Chunk> chunks) throws IOException {
-            if (!(chunks.isEmpty() ? store.awaitWritten(partition) : store.addAndThrottle(partition, chunks))) {
-                throw new IOException("cannot write queued messages: " + store.lastFailure());
-            }
-        }
-
-        @Override
-        public void close() {
-            store.close();
         }
     }
 }

@@ -98,7 +98,8 @@ public final class StorageDirectory {
         }
         if (found.partitions() != mine.partitions()) {
             throw new StorageException("storage.directory: " + disk + " was created with " + found.partitions()
-                    + " partitions, but cluster.partitions is " + mine.partitions() + "; the count cannot be changed");
+                    + " partitions, but cluster.partitions is " + mine.partitions()
+                    + "; to change the count, back up and restore with --partitions");
         }
         return found;
     }

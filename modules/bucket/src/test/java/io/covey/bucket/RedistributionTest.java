@@ -1,0 +1,121 @@
+package io.covey.bucket;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.covey.protocol.EventTopics;
+import io.covey.protocol.Message;
+import io.covey.protocol.QoS;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What {@link RedistributionModelTest} does not reach: inconsistent backups, deadlines, sizes and transient members. */
+class RedistributionTest {
+    private static final int SESSIONS = 30;
+
+    private final PartitionedBuckets before = new PartitionedBuckets(3, 1);
+
+    private void offline(String id, long expirySeconds) {
+        TestBucket bucket = before.ofClient(id);
+        long epoch = bucket.open(id, false, expirySeconds).epoch();
+        bucket.subscribe(id, epoch, "t", QoS.EXACTLY_ONCE);
+        bucket.close(id, epoch);
+    }
+
+    private static void publish(PartitionedBuckets cluster, String text, long incarnation) {
+        TestBucket bucket = cluster.ofClient("subscriber");
+        Message message = bucket.message("t", text, QoS.EXACTLY_ONCE);
+        bucket.run(new Command.Append(message, "publisher", DeduplicationId.ofClient("publisher", incarnation, 1, 1)));
+    }
+
+    /** A backup of a running cluster copied the publisher's session before its first publish, and the queue after. */
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5})
+    void numberThatThePublisherAssignsAgainIsNotADuplicate(int count) {
+        offline("subscriber", TestBucket.NEVER_EXPIRES);
+        publish(before, "old", before.ofClient("publisher").connect("publisher").incarnation());
+
+        PartitionedBuckets after = before.restore(count);
+        publish(after, "new", after.ofClient("publisher").connect("publisher").incarnation());
+
+        assertThat(TestBucket.texts(
+                        after.ofClient("subscriber").connect("subscriber").entries()))
+                .containsExactly("old", "new");
+    }
+
+    @Test
+    void sessionsWithEqualIncarnationsAndDeadlinesAllExpire() {
+        for (int i = 0; i < SESSIONS; i++) {
+            offline("s" + i, 60);
+        }
+
+        TestBucket merged = before.restore(1).buckets.get(0);
+        assertThat(merged.owner.statistics().sessions().all()).isEqualTo(SESSIONS);
+        merged.advanceSeconds(60);
+        merged.tick();
+
+        assertThat(merged.owner.statistics().sessions().all()).isZero();
+    }
+
+    @Test
+    void messageForSessionsOfSeveralPartitionsIsStoredOnce() {
+        for (int i = 0; i < SESSIONS; i++) {
+            offline("s" + i, TestBucket.NEVER_EXPIRES);
+        }
+        before.buckets.forEach(bucket -> bucket.publish("t", "x".repeat(50_000)));
+
+        BucketStatistics merged = before.restore(1).buckets.get(0).owner.statistics();
+
+        assertThat(merged.queues().messages()).isEqualTo(SESSIONS);
+        assertThat(merged.bytes()).isBetween(50_000L, 99_999L);
+    }
+
+    @Test
+    void unpublishedClientEventsKeepTheirOrder() {
+        Command record = new EventCommand.RecordEvents(EventTopics.interestOf("$events/#"), "n1");
+        TestBucket bucket = before.ofClient("c");
+        long epoch = bucket.connect("c").epoch();
+        bucket.batch(
+                record, new Command.Subscribe("c", epoch, List.of(TestBucket.subscription("t", QoS.AT_LEAST_ONCE))));
+        bucket.batch(record, new Command.Unsubscribe("c", epoch, List.of("t")));
+
+        OutboxEffect page = before.restore(5).ofClient("c").tick().get(0).effect();
+
+        assertThat(((OutboxEffect.PublishEvents) page).events())
+                .extracting(event -> event.detail().getClass().getSimpleName())
+                .containsExactly("Subscribed", "Unsubscribed");
+    }
+
+    @Test
+    void clientEventIsStillADuplicateIfTheCountStays() {
+        offline("s", TestBucket.NEVER_EXPIRES);
+        Message message = before.ofClient("s").message("t", "event", QoS.EXACTLY_ONCE);
+        Command event = new Command.Append(message, "", DeduplicationId.ofEvent(0, TestBucket.START_MILLIS, 7));
+        before.ofClient("s").run(event);
+
+        TestBucket restored = before.restore(3).ofClient("s");
+        restored.run(event);
+
+        assertThat(restored.connect("s").entries()).hasSize(1);
+    }
+
+    @Test
+    void messageOfferedToATransientMemberReturnsToItsGroup() {
+        String filter = "$share/g/t";
+        TestBucket group = before.ofShared(filter);
+        group.run(new SharedCommand.Join(filter, "durable", 1, 1, before.shard, true, QoS.AT_LEAST_ONCE, 10, 0));
+        group.run(new SharedCommand.MemberOffline(filter, "durable", 1));
+        group.run(new SharedCommand.Join(filter, "transient", 1, 1, before.shard, false, QoS.AT_LEAST_ONCE, 10, 0));
+        group.run(new Command.Append(group.message("t", "m", QoS.AT_LEAST_ONCE), "p", null, List.of(filter)));
+        assertThat(group.tick())
+                .singleElement()
+                .extracting(OutboxEntry::effect)
+                .isInstanceOf(OutboxEffect.OfferToConnection.class);
+
+        TestBucket restored = before.restore(4).ofShared(filter);
+
+        assertThat(restored.tick()).isEmpty();
+        assertThat(restored.owner.statistics().queues().messages()).isEqualTo(1);
+    }
+}
