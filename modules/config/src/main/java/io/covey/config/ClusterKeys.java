@@ -90,14 +90,19 @@ public final class ClusterKeys {
                     + " cluster.members; required with cluster.dns, and must then be a majority of the nodes")
             .integer(0, 0, 100);
 
+    public static final Key<Integer> INITIAL_MEMBERS = KEYS.define("cluster.initial-members")
+            .describe("with cluster.dns, the cluster size at startup, of which a majority must be present to form or"
+                    + " recover the cluster; 0: cluster.minimum-members")
+            .integer(0, 0, 100);
+
     public static final Key<Integer> RECOVERY_MEMBERS = KEYS.define("cluster.recovery-members")
             .describe("after a full cluster outage, the number of nodes that must be back before recovery from"
                     + " disk starts; 0: all. Data is lost if more than cluster.backup-count nodes are missing")
             .integer(0, 0, 100);
 
     public static final Key<Integer> PARTITIONS = KEYS.define("cluster.partitions")
-            .describe("number of partitions that the data is divided into; cannot be changed later; 0: the"
-                    + " default of 31")
+            .describe("number of partitions that the data is divided into; changing it needs a backup and"
+                    + " restore; 0: the default of 31")
             .knownAs("durable_storage.messages.n_shards", "", "")
             .tuning()
             .integer(0, 0, 4096);

@@ -122,6 +122,6 @@ final class ClusterReader {
                     + configuration.source(ClusterKeys.DNS)
                     + "); expected a majority of the nodes, such as 2 for three nodes");
         }
-        return Math.max(listed, minimum);
+        return Math.max(Math.max(listed, minimum), configuration.get(ClusterKeys.INITIAL_MEMBERS));
     }
 }

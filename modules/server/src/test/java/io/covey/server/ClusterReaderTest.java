@@ -72,6 +72,19 @@ class ClusterReaderTest {
     }
 
     @Test
+    void initialMembersRaiseTheQuorumAtStartupButNotTheMinimum() {
+        ServerSettings settings = settings(List.of(
+                "cluster.enabled=true",
+                "cluster.dns=headless",
+                "cluster.minimum-members=2",
+                "cluster.initial-members=4"));
+
+        assertThat(cluster(settings).formationQuorum()).isEqualTo(3);
+        assertThat(settings.node().membership().configuredMembers()).isEqualTo(4);
+        assertThat(settings.node().membership().minimumMembers()).isEqualTo(2);
+    }
+
+    @Test
     void aClusterHasASecret() {
         List<String> assignments = new ArrayList<>(CLUSTER);
         assertThat(cluster(settings(assignments)).secret()).isNull();
