@@ -2,6 +2,7 @@ package io.covey.bridge;
 
 import io.covey.broker.ClientConnection;
 import io.covey.broker.ClientInput;
+import io.covey.broker.InProcessClient;
 import io.covey.bucket.QueueLimits;
 import io.covey.bucket.Result;
 import io.covey.control.EventLoop;
@@ -26,18 +27,15 @@ import org.jspecify.annotations.Nullable;
  * holds the messages that the remote broker has not acknowledged. Opening the session takes the bridge over from the
  * node that ran it before [single session owner]. Owned by the event loop.
  */
-final class LocalSession implements ClientConnection {
+final class LocalSession extends InProcessClient {
     /** The listener name of all bridges, in metrics and in the client list. */
     static final String LISTENER = "bridge";
 
     private static final long NEVER_EXPIRES_SECONDS = 0xFFFF_FFFFL;
-    private static final int RECEIVE_MAXIMUM_DEFAULT = 65_535;
 
-    private final EventLoop loop;
     private final QueueLimits queue;
     private final Listener owner;
     private final List<PubRel> releases = new ArrayList<>();
-    private @Nullable ClientInput input;
     private @Nullable OutgoingRelay outgoing;
     private @Nullable IncomingRelay incoming;
     private String reason = "this cluster closed the bridge's local connection";
@@ -47,7 +45,6 @@ final class LocalSession implements ClientConnection {
     private List<Result.PendingPubrel> unreleased = List.of();
     private boolean present;
     private boolean ready;
-    private boolean stopped;
 
     /** Callbacks to the bridge that opened the session. */
     interface Listener {
@@ -61,7 +58,7 @@ final class LocalSession implements ClientConnection {
 
     /** @param queue the limits of the queue for the remote broker */
     LocalSession(EventLoop loop, QueueLimits queue, Listener owner) {
-        this.loop = loop;
+        super(loop, LISTENER);
         this.queue = queue;
         this.owner = owner;
     }
@@ -73,23 +70,22 @@ final class LocalSession implements ClientConnection {
      * @param receiveMaximum the maximum number of messages in flight to the remote broker
      */
     void open(Function<ClientConnection, ClientInput> cluster, Credentials credentials, int receiveMaximum) {
-        ClientInput connected = cluster.apply(this);
-        input = connected;
-        connected.writable(false);
         Properties properties = Properties.builder()
                 .add(Property.SESSION_EXPIRY_INTERVAL, NEVER_EXPIRES_SECONDS)
                 .add(Property.RECEIVE_MAXIMUM, receiveMaximum)
                 .build();
-        connected.packet(new Connect(
-                ProtocolVersion.V5,
-                false,
-                false,
-                0,
-                properties,
-                credentials.clientId(),
-                null,
-                credentials.userName(),
-                credentials.password()));
+        connect(
+                cluster,
+                new Connect(
+                        ProtocolVersion.V5,
+                        false,
+                        false,
+                        0,
+                        properties,
+                        credentials.clientId(),
+                        null,
+                        credentials.userName(),
+                        credentials.password()));
     }
 
     /** Starts forwarding messages in both directions. */
@@ -98,16 +94,7 @@ final class LocalSession implements ClientConnection {
         incoming = from;
         releases.forEach(to::release);
         releases.clear();
-        if (input != null && !stopped) {
-            input.writable(true);
-        }
-    }
-
-    /** Sends a packet to this cluster. Must not be called while this cluster sends one. */
-    void packet(ControlPacket packet) {
-        if (input != null && !stopped) {
-            input.packet(packet);
-        }
+        becameWritable();
     }
 
     /** Returns this cluster's Receive Maximum. */
@@ -142,10 +129,7 @@ final class LocalSession implements ClientConnection {
 
     /** Disconnects and keeps the session. Must not be called while this cluster sends a packet. */
     void disconnect() {
-        if (input != null && !stopped) {
-            stopped = true;
-            input.lost();
-        }
+        drop();
     }
 
     @Override
@@ -176,7 +160,7 @@ final class LocalSession implements ClientConnection {
             reason = "this cluster refused the bridge's local connection: " + BridgeLog.code(answer.reason());
             return; // the cluster closes the connection next
         }
-        receiveMaximum = (int) answer.properties().number(Property.RECEIVE_MAXIMUM, RECEIVE_MAXIMUM_DEFAULT);
+        receiveMaximum = receiveMaximumOf(answer);
         present = answer.sessionPresent();
         keepAliveSeconds = (int) answer.properties().number(Property.SERVER_KEEP_ALIVE, 0);
         loop.submit(() -> owner.opened(this, answer));
@@ -203,13 +187,8 @@ final class LocalSession implements ClientConnection {
     }
 
     @Override
-    public void close() {
-        loop.submit(() -> {
-            if (!stopped) {
-                disconnect();
-                owner.ended(this, reason);
-            }
-        });
+    protected void closedByBroker() {
+        owner.ended(this, reason);
     }
 
     @Override
@@ -225,15 +204,5 @@ final class LocalSession implements ClientConnection {
     @Override
     public boolean isInternal() {
         return true;
-    }
-
-    @Override
-    public String remoteAddress() {
-        return LISTENER;
-    }
-
-    @Override
-    public String listener() {
-        return LISTENER;
     }
 }

@@ -37,9 +37,7 @@ public final class SelfTest {
     private final int topicPartition;
     private final int partitions;
     private final long number;
-    private final LoopbackConnection wire = new LoopbackConnection();
-    private @Nullable ClientInput input;
-    private boolean lost;
+    private final LoopbackConnection wire;
     private volatile State state = State.CONNECTING;
     private volatile @Nullable ReasonCode refusal;
 
@@ -55,7 +53,11 @@ public final class SelfTest {
      * Receives the broker's packets. The connection is the caller, so the next packet is submitted to the event loop
      * instead of being sent directly.
      */
-    private final class LoopbackConnection implements ClientConnection {
+    private final class LoopbackConnection extends InProcessClient {
+        LoopbackConnection(EventLoop loop) {
+            super(loop, "");
+        }
+
         @Override
         public boolean isOwn() {
             return true;
@@ -83,31 +85,11 @@ public final class SelfTest {
         }
 
         @Override
-        public void reading(boolean on) {
-            // This client sends no more than three packets.
-        }
-
-        @Override
-        public boolean isWritable() {
-            return true;
-        }
-
-        @Override
         public void close() {
             if (!isOver()) {
                 refused(ReasonCode.UNSPECIFIED_ERROR);
             }
-            loop.submit(SelfTest.this::lose);
-        }
-
-        @Override
-        public String remoteAddress() {
-            return "";
-        }
-
-        @Override
-        public String listener() {
-            return "";
+            super.close();
         }
     }
 
@@ -119,6 +101,7 @@ public final class SelfTest {
      */
     SelfTest(EventLoop loop, int shard, int sessionPartition, int topicPartition, int partitions, long number) {
         this.loop = loop;
+        this.wire = new LoopbackConnection(loop);
         this.shard = shard;
         this.sessionPartition = sessionPartition;
         this.topicPartition = topicPartition;
@@ -141,33 +124,18 @@ public final class SelfTest {
         String clientId = SelfTestClient.id(name(
                 begins,
                 tried -> Partitions.ofClient(SelfTestClient.id(begins + tried), partitions) == sessionPartition));
-        ClientInput connected = to.connect(wire);
-        input = connected;
-        connected.packet(new Connect(ProtocolVersion.V5, false, true, 0, Properties.EMPTY, clientId, null, null, null));
+        wire.connect(
+                to::connect,
+                new Connect(ProtocolVersion.V5, false, true, 0, Properties.EMPTY, clientId, null, null, null));
     }
 
     private void publish() {
         String topic = name(TOPIC, tried -> Partitions.ofTopic(TOPIC + tried, partitions) == topicPartition);
-        packet(new Publish(false, QoS.AT_LEAST_ONCE, true, topic, 1, Properties.EMPTY, NOTHING));
+        wire.packet(new Publish(false, QoS.AT_LEAST_ONCE, true, topic, 1, Properties.EMPTY, NOTHING));
     }
 
     private void disconnect() {
-        packet(new Disconnect(ReasonCode.SUCCESS, Properties.EMPTY));
-    }
-
-    private void packet(ControlPacket packet) {
-        ClientInput connected = input;
-        if (connected != null && !lost) {
-            connected.packet(packet);
-        }
-    }
-
-    private void lose() {
-        ClientInput connected = input;
-        if (connected != null && !lost) {
-            lost = true;
-            connected.lost();
-        }
+        wire.packet(new Disconnect(ReasonCode.SUCCESS, Properties.EMPTY));
     }
 
     private void answered(ReasonCode reason, State next) {
@@ -187,7 +155,7 @@ public final class SelfTest {
 
     /** Cancels the test. Thread-safe. */
     public void abort() {
-        loop.submit(this::lose);
+        loop.submit(wire::drop);
     }
 
     /** Returns whether all packets got a response. Thread-safe. */

@@ -1,7 +1,6 @@
 package io.covey.management;
 
-import io.covey.broker.ClientConnection;
-import io.covey.broker.ClientInput;
+import io.covey.broker.InProcessClient;
 import io.covey.broker.Node;
 import io.covey.bucket.SelfTestClient;
 import io.covey.control.EventLoop;
@@ -11,31 +10,24 @@ import io.covey.protocol.ControlPacket;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Disconnect;
 import io.covey.protocol.Properties;
-import io.covey.protocol.Property;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.ReasonCode;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An in-process MQTT client through which the REST API publishes and subscribes. Its packets take the same path as
  * other clients' packets, but it bypasses authentication and ACLs and is hidden from client listings. Confined to its
  * event loop.
  */
-final class OperatorClient implements ClientConnection {
+final class OperatorClient extends InProcessClient {
     /** The shard on which these clients run. */
     private static final int SHARD = 0;
 
     /** The prefix of these clients' ids. */
     private static final String ID = SelfTestClient.id("operator/");
 
-    private static final int RECEIVE_MAXIMUM_DEFAULT = 65_535;
-
-    private final EventLoop loop;
     private final Listener owner;
-    private @Nullable ClientInput input;
     private String why = "this node closed the connection";
-    private boolean over;
 
     /** Receives the client's events. All methods are called on the event loop and, unless noted, may send packets. */
     interface Listener {
@@ -57,7 +49,7 @@ final class OperatorClient implements ClientConnection {
     }
 
     private OperatorClient(EventLoop loop, Listener owner) {
-        this.loop = loop;
+        super(loop, "management");
         this.owner = owner;
     }
 
@@ -69,37 +61,26 @@ final class OperatorClient implements ClientConnection {
     }
 
     private void begin(Node node) {
-        if (over) {
-            return;
-        }
-        ClientInput connected = node.connect(SHARD, this);
-        input = connected;
-        connected.packet(new Connect(
-                ProtocolVersion.V5, false, true, 0, Properties.EMPTY, ID + UUID.randomUUID(), null, null, null));
-    }
-
-    /** Sends a packet to the broker. Call this on the event loop. */
-    void packet(ControlPacket packet) {
-        if (input != null && !over) {
-            input.packet(packet);
-        }
+        connect(
+                connection -> node.connect(SHARD, connection),
+                new Connect(
+                        ProtocolVersion.V5,
+                        false,
+                        true,
+                        0,
+                        Properties.EMPTY,
+                        ID + UUID.randomUUID(),
+                        null,
+                        null,
+                        null));
     }
 
     /** Disconnects the client. Thread-safe. */
     void disconnect() {
         loop.submit(() -> {
             packet(new Disconnect(ReasonCode.SUCCESS, Properties.EMPTY));
-            end();
+            drop();
         });
-    }
-
-    private void end() {
-        if (!over) {
-            over = true;
-            if (input != null) {
-                input.lost();
-            }
-        }
     }
 
     @Override
@@ -108,14 +89,14 @@ final class OperatorClient implements ClientConnection {
     }
 
     private void take(ControlPacket packet) {
-        if (over) {
+        if (isDropped()) {
             return;
         }
         if (packet instanceof ConnAck ack) {
             if (ack.reason().isError()) {
                 why = "this node refused the connection: " + ack.reason();
             } else {
-                owner.connected(this, (int) ack.properties().number(Property.RECEIVE_MAXIMUM, RECEIVE_MAXIMUM_DEFAULT));
+                owner.connected(this, receiveMaximumOf(ack));
             }
         } else if (packet instanceof Disconnect disconnect) {
             why = "this node closed the connection: " + disconnect.reason();
@@ -130,33 +111,8 @@ final class OperatorClient implements ClientConnection {
     }
 
     @Override
-    public void close() {
-        loop.submit(() -> {
-            if (!over) {
-                end();
-                owner.ended(why);
-            }
-        });
-    }
-
-    @Override
-    public void reading(boolean on) {
-        // No back-pressure is needed, since the listener respects the Receive Maximum.
-    }
-
-    @Override
-    public boolean isWritable() {
-        return true; // the listener drops messages that it cannot handle
-    }
-
-    @Override
-    public String remoteAddress() {
-        return "management";
-    }
-
-    @Override
-    public String listener() {
-        return "management";
+    protected void closedByBroker() {
+        owner.ended(why);
     }
 
     @Override
