@@ -235,7 +235,9 @@ final class BucketState {
     BucketStatistics statistics() {
         return new BucketStatistics(
                 new BucketStatistics.SessionCounts(
-                        sessions.sessions().size() - sessions.selfTests(),
+                        sessions.sessions().size()
+                                - sessions.selfTests()
+                                - sessions.reserved().size(),
                         sessions.connected() - sessions.selfTests(),
                         memoryAccount.expiredSessions()),
                 new BucketStatistics.SubscriptionCounts(index.size(), index.sharedSize()),

@@ -25,7 +25,7 @@ public record BucketStatistics(
             0);
 
     /**
-     * Counts of sessions, both persistent and transient.
+     * Counts of sessions, both persistent and transient, without the queues of sinks.
      *
      * @param connected sessions with a connection
      * @param expired sessions that have expired since this replica was created

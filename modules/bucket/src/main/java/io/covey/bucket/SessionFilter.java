@@ -53,6 +53,7 @@ public record SessionFilter(
                     case CONNECTED -> connected;
                     case AWAY -> !connected && nowMillis - session.disconnectedAtMillis() >= offlineMillisMin;
                 }
+                && (!session.isSinkQueue() || SinkQueues.isReserved(clientIds))
                 && (!queued || durable != null && durable.queue().waiting() > 0)
                 && (!dropped || durable != null && durable.queue().droppedByLimit() > 0)
                 && new SessionSelection(clientIds, true, 0).matchesClientId(session.clientId());

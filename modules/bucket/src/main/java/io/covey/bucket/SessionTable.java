@@ -116,7 +116,7 @@ final class SessionTable {
             put(session);
         }
         session.connect(epoch, open, memoryAccount.limits().window(open.receiveMaximum()));
-        connected++;
+        connected += clients(session);
         if (open.client() != null) {
             events.record(session, new ClientEvent.Connected(continued != null));
         }
@@ -347,7 +347,12 @@ final class SessionTable {
         return selfTests;
     }
 
-    /** Returns how many sessions have a connection. */
+    /** Returns 1 for the session of a client, and 0 for the queue of a sink. */
+    private static int clients(SessionState session) {
+        return SinkQueues.isReserved(session.clientId()) ? 0 : 1;
+    }
+
+    /** Returns how many sessions have a connection, without the queues of sinks. */
     int connected() {
         return connected;
     }
@@ -371,7 +376,7 @@ final class SessionTable {
     /** Restores a session from a snapshot, which lists them oldest first. */
     void add(SessionState session) {
         put(session);
-        connected += session.owner() != null ? 1 : 0;
+        connected += session.owner() != null ? clients(session) : 0;
         update(session);
     }
 
@@ -384,7 +389,7 @@ final class SessionTable {
             session.identify(null); // no event needs the details of an offline session
         }
         session.disconnect(nowMillis);
-        connected--;
+        connected -= clients(session);
         if (!publishWill) { // [MQTT-3.1.2-10]
             session.discardWill();
         }

@@ -125,6 +125,27 @@ class SinkQueuesTest {
     }
 
     @Test
+    void queuesAreNotCountedOrListedAsClients() {
+        bucket.connect("c");
+        append(null, A, B);
+        openAsWorker();
+        openAsWorker();
+        for (int restarts = 0; restarts < 2; restarts++) {
+            assertThat(bucket.owner.statistics().sessions()).isEqualTo(new BucketStatistics.SessionCounts(1, 1, 0));
+            bucket.restart();
+        }
+        assertThat(search("*")).isEqualTo(1);
+        assertThat(search("$sink/*")).isEqualTo(2);
+    }
+
+    private int search(String pattern) {
+        SessionFilter filter =
+                new SessionFilter(pattern, List.of(), SessionFilter.ConnectionState.ANY, false, false, 0);
+        return bucket.<Result.SessionList>run(new MaintenanceCommand.FindSessions(filter, "", 10))
+                .selected();
+    }
+
+    @Test
     void aFullBucketRejectsAllRowsAndAcceptsTheRetry() {
         DeduplicationId origin = DeduplicationId.ofClient("p", 1, 1, 1);
         bucket.room = MemoryPressure.NOTHING;
