@@ -35,6 +35,14 @@ final class SinkWorker implements SinkQueueReader.Listener {
     private static final int RECEIVE_MAXIMUM_MIN = 256;
     private static final int RECEIVE_MAXIMUM_MAX = 65_535;
     private static final int DOUBLINGS_MAX = 30;
+
+    /**
+     * After a write of this many rows, the next one lingers longer. Under sustained load, the overhead of many small
+     * requests or transactions would otherwise take the CPU time that the rows need.
+     */
+    private static final int BUSY_ROWS = 16;
+
+    private static final int BUSY_LINGER_FACTOR = 5;
     private static final int UNLIMITED = Integer.MAX_VALUE;
 
     private final QueueId id;
@@ -53,6 +61,7 @@ final class SinkWorker implements SinkQueueReader.Listener {
     private long startedMillis;
     private State state = State.IDLE;
     private boolean stopping;
+    private boolean busy;
 
     /** The number of consecutive failed writes. */
     private int attempts;
@@ -157,7 +166,8 @@ final class SinkWorker implements SinkQueueReader.Listener {
         if (destination.lingerMicros() == 0 || suspects > 0 || entries.size() >= destination.maxBatchRecords()) {
             loop.atEndOfTurn(this::writeIfLingering);
         } else {
-            timer = loop.schedule(destination.lingerMicros(), this::writeIfLingering);
+            timer = loop.schedule(
+                    destination.lingerMicros() * (busy ? BUSY_LINGER_FACTOR : 1L), this::writeIfLingering);
         }
     }
 
@@ -183,6 +193,7 @@ final class SinkWorker implements SinkQueueReader.Listener {
                 return;
             }
         }
+        busy = batch.size() >= BUSY_ROWS;
         CompletionStage<WriteResult> result;
         try {
             result = Objects.requireNonNull(writer).write(batch);
