@@ -65,7 +65,7 @@ final class SinksCommand extends OperatorCommand {
             return printList(response, "deadLetters", "failedAt", "clientId", "topic", "payload", "reason");
         }
         if (replay) {
-            return printCount(send("POST", with(path + "/dead-letters/replay", "limit", limit)), "replayed");
+            return replayInSlices(path + "/dead-letters/replay");
         }
         return purge ? printCount(send("DELETE", path + "/dead-letters"), "purged") : show(send("GET", path));
     }
@@ -83,9 +83,24 @@ final class SinksCommand extends OperatorCommand {
         }
     }
 
+    /** Repeats the request, because each one replays for only a few seconds. */
+    private int replayInSlices(String path) throws InterruptedException {
+        long replayed = 0;
+        Long remaining = limit;
+        do {
+            JsonObject response = send("POST", with(path, "limit", remaining));
+            replayed += response.getLong("replayed");
+            remaining = response.getLong("remaining", 0L);
+            if (remaining > 0) {
+                System.err.println("covey: " + replayed + " dead letters replayed, " + remaining + " remaining");
+            }
+        } while (remaining > 0);
+        return printCount(new JsonObject().put("replayed", replayed), "replayed");
+    }
+
     private JsonObject send(String method, String path) throws InterruptedException {
         JsonObject response = node.client().send(method, path, null, TIMEOUT);
-        if (response.containsKey("error")) { // a long replay sends status 200 before it can fail
+        if (response.containsKey("error")) { // an earlier release can send it with status 200
             throw new ConfigurationException(response.getString("error"));
         }
         return response;

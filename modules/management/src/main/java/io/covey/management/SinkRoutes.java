@@ -3,6 +3,7 @@ package io.covey.management;
 import io.covey.rpc.ClusterRpc;
 import io.covey.rpc.ClusterRpc.RpcResult;
 import io.covey.rpc.ExpectedNodes;
+import io.covey.sink.ReplayResult;
 import io.covey.sink.SinkException;
 import io.covey.sink.Sinks;
 import io.vertx.core.Future;
@@ -30,7 +31,6 @@ public final class SinkRoutes implements Routes {
     private static final int NOT_FOUND = 404;
     private static final int LISTED = 100;
     private static final int PAYLOAD_BYTES_MAX = 1 << 20;
-    private static final long KEEP_ALIVE_MILLIS = 10_000;
 
     private final RunningBroker broker;
     private final ClusterRpc clusterRpc;
@@ -182,18 +182,26 @@ public final class SinkRoutes implements Routes {
 
     private void replay(RoutingContext context) {
         long limit = Parameters.of(context).number("limit", Long.MAX_VALUE, 1, Long.MAX_VALUE);
-        CompletableFuture<Long> replayed = sinks.replay(configuredName(context), limit);
-        Responses.keepAlive(context, KEEP_ALIVE_MILLIS); // a queue on disk can take minutes
-        await(context, replayed, count -> sendCount(context, "replayed", count));
+        await(context, sinks.replay(configuredName(context), limit), result -> sendReplay(context, result));
+    }
+
+    private static void sendReplay(RoutingContext context, ReplayResult result) {
+        String error = result.error();
+        JsonObject body = new JsonObject().put("replayed", result.replayed()).put("remaining", result.remaining());
+        if (error == null) {
+            AuditLog.setWhat(context, "replayed " + result.replayed() + " dead letters");
+            Responses.json(context, body);
+        } else {
+            AuditLog.setWhat(context, "failed: " + error);
+            Responses.json(context, RunningBroker.UNAVAILABLE, body.put("error", error));
+        }
     }
 
     private void purge(RoutingContext context) {
-        await(context, sinks.purge(configuredName(context)), count -> sendCount(context, "purged", count));
-    }
-
-    private static void sendCount(RoutingContext context, String field, long count) {
-        AuditLog.setWhat(context, field + " " + count + " dead letters");
-        Responses.json(context, new JsonObject().put(field, count));
+        await(context, sinks.purge(configuredName(context)), count -> {
+            AuditLog.setWhat(context, "purged " + count + " dead letters");
+            Responses.json(context, new JsonObject().put("purged", count));
+        });
     }
 
     /** Continues on the management event loop. An operation that cannot complete now gets status 503. */

@@ -19,33 +19,40 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeadLetterReplay implements SinkQueueReader.Listener {
     private static final int RECEIVE_MAXIMUM = 256;
-    private static final int STALL_MICROS = 30_000_000;
+
+    /** A replay starts no copy after this time, so that its response precedes the timeouts of clients and proxies. */
+    private static final int SLICE_MICROS = 8_000_000;
+
+    private static final int TIMEOUT_MICROS = 25_000_000;
 
     private final SinkSettings sink;
     private final SinkPort port;
     private final String dataId;
     private final QueueEntries entries = new QueueEntries();
-    private final CompletableFuture<Long> result = new CompletableFuture<>();
+    private final CompletableFuture<ReplayResult> result = new CompletableFuture<>();
     private @Nullable SinkQueueReader reader;
     private String source = "";
+    private final long max;
     private long wanted;
     private long replayed;
     private boolean copying;
+    private boolean timeIsUp;
 
     DeadLetterReplay(SinkSettings sink, long max, SinkPort port, String dataId) {
         this.sink = sink;
-        this.wanted = max;
+        this.max = max;
         this.port = port;
         this.dataId = dataId;
     }
 
-    /** Returns the future number of replayed letters. Thread-safe. */
-    CompletableFuture<Long> result() {
+    /** Returns the future outcome, which never completes exceptionally. Thread-safe. */
+    CompletableFuture<ReplayResult> result() {
         return result;
     }
 
     void start() {
-        watch(0);
+        var unusedSlice = port.loop().schedule(SLICE_MICROS, () -> timeIsUp = true);
+        var unusedTimeout = port.loop().schedule(TIMEOUT_MICROS, () -> fail("the queues of the sink did not respond"));
         withQueue(this::open);
     }
 
@@ -62,23 +69,13 @@ final class DeadLetterReplay implements SinkQueueReader.Listener {
     }
 
     private void open(Result.SinkQueueList.@Nullable Queue queue) {
-        wanted = queue == null ? 0 : Math.min(wanted, queue.messages());
+        wanted = queue == null ? 0 : Math.min(max, queue.messages());
         if (queue == null || wanted == 0 || result.isDone()) {
-            result.complete(0L);
+            result.complete(new ReplayResult(0, 0, null));
         } else {
             source = dataId + "/" + queue.id() + "/" + queue.token();
             reader = port.open(queue, RECEIVE_MAXIMUM, this);
         }
-    }
-
-    private void watch(long before) {
-        var unused = port.loop().schedule(STALL_MICROS, () -> {
-            if (replayed == before) {
-                fail("the dead-letter queue did not respond");
-            } else if (!result.isDone()) {
-                watch(replayed);
-            }
-        });
     }
 
     void reconcile(Result.SinkQueueList.Queue listed) {
@@ -128,12 +125,12 @@ final class DeadLetterReplay implements SinkQueueReader.Listener {
         replayed += count;
         if (rejection != null) {
             fail("the sink has exceeded a quota: " + rejection.name().toLowerCase(Locale.ROOT));
-        } else if (replayed < wanted) {
+        } else if (replayed < wanted && !timeIsUp) {
             copy();
         } else {
             open.close();
             // The listing follows the acknowledgements in the same lane, so the caller sees the letters gone.
-            withQueue(after -> result.complete(replayed));
+            withQueue(after -> result.complete(new ReplayResult(replayed, wanted - replayed, null)));
         }
     }
 
@@ -142,6 +139,7 @@ final class DeadLetterReplay implements SinkQueueReader.Listener {
         if (reader != null) {
             reader.close();
         }
-        result.completeExceptionally(new SinkException(reason + "; replayed " + replayed + " dead letters"));
+        result.complete(
+                new ReplayResult(replayed, wanted - replayed, reason + "; replayed " + replayed + " dead letters"));
     }
 }

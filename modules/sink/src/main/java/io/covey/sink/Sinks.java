@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
  * operator's requests. No method blocks. Thread-safe.
  *
  * <p>The operations on dead letters concern the whole cluster, so any one node can serve them. They throw {@link
- * NoSuchElementException} for an unknown sink, and their futures fail with a {@link SinkException}.
+ * NoSuchElementException} for an unknown sink, and their futures fail with a {@link SinkException}. A replay
+ * reports its failure in the result instead.
  */
 public final class Sinks {
     /** The most dead letters that one request lists. */
@@ -172,13 +173,13 @@ public final class Sinks {
                                 .toList());
     }
 
-    /** Appends the oldest dead letters to the sink's queues again, and returns their number. */
-    public CompletableFuture<Long> replay(String name, long max) {
+    /** Appends the oldest dead letters to the sink's queues again, for at most a few seconds. */
+    public CompletableFuture<ReplayResult> replay(String name, long max) {
         SinkSettings sink = require(name);
         Supervisor running = supervisor;
         if (running == null || !isSupported()) {
-            return CompletableFuture.failedFuture(
-                    new SinkException(running == null ? NOT_SERVING : "a node runs a release without sinks"));
+            return CompletableFuture.completedFuture(
+                    new ReplayResult(0, 0, running == null ? NOT_SERVING : "a node runs a release without sinks"));
         }
         return running.replay(sink, Math.max(0, max));
     }

@@ -104,7 +104,7 @@ final class Supervisor {
     }
 
     /** Starts a replay of dead letters, unless this node is running one for the sink. Thread-safe. */
-    CompletableFuture<Long> replay(SinkSettings sink, long max) {
+    CompletableFuture<ReplayResult> replay(SinkSettings sink, long max) {
         DeadLetterReplay replay =
                 new DeadLetterReplay(sink, max, port, environment.dataId().get());
         loop.submit(() -> {

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,11 +35,17 @@ final class SimulatedSinks implements SimulationAddOn {
 
     private enum Kind {
         EXACTLY_ONCE,
+        /** Like {@link #EXACTLY_ONCE}, but gets its messages from a republish sink, which also selects its own output. */
+        REPUBLISHED,
         AT_LEAST_ONCE,
         /** Rows become dead letters during outages, so their order is not checked. */
         LIMITED_ATTEMPTS,
         /** The dead letters are purged instead of replayed. */
-        PURGED
+        PURGED;
+
+        boolean isExactlyOnce() {
+            return this == EXACTLY_ONCE || this == REPUBLISHED;
+        }
     }
 
     /** A sink and its target. */
@@ -47,26 +54,39 @@ final class SimulatedSinks implements SimulationAddOn {
         private final List<String> filters;
         private final Kind kind;
         private final SimulatedTarget target;
-        private CompletableFuture<Long> replay = CompletableFuture.completedFuture(0L);
+        private CompletableFuture<?> replay = CompletableFuture.completedFuture(0L);
 
         Checked(World world, String name, List<String> filters, Kind kind) {
             this.name = name;
             this.filters = filters;
             this.kind = kind;
-            this.target = new SimulatedTarget(world, kind == Kind.EXACTLY_ONCE);
+            this.target = new SimulatedTarget(world, kind.isExactlyOnce());
         }
 
         boolean selects(Sent message) {
             return filters.stream().anyMatch(filter -> TopicFilters.matches(filter, message.topic()));
         }
 
-        SinkSettings settings(boolean paused) {
+        Stream<SinkSettings> settings(boolean paused) {
+            Destination external = new ExternalDestination(target);
+            if (kind != Kind.REPUBLISHED) {
+                return Stream.of(settings(name, filters, external, paused));
+            }
+            String relayed = SimulatedRelay.PREFIX + "#";
+            List<String> looping =
+                    Stream.concat(filters.stream(), Stream.of(relayed)).toList();
+            return Stream.of(
+                    settings(name + "-relay", looping, new SimulatedRelay(target.maxBatchRecords()), paused),
+                    settings(name, List.of(relayed), external, paused));
+        }
+
+        private SinkSettings settings(String sink, List<String> topics, Destination destination, boolean paused) {
             return new SinkSettings(
-                    name,
+                    sink,
                     "simulated",
-                    new SinkSettings.Selection(Rule.ofTopics(filters), "", true, kind == Kind.EXACTLY_ONCE ? 4 : 1, 0),
+                    new SinkSettings.Selection(Rule.ofTopics(topics), "", true, kind.isExactlyOnce() ? 4 : 1, 0),
                     new SinkSettings.Delivery(
-                            () -> new ExternalDestination(target),
+                            () -> destination,
                             paused,
                             Duration.ofMillis(20),
                             Duration.ofSeconds(1),
@@ -101,13 +121,14 @@ final class SimulatedSinks implements SimulationAddOn {
     public void begin(World of) {
         world = of;
         checked.add(new Checked(of, "once", List.of("#", "a/1"), Kind.EXACTLY_ONCE));
+        checked.add(new Checked(of, "relayed", List.of("a/1", "w/#"), Kind.REPUBLISHED));
         checked.add(new Checked(of, "again", List.of("a/+", "w/#"), Kind.AT_LEAST_ONCE));
         checked.add(new Checked(of, "limited", List.of("b/1"), Kind.LIMITED_ATTEMPTS));
         checked.add(new Checked(of, "purged", List.of("a/2"), Kind.PURGED));
     }
 
     private List<SinkSettings> settings(boolean paused) {
-        return checked.stream().map(sink -> sink.settings(paused)).toList();
+        return checked.stream().flatMap(sink -> sink.settings(paused)).toList();
     }
 
     @Override
@@ -188,8 +209,7 @@ final class SimulatedSinks implements SimulationAddOn {
             });
         } else {
             sink.target.repair();
-            sink.replay = newest().replay(sink.name, 100);
-            var unused = sink.replay.thenAccept(count -> replayed += count);
+            sink.replay = newest().replay(sink.name, 100).thenAccept(result -> replayed += result.replayed());
         }
     }
 
@@ -221,7 +241,7 @@ final class SimulatedSinks implements SimulationAddOn {
                 throw new AssertionError("sink " + sink.name + " has a message that it did not select: " + payload);
             }
             boolean first = seen.add(payload);
-            if (!first && sink.kind == Kind.EXACTLY_ONCE && message.once()) {
+            if (!first && sink.kind.isExactlyOnce() && message.once()) {
                 throw new AssertionError("[exactly once] sink " + sink.name + " has twice: " + payload);
             }
             if (first

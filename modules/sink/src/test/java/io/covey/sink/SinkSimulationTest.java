@@ -64,6 +64,17 @@ class SinkSimulationTest {
 
     @Tag("slow")
     @Test
+    void republishedMessagesThatLoseTheirDeduplicationIdAreCaught() {
+        assertCaught(
+                "[exactly once] sink relayed",
+                command -> command instanceof Command.AppendToSinks append
+                                && append.rows().get(0).queue().matches(".*/relayed/\\d+")
+                        ? new Command.AppendToSinks(append.rows(), null)
+                        : command);
+    }
+
+    @Tag("slow")
+    @Test
     void aWorkerThatOpensItsQueueWithCleanStartIsCaught() {
         assertCaught(
                 " lacks ",

@@ -76,16 +76,35 @@ function SinkList() {
   return html`<${Card}><${Answered} from=${found}>${show}<//><//>`;
 }
 
+/**
+ * Repeats the request, because each one replays for only a few seconds.
+ *
+ * @param {string} path the dead letters of a sink
+ * @returns {Promise<number>} how many were replayed
+ */
+async function replay(path) {
+  let result = await ask(`${path}/replay`, {method: 'POST'});
+  let replayed = result.replayed;
+  while (result.remaining > 0) {
+    result = await ask(`${path}/replay?limit=${result.remaining}`, {method: 'POST'});
+    replayed += result.replayed;
+  }
+  if (result.error) { // a node of an earlier release can send it with status 200
+    throw new Error(result.error);
+  }
+  return replayed;
+}
+
 /** @param {{path: string, count: number, mayChange: boolean}} properties */
 function DeadLetters({path, count, mayChange}) {
   const found = useAnswer(`${path}?limit=${DEAD_LETTERS_SHOWN}`, REFRESH_SECONDS);
   const work = useWork(async (/** @type {boolean} */ purge) => {
-    const result = await ask(purge ? path : `${path}/replay`, {method: purge ? 'DELETE' : 'POST'});
-    found.reload();
-    if (result.error) { // a long replay sends status 200 before it can fail
-      throw new Error(result.error);
+    try {
+      return purge ? t('sinks.purged', {n: (await ask(path, {method: 'DELETE'})).purged})
+        : t('sinks.replayed', {n: await replay(path)});
+    } finally {
+      found.reload();
     }
-    return purge ? t('sinks.purged', {n: result.purged}) : t('sinks.replayed', {n: result.replayed});
   });
   const actions = mayChange && count > 0 && html`
     <button class="small" disabled=${work.busy} onClick=${() => work.run(false)}>${t('sinks.replay')}</button>

@@ -1,0 +1,88 @@
+package io.covey.sink;
+
+import io.covey.broker.SinkInput;
+import io.covey.broker.SinkPort;
+import io.covey.bucket.QuotaReason;
+import io.covey.protocol.Message;
+import io.covey.protocol.Properties;
+import io.covey.protocol.QoS;
+import io.covey.targets.QueueIdentity;
+import io.covey.targets.SinkRecord;
+import io.covey.targets.WriteResult;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/**
+ * Republishes rows unchanged below {@link #PREFIX}. {@link Republisher} rejects a topic with {@code $}, but only that
+ * hides the messages from the simulation's own subscribers of {@code #}.
+ */
+record SimulatedRelay(int maxBatchRecords) implements Destination {
+    static final String PREFIX = "$relay/";
+
+    @Override
+    public int maxBatchBytes() {
+        return 4_096;
+    }
+
+    @Override
+    public int lingerMicros() {
+        return 0;
+    }
+
+    @Override
+    public Writer open(QueueIdentity queue, SinkPort port) {
+        return new Writer() {
+            @Override
+            public CompletionStage<WriteResult> write(List<QueuedRow> rows) {
+                CompletableFuture<WriteResult> result = new CompletableFuture<>();
+                long nowMillis = port.loop().clusterMillis();
+                port.republish(
+                        queue.id(),
+                        rows.stream()
+                                .map(row -> convert(queue.sink(), row, nowMillis))
+                                .toList(),
+                        new Completion(result));
+                return result;
+            }
+
+            @Override
+            public void close() {
+                // The port belongs to the node.
+            }
+        };
+    }
+
+    private static SinkPort.Republished convert(String sink, QueuedRow row, long nowMillis) {
+        SinkRecord record = row.record();
+        Message message = new Message(
+                PREFIX + record.topic(),
+                record.row().body(),
+                QoS.AT_LEAST_ONCE,
+                false,
+                Properties.EMPTY,
+                nowMillis,
+                Message.NEVER);
+        List<String> through =
+                Stream.concat(row.republishedBy().stream(), Stream.of(sink)).toList();
+        return new SinkPort.Republished(record.position(), new SinkInput(message, record.clientId(), "", "", through));
+    }
+
+    private record Completion(CompletableFuture<WriteResult> result) implements SinkPort.RepublishCallback {
+        @Override
+        public void published() {
+            result.complete(WriteResult.DELIVERED);
+        }
+
+        @Override
+        public void rejected(int published, QuotaReason reason) {
+            result.complete(new WriteResult.Retry(published, reason.name()));
+        }
+    }
+
+    @Override
+    public void close() {
+        // There are no connections or threads.
+    }
+}
