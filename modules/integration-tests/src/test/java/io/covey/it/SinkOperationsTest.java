@@ -2,6 +2,7 @@ package io.covey.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.testkit.LoopbackPorts;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,6 +11,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.eclipse.paho.client.mqttv3.MqttClient;
+import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -146,6 +149,33 @@ class SinkOperationsTest {
         assertThat(covey(0, "dead", "--purge")).contains("1 dead letters purged");
         awaitCount("dead", "deadLetters", 0);
         assertThat(cluster.node(1).get("/api/v1/audit")).contains("replayed 1 dead letters", "purged 1 dead letters");
+    }
+
+    @Test
+    void theQueuesOfARemovedSinkHaveMetricsAndAreNoClients() throws Exception {
+        int[] ports = LoopbackPorts.free(2);
+        Path data = NodeProcess.newData("orphan");
+        List<String> sink = List.of(
+                "sinks.gone.type=republish", "sinks.gone.topics=in", "sinks.gone.topic=out", "sinks.gone.paused=true");
+        NodeProcess node = NodeProcess.start("orphan", ports[0], ports[1], data, sink);
+        try (MqttClient client = new MqttClient(node.uri(), "publisher", new MemoryPersistence())) {
+            node.awaitReady();
+            client.connect();
+            client.publish("in", new byte[] {1}, 1, false);
+            client.disconnect();
+        } finally {
+            node.terminate();
+        }
+
+        NodeProcess restarted = NodeProcess.start("orphan", ports[0], ports[1], data, List.of());
+        try {
+            restarted.awaitReady();
+            Waiting.atMost(TIMEOUT).untilAsserted(() -> assertThat(restarted.get("/metrics"))
+                    .contains("covey_sink_orphaned_rows{sink=\"gone\"} 1.0", "\nmqtt_sessions 0.0"));
+            assertThat(restarted.get("/api/v1/clients")).doesNotContain("$sink/");
+        } finally {
+            restarted.kill();
+        }
     }
 
     @Test

@@ -148,6 +148,19 @@ public enum Metric {
             "Above 0: run `covey sinks NAME --dead-letters`, fix the cause, then replay or purge them. Every "
                     + "node reports the whole cluster, so aggregate with max().",
             "sink"),
+    SINK_ORPHANED_ROWS(
+            Kind.GAUGE,
+            "covey_sink_orphaned_rows",
+            "queued rows and dead letters of a sink that is not configured on this node",
+            "Configure the sink again, or delete them with `covey sessions '$sink/NAME/*' --delete`. Every node "
+                    + "reports the whole cluster, so aggregate with max().",
+            "sink"),
+    SINK_ORPHANED_BYTES(
+            Kind.GAUGE,
+            "covey_sink_orphaned_bytes",
+            "size of the rows in covey_sink_orphaned_rows, which counts towards the common limit of sinks",
+            "Every node reports the whole cluster, so aggregate with max().",
+            "sink"),
     SINK_FULL(
             Kind.GAUGE,
             "covey_sink_full",
@@ -277,7 +290,7 @@ public enum Metric {
     QUEUE_MESSAGES(
             Kind.GAUGE,
             "mqtt_queue_messages",
-            "messages queued for sessions in owned partitions, including those in flight",
+            "messages queued for sessions and sinks in owned partitions, including those in flight",
             "Growing steadily: subscribers are offline or too slow. Use `covey explain` on one of them."),
     QUEUE_BYTES(
             Kind.GAUGE,

@@ -78,6 +78,10 @@ final class NodeSinks {
             metrics.put(Metric.SINK_FULL, name, status.full() ? 1 : 0);
             metrics.put(Metric.SINK_PAUSED, name, status.paused() ? 1 : 0);
         }
+        sinks.orphans().forEach((name, backlog) -> {
+            metrics.put(Metric.SINK_ORPHANED_ROWS, name, backlog.queued() + backlog.deadLetters());
+            metrics.put(Metric.SINK_ORPHANED_BYTES, name, backlog.bytes());
+        });
     }
 
     /** Adds the reasons that have not occurred, because Prometheus cannot see the increase of a new series. */
