@@ -145,6 +145,25 @@ class DashboardTest {
     }
 
     @Test
+    void theOverviewLeadsToTheDeadLettersOfASink() throws Exception {
+        node.patch(
+                "/api/v1/configuration",
+                """
+                {"sinks.rooms.type": "republish", "sinks.rooms.topics": "rooms", "sinks.rooms.topic": "${payload.room}"}
+                """);
+        try (MqttClient sensor = client("roomless")) {
+            sensor.connect();
+            sensor.publish("rooms", new byte[] {'{', '}'}, 1, false);
+            sensor.disconnect();
+        }
+        browser.go("overview");
+        browser.below("Sink rooms has 1 dead letter", "Dead letters").click();
+        node.patch("/api/v1/configuration", "{\"sinks.rooms.topic\": \"rooms/unknown\"}");
+        browser.named("Replay").click();
+        browser.awaitText("Queued 1 dead letter again");
+    }
+
+    @Test
     void twoDevicesWithOneClientIdAreTold() throws Exception {
         MqttClient device = client("twin");
         device.connect();

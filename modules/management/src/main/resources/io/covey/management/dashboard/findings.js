@@ -96,6 +96,33 @@ function ofBridge(bridge) {
   return found;
 }
 
+/**
+ * @param {{name: string, state: string, problem: string, deadLetters: number, notConfiguredOn: string[]}} sink an entry of
+ *     GET /api/v1/sinks
+ * @returns {object[]} its findings
+ */
+function ofSink(sink) {
+  const name = html`<${Said} text=${sink.name} />`;
+  const page = {link: t('findings.whatToDo'), href: address('sinks', {id: sink.name})};
+  const found = [];
+  if (sink.state === 'full') {
+    found.push({key: `sink full ${sink.name}`, kind: 'bad', title: t('findings.sinkFull', {name}), text: t('findings.sinkRejects'), ...page});
+  }
+  if (sink.problem) {
+    found.push({key: `sink problem ${sink.name}`, kind: 'bad', title: t('findings.sinkCannotDeliver', {name}),
+      text: html`<${Said} text=${sink.problem} />`, ...page});
+  }
+  if (sink.notConfiguredOn.length > 0) {
+    found.push({key: `sink nodes ${sink.name}`, kind: 'warning', title: t('findings.sinkPartlyConfigured', {name}),
+      text: t('sinks.notConfiguredOn', {nodes: sink.notConfiguredOn.join(', ')}), ...page});
+  }
+  if (sink.deadLetters > 0) {
+    found.push({key: `sink dead letters ${sink.name}`, kind: 'warning',
+      title: t('findings.sinkDeadLetters', {name, n: sink.deadLetters}), ...page, link: t('common.deadLetters')});
+  }
+  return found;
+}
+
 function ofRivals(event) {
   return {
     key: `rivals ${event.clientId}`,
@@ -131,8 +158,8 @@ function ofRefusals(refusals) {
   })];
 }
 
-export function findings(nodes, refusals, bridges) {
-  const found = [...nodes.nodes.flatMap(ofNode), ...nodes.nodes.flatMap(ofDisk), ...bridges.flatMap(ofBridge)];
+export function findings(nodes, refusals, bridges, sinks) {
+  const found = [...nodes.nodes.flatMap(ofNode), ...nodes.nodes.flatMap(ofDisk), ...bridges.flatMap(ofBridge), ...sinks.flatMap(ofSink)];
   const ready = nodes.nodes.filter((node) => node.state === 'ready').length;
   if (ready < nodes.nodesNeeded) {
     found.unshift({key: 'few', kind: 'bad', title: t('findings.clusterNoQuorum'),

@@ -26,8 +26,8 @@ function Figure({name, value, href}) {
   return html`<div class="figure"><b>${value}</b><span>${href ? html`<a href=${href}>${name}</a>` : name}</span></div>`;
 }
 
-function Findings({nodes, refusals, bridges}) {
-  const found = findings(nodes, refusals, bridges);
+function Findings({nodes, refusals, bridges, sinks}) {
+  const found = findings(nodes, refusals, bridges, sinks);
   if (found.length === 0) {
     return html`<${Notice} kind="good" title=${t('overview.clusterHealthy')}>
       ${t('overview.healthyDetail', {n: nodes.nodes.filter((node) => node.state === 'ready').length, all: nodes.nodes.length})}<//>`;
@@ -83,10 +83,12 @@ export function Overview() {
   const nodes = useAnswer('nodes', NODES_SECONDS);
   const refusals = useAnswer('refusals?limit=100', REFUSALS_SECONDS);
   const bridges = useAnswer('bridges', NODES_SECONDS);
+  const sinks = useAnswer('sinks', NODES_SECONDS);
   const history = useHistory(nodes);
   return html`<${Title} text=${t('common.overview')} />
     <${Answered} from=${nodes}>${(answer) => html`
-      <${Findings} nodes=${answer} refusals=${refusals.answer?.refusals ?? []} bridges=${bridges.answer?.bridges ?? []} />
+      <${Findings} nodes=${answer} refusals=${refusals.answer?.refusals ?? []} bridges=${bridges.answer?.bridges ?? []}
+        sinks=${sinks.answer?.sinks ?? []} />
       <div class="figures">
         <${Figure} name=${t('overview.connections')} value=${number(sum(answer.nodes, 'connections'))} href=${address('clients', {state: 'connected'})} />
         <${Figure} name=${t('overview.incomingRate')} value=${number(sum(answer.nodes, 'receivedPerSecond'))} />
