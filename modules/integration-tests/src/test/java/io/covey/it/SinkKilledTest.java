@@ -101,7 +101,7 @@ class SinkKilledTest {
         });
     }
 
-    private static void verify(NumberedPublisher publisher, List<String> payloads, boolean once) {
+    static void verify(NumberedPublisher publisher, List<String> payloads, boolean once) {
         String prefix = publisher.clientId + " ";
         List<Integer> numbers = payloads.stream()
                 .filter(payload -> payload.startsWith(prefix))
