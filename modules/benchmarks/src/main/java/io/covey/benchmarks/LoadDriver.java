@@ -23,7 +23,8 @@ import picocli.CommandLine.Command;
             ReconnectStormCommand.class,
             ConnectCommand.class,
             IdleCommand.class,
-            RetainedCommand.class
+            RetainedCommand.class,
+            SinksCommand.class
         })
 public final class LoadDriver {
 

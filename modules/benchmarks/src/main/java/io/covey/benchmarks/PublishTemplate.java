@@ -15,6 +15,7 @@ final class PublishTemplate {
     private final int streamId;
     private final boolean withPacketId;
     private final boolean withProperties;
+    private final int headBytes;
 
     private static final int RETAIN = 1;
 
@@ -23,16 +24,23 @@ final class PublishTemplate {
 
     /** @param padding the payload after its 20-byte header; shared by all templates of a run */
     PublishTemplate(String topic, int streamId, int qos, byte[] padding, int version) {
-        this(topic, streamId, qos, padding, version, 0);
+        this(topic, streamId, qos, padding, version, 0, PAYLOAD_HEAD_BYTES);
     }
 
     /** Creates a template with RETAIN. Null padding gives an empty payload, which deletes the retained message. */
     static PublishTemplate retained(String topic, int streamId, int qos, byte @Nullable [] padding, int version) {
-        return new PublishTemplate(topic, streamId, qos, padding, version, RETAIN);
+        return new PublishTemplate(topic, streamId, qos, padding, version, RETAIN, PAYLOAD_HEAD_BYTES);
     }
 
-    private PublishTemplate(String topic, int streamId, int qos, byte @Nullable [] padding, int version, int flags) {
-        int payloadBytes = padding == null ? 0 : PAYLOAD_HEAD_BYTES + padding.length;
+    /** Creates a template whose messages all have the same payload, without the 20-byte header. */
+    static PublishTemplate constant(String topic, int qos, byte[] payload, int version) {
+        return new PublishTemplate(topic, 0, qos, payload, version, 0, 0);
+    }
+
+    private PublishTemplate(
+            String topic, int streamId, int qos, byte @Nullable [] padding, int version, int flags, int headBytes) {
+        this.headBytes = headBytes;
+        int payloadBytes = padding == null ? 0 : headBytes + padding.length;
         this.head = WireFormat.publishHead(topic, qos, payloadBytes, version);
         this.head[0] |= (byte) flags;
         this.streamId = streamId;
@@ -42,7 +50,7 @@ final class PublishTemplate {
     }
 
     int bytes() {
-        int payloadBytes = padding == null ? 0 : PAYLOAD_HEAD_BYTES + padding.length;
+        int payloadBytes = padding == null ? 0 : headBytes + padding.length;
         return head.length + (withPacketId ? 2 : 0) + (withProperties ? 1 : 0) + payloadBytes;
     }
 
@@ -57,6 +65,9 @@ final class PublishTemplate {
         if (padding == null) {
             return;
         }
-        out.putInt(streamId).putLong(sequence).putLong(sentNanos).put(padding);
+        if (headBytes > 0) {
+            out.putInt(streamId).putLong(sequence).putLong(sentNanos);
+        }
+        out.put(padding);
     }
 }

@@ -22,6 +22,7 @@ class LoadDriverTest {
         assertRefused("offline needs --qos 1 or 2", "offline", "--qos", "0");
         assertRefused("--publishers must be from 1 to 10", "offline", "--sessions", "10", "--publishers", "11");
         assertRefused("transient does not support --persistent; use dense", "transient", "--persistent");
+        assertRefused("sinks needs --covey, --mosquitto or both", "sinks", "--target", "HTTP", "--address", "x");
         assertRefused("'localhost' is not host:port", "dense", "--nodes", "localhost");
     }
 

@@ -1,0 +1,134 @@
+# shellcheck shell=bash disable=SC2154,SC2034 # the variables belong to scripts/bench
+# The scenario `sinks` of scripts/bench, which sources this file. See docs/benchmarks.md.
+
+[[ ",$targets" =~ ^(,(http|postgres|kafka|rules))+$ ]] || fail "--targets must be a list of http, postgres, kafka and rules"
+if ((cluster > 0)) || [ -n "$nodes$tls$flashmq" ] || [ "$levels" != 1 ]; then
+  fail "sinks runs one node and Mosquitto, without TLS, at QoS 1"
+fi
+
+declare -A addresses=(
+  [http]=http://127.0.0.1:$((base + 400))/rows
+  [postgres]=jdbc:postgresql://127.0.0.1:$((base + 401))/postgres
+  [kafka]=127.0.0.1:$((base + 402))
+)
+
+write_sinks() {
+  cat <<YAML
+sinks:
+  http:
+    type: http
+    sql: SELECT timestamp, clientid AS device, payload.temp AS temp, payload.rpm AS rpm FROM "bench/http/+"
+    url: ${addresses[http]}
+    format: ndjson
+  postgres:
+    type: sql
+    topics: bench/postgres/+
+    url: ${addresses[postgres]}
+    user-name: bench
+    statement: |
+      INSERT INTO readings VALUES (to_timestamp(\${timestamp} / 1000.0), \${clientid}, \${payload.temp}, \${payload.rpm})
+  kafka:
+    type: kafka
+    topics: bench/kafka/+
+    servers: ${addresses[kafka]}
+    topic: readings
+YAML
+}
+
+# Starts PostgreSQL with its default settings, which include synchronous commits.
+start_postgres() {
+  local bin user=() data=$scratch/postgres
+  bin=$(find /usr/lib/postgresql/*/bin -maxdepth 0 2>/dev/null | sort -V | tail -n 1) ||
+    fail "PostgreSQL is not installed: apt-get install postgresql"
+  mkdir "$data"
+  if ((EUID == 0)); then
+    user=(setpriv --reuid=postgres --regid=postgres --clear-groups)
+    chmod a+x "$scratch"
+    chown postgres "$data"
+  fi
+  (cd / && "${user[@]}" "$bin/initdb" -D "$data" -U bench -A trust -E UTF8 --locale=C --no-sync >/dev/null)
+  (cd / && exec "${user[@]}" "$bin/postgres" -D "$data" -k '' -h 127.0.0.1 -p $((base + 401))) >"$scratch/postgres.log" 2>&1 &
+  remote_pids+=($!)
+  await 60 PostgreSQL "$!" "$scratch/postgres.log" "$bin/pg_isready" -q -h 127.0.0.1 -p $((base + 401))
+}
+
+start_kafka() {
+  local java=(java -XX:+UseSerialGC -Xms512m -Xmx512m -cp "$module/target/lib/*") file=$scratch/kafka.properties
+  cat >"$file" <<PROPERTIES
+process.roles=broker,controller
+node.id=1
+log.dirs=$scratch/kafka
+controller.quorum.voters=1@127.0.0.1:$((base + 403))
+controller.listener.names=CONTROLLER
+listeners=PLAINTEXT://${addresses[kafka]},CONTROLLER://127.0.0.1:$((base + 403))
+num.partitions=4
+PROPERTIES
+  "${java[@]}" kafka.tools.StorageTool format -t covey-bench-cluster-1w -c "$file" >"$scratch/kafka.log" 2>&1 ||
+    fail "cannot format Kafka's directory: $(tail -n 5 "$scratch/kafka.log")"
+  "${java[@]}" kafka.Kafka "$file" >"$scratch/kafka.log" 2>&1 &
+  remote_pids+=($!)
+  await 120 Kafka "$!" "$scratch/kafka.log" accepts $((base + 402))
+}
+
+# measure_target NAME: adds the medians of one target to the summary.
+measure_target() {
+  local sides=()
+  [[ "$brokers" != *mosquitto* ]] || sides+=(--mosquitto "127.0.0.1:$((base - 1))" --mosquitto-pid "$mosquitto_pid")
+  [[ "$brokers" != *covey* ]] || sides+=(--covey "$nodes" --covey-pid "$pids")
+  [ "$1" = http ] || "start_$1"
+  driver sinks --target "${1^^}" --address "${addresses[$1]}" "${sides[@]}" --rounds "$rounds" \
+    --warmup-rounds "$warmup_rounds" "${driver_options[@]}" | tee "$scratch/run" || fail "the run with $1 failed"
+  grep '^{' "$scratch/run" | tee -a "${out:-/dev/null}" >"$scratch/results"
+  summarize "$1, medians of $rounds" >>"$scratch/summary"
+}
+
+# The filters share their first levels with the topics of the load, so that each lookup descends into the trie.
+write_unmatched_rules() {
+  echo "sinks:"
+  for ((i = 0; i < 1000; i++)); do
+    printf '  rule-%s:\n    type: republish\n    topic: alarms/%s\n' "$i" "$i"
+    printf '    sql: SELECT payload.temp AS temp FROM "bench/+/+/alarm-%s" WHERE temp > 80\n' "$i"
+  done
+}
+
+# Runs the scenario `transient` alternately on a node without sinks and on one whose rules do not match.
+measure_rules() {
+  local label round name
+  local -A options
+  write_unmatched_rules >"$scratch/rules.yaml"
+  : >"$scratch/none.yaml"
+  : >"$scratch/results"
+  for label in none rules; do
+    base=$((base + 1)) nodes='' instance=-$label configuration=$scratch/$label.yaml
+    [ -z "$covey_pid" ] || remote_pids+=("$covey_pid")
+    start_covey
+    options[$label]="--nodes=$nodes --pid=$pids"
+  done
+  for ((round = 1 - warmup_rounds; round <= rounds; round++)); do
+    for label in none rules; do
+      # shellcheck disable=SC2086 # two options
+      driver transient --label "$label" ${options[$label]} --warmup 1 --seconds 3 | tee "$scratch/run" ||
+        fail "the run with the node '$label' failed"
+      ((round <= 0)) || grep '^{' "$scratch/run" | tee -a "${out:-/dev/null}" >>"$scratch/results"
+    done
+  done
+  {
+    printf '\n%-34s %11s %11s %16s\n' "transient, medians of $rounds" "no rules" "1,000 rules" ratio
+    for name in messagesPerSecond cpuMicrosPerMessage; do
+      awk -v n="$(meaning "$name")" -v a="$(values none 1 "$name" | median)" -v b="$(values rules 1 "$name" | median)" \
+        'BEGIN { f = a >= 100 ? "%11.0f" : "%11.2f"; printf "%-34s " f " " f " %16.2f\n", n, a, b, b / a }'
+    done
+  } >>"$scratch/summary"
+}
+
+if [ "$targets" != rules ]; then
+  configuration=$scratch/sinks.yaml
+  write_sinks >"$configuration"
+  [[ "$brokers" != *mosquitto* ]] || start_mosquitto
+  [[ "$brokers" != *covey* ]] || start_covey
+fi
+for name in http postgres kafka; do
+  [[ "$targets" != *$name* ]] || measure_target "$name"
+done
+[[ "$targets" != *rules* ]] || measure_rules
+cat "$scratch/summary"
