@@ -29,6 +29,7 @@ class ComposeTest {
     private static final String PORT = "COVEY_PORT";
     private static final String HAPROXY = "covey-it-haproxy:local";
     private static final String PROMETHEUS = "covey-it-prometheus:local";
+    private static final String POSTGRES = "covey-it-postgres:local";
     private static final String PROMETHEUS_PORT = "COVEY_PROMETHEUS_PORT";
 
     private final String project = "covey-it-" + ProcessHandle.current().pid();
@@ -45,11 +46,12 @@ class ComposeTest {
 
     @Test
     void clientsFindTheirSessionsThroughHaproxyWhicheverBrokerDies() throws Exception {
-        ExternalTools.require("docker-compose", "haproxy", "prometheus");
+        ExternalTools.require("docker-compose", "haproxy", "prometheus", "/usr/lib/postgresql/*/bin/postgres");
         Map<String, String> environment = environment();
         String images = NodeImage.root().resolve("scripts/program-image").toString();
         run(Map.of(), images, "haproxy", HAPROXY);
         run(Map.of(), images, "prometheus", PROMETHEUS);
+        run(Map.of(), NodeImage.root().resolve("scripts/postgres-image").toString(), POSTGRES);
         InetSocketAddress proxy =
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(environment.get(PORT)));
         try {
@@ -71,11 +73,23 @@ class ComposeTest {
                     reader.receive(probe.topic("x"), expected, 1);
                 }
                 reader.quiet();
+                aReadingReachesPostgres(environment, probe);
             }
             prometheusKnowsAllBrokers(environment);
         } finally {
             compose(environment, "down", "-v", "--timeout", "20");
         }
+    }
+
+    /** Follows the first step of docs/sink-tutorial.md. */
+    private void aReadingReachesPostgres(Map<String, String> environment, Probe probe) throws Exception {
+        connected(probe, new ConnectBytes(Mqtt.V5, "pump-0"), false)
+                .publish("plant/0/state", "{\"seq\": 1, \"temp\": 21.5}", 1)
+                .disconnect();
+        String query = "SELECT device, seq, temp FROM readings";
+        Waiting.untilDone("the row is stored", () -> assertThat(
+                        compose(environment, "exec", "-T", "postgres", "psql", "-U", "plant", "-Atc", query))
+                .isEqualTo("pump-0|1|21.5\n"));
     }
 
     /** It finds them by the names that they have there, and has the rules. */
@@ -105,6 +119,8 @@ class ComposeTest {
     private Map<String, String> environment() throws Exception {
         Map<String, String> environment = new HashMap<>();
         environment.put("COMPOSE_PROFILES", "proxy");
+        environment.put("COMPOSE_FILE", "docker-compose.yml:deploy/postgres/docker-compose.yml");
+        environment.put("COVEY_POSTGRES_IMAGE", POSTGRES);
         environment.put("COVEY_IMAGE", NodeImage.name());
         environment.put("COVEY_HAPROXY_IMAGE", HAPROXY);
         environment.put("COVEY_PROMETHEUS_IMAGE", PROMETHEUS);
