@@ -8,8 +8,11 @@ import io.covey.bucket.SinkQueues;
 import io.covey.control.FeatureLevel;
 import io.covey.protocol.QoS;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -50,12 +53,13 @@ final class SinkAppends {
         if (rules == null || !rules.matches(publication.message.topic()) || !isSupported()) {
             return null;
         }
-        QuotaReason full = rules.evaluate(publication.owner.sinkInput(publication), rows);
+        QuotaReason full = rules.evaluate(publication.owner.sinkInput(publication), rows, shard.tracer);
         BackPressureSource congested = null;
         if (!rows.isEmpty()) {
             full = shard.lanes.state.storageFull() ? QuotaReason.STORAGE : full;
             if (full != null && publication.owner.isRejectable()) {
                 publication.refused = full;
+                trace(publication, rows, full);
             } else if (rows.size() == 1) {
                 congested = submit(publication, partitionOf(rows.get(0)), List.of(rows.get(0)));
             } else {
@@ -90,8 +94,24 @@ final class SinkAppends {
         publication.outstanding++;
         publication.matched++;
         publication.owner.sentToSinks(publication, partition);
-        append(partition, some, publication.origin, publication::confirmed);
+        append(partition, some, publication.origin, rejection -> {
+            trace(publication, some, rejection);
+            publication.confirmed(rejection);
+        });
         return shard.lanes.lane(partition).congestion();
+    }
+
+    private void trace(Publication publication, List<Command.AppendToSinks.Row> some, @Nullable QuotaReason rejection) {
+        Tracer tracer = shard.tracer;
+        if (tracer == null) {
+            return;
+        }
+        Set<String> sinks = new LinkedHashSet<>();
+        some.forEach(row -> sinks.add(SinkQueues.sinkOf(row.queue())));
+        String publisher = publication.owner.sinkInput(publication).clientId();
+        SinkTracer.Outcome outcome = rejection == null ? SinkTracer.Outcome.QUEUED : SinkTracer.Outcome.REJECTED;
+        String reason = rejection == null ? "" : rejection.name().toLowerCase(Locale.ROOT);
+        sinks.forEach(sink -> tracer.sinkStep(publisher, publication.message, sink, outcome, reason));
     }
 
     /** Appends rows to the queues of one partition. The callback receives the quota that rejected them, or null. */

@@ -19,8 +19,9 @@ public interface SinkRouter {
      * Evaluates the rules that the preceding call of {@link #matches} has found.
      *
      * @param rows receives the output
+     * @param tracer receives the outcome of each rule; null while no trace is running
      * @return the reason if a sink with output is full, otherwise null
      */
     @Nullable
-    QuotaReason evaluate(SinkInput input, List<Command.AppendToSinks.Row> rows);
+    QuotaReason evaluate(SinkInput input, List<Command.AppendToSinks.Row> rows, @Nullable SinkTracer tracer);
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * so otherwise the cost is one null check. Called on the shards' event loops and, for {@link QueueObserver}, on
  * partition threads; must not block.
  */
-public interface Tracer extends QueueObserver {
+public interface Tracer extends QueueObserver, SinkTracer {
     /** Reports an event of a connection or of one of its messages. */
     void connection(ClientName client, ConnectionEvent event, ReasonCode reason, String detail);
 

@@ -39,7 +39,8 @@ class SinkAppendsTest {
             }
 
             @Override
-            public @Nullable QuotaReason evaluate(SinkInput input, List<Command.AppendToSinks.Row> rows) {
+            public @Nullable QuotaReason evaluate(
+                    SinkInput input, List<Command.AppendToSinks.Row> rows, @Nullable SinkTracer tracer) {
                 rows.add(new Command.AppendToSinks.Row("$sink/a/0", input.message()));
                 return full;
             }
@@ -100,6 +101,19 @@ class SinkAppendsTest {
         assertThat(subscriber.payloads()).containsExactly("zero");
         assertThat(node.events.dropped).containsEntry(DropReason.QUEUE_FULL, 1);
         assertThat(queues()).isEmpty();
+    }
+
+    @Test
+    void aTraceShowsWhetherTheRowsWereQueuedBeforeTheAcknowledgement() {
+        TracerTest.Steps steps = new TracerTest.Steps();
+        node.node.setTracer(steps);
+        cluster.time.pass(1);
+        publish("one", QoS.AT_LEAST_ONCE);
+        full = QuotaReason.QUEUE;
+        publish("two", QoS.AT_LEAST_ONCE);
+        assertThat(steps.all)
+                .containsSubsequence(
+                        "publisher a QUEUED ", "t done SUCCESS", "publisher a REJECTED queue", "t done QUOTA_EXCEEDED");
     }
 
     @Test

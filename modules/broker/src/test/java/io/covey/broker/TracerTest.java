@@ -24,8 +24,8 @@ class TracerTest {
     private final Steps steps = new Steps();
 
     /** Each step as a line. */
-    private static final class Steps implements Tracer {
-        private final List<String> all = new ArrayList<>();
+    static final class Steps implements Tracer {
+        final List<String> all = new ArrayList<>();
 
         @Override
         public void connection(ClientName client, ConnectionEvent event, ReasonCode reason, String detail) {
@@ -85,6 +85,11 @@ class TracerTest {
         @Override
         public void dropped(ClientName client, Message message, ConnectionEvent event) {
             all.add(message.topic() + " dropped for " + client.clientId() + " " + event);
+        }
+
+        @Override
+        public void sinkStep(String publisher, Message message, String sink, Outcome outcome, String reason) {
+            all.add(publisher + " " + sink + " " + outcome + " " + reason);
         }
 
         @Override

@@ -42,6 +42,11 @@ public final class SinkQueues {
         return clientId.startsWith(PREFIX);
     }
 
+    /** Returns the name of the sink in the client id of one of its queues. */
+    public static String sinkOf(String queue) {
+        return queue.substring(PREFIX.length(), queue.lastIndexOf('/'));
+    }
+
     /** Returns a row as a bucket queues it at the given time. */
     public static Message stamped(Message row, long nowMillis) {
         return new Message(

@@ -164,6 +164,29 @@ class DashboardTest {
     }
 
     @Test
+    void aTraceShowsTheStepsAtASink() throws Exception {
+        node.patch(
+                "/api/v1/configuration",
+                """
+                {"sinks.hot.type": "republish", "sinks.hot.topic": "alarm",
+                 "sinks.hot.sql": "SELECT * FROM \\"oven\\" WHERE payload.t > 80"}
+                """);
+        try (MqttClient oven = client("oven")) {
+            oven.connect();
+            browser.go("client?id=oven");
+            browser.named("Start").click();
+            browser.awaitText("Tracing for up to five minutes");
+            for (String payload : List.of("{\"t\": 1}", "hot", "{\"t\": 81}")) {
+                oven.publish("oven", payload.getBytes(StandardCharsets.UTF_8), 1, false);
+            }
+            browser.awaitText("the rule of sink hot has no output for it");
+            browser.awaitText("the rule of sink hot failed: invalid_json");
+            browser.awaitText("queued and replicated for sink hot");
+            oven.disconnect();
+        }
+    }
+
+    @Test
     void twoDevicesWithOneClientIdAreTold() throws Exception {
         MqttClient device = client("twin");
         device.connect();

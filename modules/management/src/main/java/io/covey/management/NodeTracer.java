@@ -175,6 +175,18 @@ final class NodeTracer implements Tracer {
 
     private void publishing(
             Kind kind, String publisher, String address, Message message, String reason, String words, String detail) {
+        publishing(kind, publisher, address, message, reason, words, detail, "");
+    }
+
+    private void publishing(
+            Kind kind,
+            String publisher,
+            String address,
+            Message message,
+            String reason,
+            String words,
+            String detail,
+            String sink) {
         boolean operator = OperatorClient.matches(publisher);
         if (steps.takesTopic(message.topic()) && (operator || !SelfTestClient.matches(publisher))) {
             steps.accept(new TraceStep(
@@ -188,7 +200,8 @@ final class NodeTracer implements Tracer {
                     true,
                     reason,
                     words,
-                    detail));
+                    detail,
+                    sink));
         }
     }
 
@@ -269,6 +282,29 @@ final class NodeTracer implements Tracer {
     @Override
     public void dropped(String publisher, Message message, DropReason reason) {
         publishing(Kind.DROPPED, publisher, "", message, word(reason), "dropped: {}", TraceReasons.of(reason));
+    }
+
+    @Override
+    public void sinkStep(String publisher, Message message, String sink, Outcome outcome, String reason) {
+        Kind kind =
+                switch (outcome) {
+                    case MATCHED, FULL, NO_OUTPUT, LOOP -> Kind.MATCHED;
+                    case RULE_FAILED -> Kind.FAILED;
+                    case QUEUED -> Kind.QUEUED;
+                    case REJECTED -> Kind.DROPPED;
+                };
+        String words =
+                switch (outcome) {
+                    case MATCHED -> "selected by sink {}";
+                    case FULL -> "selected by sink {}, which is full";
+                    case NO_OUTPUT -> "the rule of sink {} has no output for it";
+                    case LOOP -> "skipped by sink {}, which has republished it before";
+                    case RULE_FAILED -> "the rule of sink {} failed: " + reason;
+                    case QUEUED -> "queued and replicated for sink {}";
+                    case REJECTED -> "not queued for sink {}: the " + reason + " limit is reached";
+                };
+        boolean qualified = kind == Kind.MATCHED && outcome != Outcome.MATCHED;
+        publishing(kind, publisher, "", message, qualified ? word(outcome) : reason, words, sink, sink);
     }
 
     // Message events on the subscriber's side.

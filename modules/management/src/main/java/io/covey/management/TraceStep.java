@@ -15,6 +15,7 @@ import java.util.Locale;
  * @param publishing whether the step is on the publisher's side rather than a subscriber's
  * @param reason a stable, machine-readable reason; may be empty
  * @param words the English description, in which {@code {}} is replaced by {@code detail}
+ * @param sink the affected sink, or the empty string
  */
 record TraceStep(
         long atMicros,
@@ -27,7 +28,8 @@ record TraceStep(
         boolean publishing,
         String reason,
         String words,
-        String detail) {
+        String detail,
+        String sink) {
     static final int NO_QOS = -1;
 
     /** The estimated JSON size of a step, excluding its variable strings. */
@@ -42,6 +44,8 @@ record TraceStep(
         RECEIVED,
         REFUSED,
         STORED,
+        MATCHED,
+        FAILED,
         QUEUED,
         SENT,
         ACKNOWLEDGED,
@@ -52,9 +56,25 @@ record TraceStep(
         }
     }
 
+    /** Creates a step that concerns no sink. */
+    TraceStep(
+            long atMicros,
+            Kind kind,
+            String clientId,
+            String address,
+            String topic,
+            int qos,
+            long message,
+            boolean publishing,
+            String reason,
+            String words,
+            String detail) {
+        this(atMicros, kind, clientId, address, topic, qos, message, publishing, reason, words, detail, "");
+    }
+
     /** Estimates the size of the step in bytes, for the buffer limit. */
     int size() {
-        return JSON_BYTES + clientId.length() + topic.length() + 2 * detail.length();
+        return JSON_BYTES + clientId.length() + topic.length() + 2 * (detail.length() + sink.length());
     }
 
     /** Serializes the step for the node that streams the trace. */
@@ -72,6 +92,9 @@ record TraceStep(
         }
         if (!reason.isEmpty()) {
             json.put("reason", reason);
+        }
+        if (!sink.isEmpty()) {
+            json.put("sink", sink);
         }
         if (!address.isEmpty()) {
             json.put("address", address);

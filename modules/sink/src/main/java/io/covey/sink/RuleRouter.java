@@ -2,6 +2,8 @@ package io.covey.sink;
 
 import io.covey.broker.SinkInput;
 import io.covey.broker.SinkRouter;
+import io.covey.broker.SinkTracer;
+import io.covey.broker.SinkTracer.Outcome;
 import io.covey.bucket.Command;
 import io.covey.bucket.QuotaReason;
 import io.covey.bucket.SelfTestClient;
@@ -92,7 +94,8 @@ final class RuleRouter implements SinkRouter {
     }
 
     @Override
-    public @Nullable QuotaReason evaluate(SinkInput source, List<Command.AppendToSinks.Row> rows) {
+    public @Nullable QuotaReason evaluate(
+            SinkInput source, List<Command.AppendToSinks.Row> rows, @Nullable SinkTracer tracer) {
         RuleInput input = new RuleInput(
                 source.message(),
                 SelfTestClient.matches(source.clientId()) ? OPERATOR : source.clientId(),
@@ -105,19 +108,35 @@ final class RuleRouter implements SinkRouter {
         boolean full = false;
         for (int i = 0; i < matched.size(); i++) {
             Sink sink = matched.get(i).sink;
-            // A message passes each republish sink once, so rules that feed each other cannot loop.
-            if (!source.republishedBy().contains(sink.settings().name)
-                    && addRows(sink, source, input, rows)
-                    && sink.monitor().isFull()) {
-                sink.monitor().overLimit.increment();
-                full = true;
+            if (source.republishedBy().contains(sink.settings().name)) {
+                // A message passes each republish sink once, so rules that feed each other cannot loop.
+                trace(tracer, source, sink, Outcome.LOOP, "");
+            } else if (addRows(sink, source, input, rows, tracer)) {
+                boolean overLimit = sink.monitor().isFull();
+                trace(tracer, source, sink, overLimit ? Outcome.FULL : Outcome.MATCHED, "");
+                if (overLimit) {
+                    sink.monitor().overLimit.increment();
+                    full = true;
+                }
             }
         }
         return full ? QuotaReason.QUEUE : null;
     }
 
+    private static void trace(
+            @Nullable SinkTracer tracer, SinkInput source, Sink sink, Outcome outcome, String reason) {
+        if (tracer != null) {
+            tracer.sinkStep(source.clientId(), source.message(), sink.settings().name, outcome, reason);
+        }
+    }
+
     /** Adds the output of one rule, and returns whether it had any. */
-    private static boolean addRows(Sink sink, SinkInput source, RuleInput input, List<Command.AppendToSinks.Row> rows) {
+    private static boolean addRows(
+            Sink sink,
+            SinkInput source,
+            RuleInput input,
+            List<Command.AppendToSinks.Row> rows,
+            @Nullable SinkTracer tracer) {
         SinkMonitor monitor = sink.monitor();
         monitor.matched.increment();
         List<Row> output;
@@ -127,9 +146,11 @@ final class RuleRouter implements SinkRouter {
             String label =
                     failure instanceof RuleException known ? known.reason().label() : INTERNAL_ERROR;
             monitor.ruleFailed(input.clientId(), source.message(), label, failure);
+            trace(tracer, source, sink, Outcome.RULE_FAILED, label);
             return false;
         }
         if (output.isEmpty()) {
+            trace(tracer, source, sink, Outcome.NO_OUTPUT, "");
             return false;
         }
         String queue = sink.settings().queueOf(input.clientId());

@@ -25,6 +25,8 @@ class RuleRouterTest {
     private final RuleRouter router = new RuleRouter(List.of(all, hot), "node", new SplittableRandom(1));
     private final List<Command.AppendToSinks.Row> rows = new ArrayList<>();
 
+    private final List<String> traced = new ArrayList<>();
+
     private static Sink sink(String name, String keys) {
         return new Sink(SinkSettingsTest.read(name, "type=republish;topic=out;" + keys), new SinkMonitor(name));
     }
@@ -32,7 +34,10 @@ class RuleRouterTest {
     private @Nullable QuotaReason publish(String clientId, String payload, String... republishedBy) {
         Message message = new Message("a/b", payload.getBytes(UTF_8), QoS.AT_MOST_ONCE, false, Properties.EMPTY, 7, 8);
         assertThat(router.matches(message.topic())).isTrue();
-        return router.evaluate(new SinkInput(message, clientId, "anna", "", List.of(republishedBy)), rows);
+        return router.evaluate(
+                new SinkInput(message, clientId, "anna", "", List.of(republishedBy)),
+                rows,
+                (publisher, traceMessage, sink, outcome, reason) -> traced.add(sink + " " + outcome + " " + reason));
     }
 
     private List<String> bodies() {
@@ -75,6 +80,19 @@ class RuleRouterTest {
             assertThat(row.queue()).startsWith("$sink/hot/");
             assertThat(QueuedRow.decode(0, row.message()).republishedBy()).containsExactly("all");
         });
+    }
+
+    @Test
+    void aTraceGetsTheOutcomeOfEachRule() {
+        publish("c", "{\"t\":81}", "all");
+        publish("c", "{\"t\":1}", "all");
+        publish("c", "not JSON", "all");
+        hot.monitor().setBacklog(SinkStatus.Backlog.EMPTY, true, 0);
+        publish("c", "{\"t\":81}", "all");
+        assertThat(traced)
+                .contains("all LOOP ")
+                .filteredOn(step -> !step.equals("all LOOP "))
+                .containsExactly("hot MATCHED ", "hot NO_OUTPUT ", "hot RULE_FAILED invalid_json", "hot FULL ");
     }
 
     @Test

@@ -52,6 +52,17 @@ export function useStream(path, ended) {
 
 const time = new Intl.DateTimeFormat(language, {hour: '2-digit', minute: '2-digit', second: '2-digit', fractionalSecondDigits: 3});
 
+/**
+ * @param {{step: string, text: string, reason?: string, sink?: string}} event a step of a trace
+ * @returns {unknown} its description, which is translated if it concerns a sink
+ */
+function describe({step, text, reason, sink}) {
+  if (sink === undefined) {
+    return text;
+  }
+  return told('step', step === 'matched' && reason ? `sink_${reason}` : `sink_${step}`, text, {sink, reason});
+}
+
 export function Trace({client, topic}) {
   const stream = useStream(withQuery('trace', {client, topic, seconds: SECONDS}));
   return html`
@@ -61,10 +72,10 @@ export function Trace({client, topic}) {
     ${stream.lost > 0 && html`<${Notice} kind="warning" title=${t('trace.stepsSkippedBecause', {n: stream.lost})} />`}
     <${Table} label=${t('trace.steps')} rows=${stream.events} keyOf=${(event) => event.key} empty=${t('trace.noEventsYet')} columns=${[
       [t('trace.time'), (event) => time.format(new Date(event.at))],
-      [t('trace.step'), (event) => html`<${Badge} kind=${event.step === 'dropped' || event.step === 'refused' ? 'bad' : 'info'}>${told('step', event.step, event.step)}<//>`],
+      [t('trace.step'), (event) => html`<${Badge} kind=${['dropped', 'refused', 'failed'].includes(event.step) ? 'bad' : 'info'}>${told('step', event.step, event.step)}<//>`],
       [t('common.clientId'), (event) => html`<${Said} text=${event.clientId} max=${40} />`],
       [t('common.topic'), (event) => event.topic === undefined ? '–' : html`<${Said} text=${event.topic} max=${80} />`],
-      [t('trace.description'), (event) => event.text],
+      [t('trace.description'), describe],
       [t('common.node'), (event) => event.node],
     ]} />`;
 }
