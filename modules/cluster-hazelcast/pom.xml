@@ -36,6 +36,10 @@
       <artifactId>covey-grid</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.covey</groupId>
+      <artifactId>covey-tls</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-core</artifactId>
     </dependency>

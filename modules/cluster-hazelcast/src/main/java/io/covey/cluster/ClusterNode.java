@@ -80,7 +80,7 @@ public final class ClusterNode {
     }
 
     private final ClusterSettings settings;
-    private final @Nullable ClusterSecret secret;
+    private final TransportSecurity security;
     private final RefusedMembers refusedMembers = new RefusedMembers();
     private final String nodeId = UUID.randomUUID().toString();
     private final PartitionHost host;
@@ -118,7 +118,7 @@ public final class ClusterNode {
             BucketMemoryTracker load,
             HaltSwitch haltSwitch) {
         this.settings = settings;
-        this.secret = secret(settings);
+        this.security = new TransportSecurity(settings);
         host = new PartitionHost(settings, incarnation, load, haltSwitch, storage);
         warnIfUnauthenticated(settings);
         awaitNames();
@@ -207,17 +207,6 @@ public final class ClusterNode {
         return node;
     }
 
-    private static @Nullable ClusterSecret secret(ClusterSettings settings) {
-        ClusterSettings.Secret known = settings.secret();
-        if (known == null) {
-            return null;
-        }
-        ClusterSecret secret = ClusterSecret.of(known.text(), settings.clusterName(), known.isRequired());
-        return known.former() == null
-                ? secret
-                : secret.replacing(ClusterSecret.of(known.former(), settings.clusterName(), known.isRequired()));
-    }
-
     /** Logs a warning if other hosts can reach the cluster ports and need no secret to join. */
     static void warnIfUnauthenticated(ClusterSettings settings) {
         ClusterSettings.Secret secret = settings.secret();
@@ -247,7 +236,7 @@ public final class ClusterNode {
 
     private HazelcastInstance join(Config config) {
         try {
-            return SecureMemberFactory.start(config, secret, refusedMembers);
+            return SecureMemberFactory.start(config, security.secret(), security.memberEncryption(), refusedMembers);
         } catch (RuntimeException failure) {
             thread.shutdownNow();
             throw new IllegalStateException(
@@ -266,9 +255,7 @@ public final class ClusterNode {
                 .setConnectTimeout(EVENT_BUS_CONNECT_MILLIS_MAX)
                 .setClusterPingInterval(TimeUnit.SECONDS.toMillis(2))
                 .setClusterPingReplyInterval(TimeUnit.SECONDS.toMillis(5));
-        if (settings.tls() != null) {
-            secure(options.getEventBusOptions(), settings.tls());
-        }
+        security.configure(options.getEventBusOptions());
         Vertx started = within(
                 START_SECONDS_MAX,
                 extras.apply(Vertx.builder().with(options).withClusterManager(new EventBusCluster(hazelcast)))
@@ -279,7 +266,7 @@ public final class ClusterNode {
                         + settings.address().eventBusPort());
         vertx = started;
         EventBusNodeLink bus =
-                new EventBusNodeLink(started, membership, host, new FrameAuthenticator(secret), this::received);
+                new EventBusNodeLink(started, membership, host, security.frameAuthenticator(), new FrameTunnel(hazelcast), this::received);
         CompletableFuture<Boolean> listening = new CompletableFuture<>();
         bus.start(nodeId, failure -> {
             if (failure == null) {
@@ -290,18 +277,6 @@ public final class ClusterNode {
         });
         within(START_SECONDS_MAX, listening, "the event bus failed to listen");
         link = bus;
-    }
-
-    /**
-     * Requires mutual TLS with a certificate from the cluster's CAs. Host names are not verified, since node addresses
-     * change.
-     */
-    private static void secure(EventBusOptions options, ClusterSettings.EventBusTls tls) {
-        options.setSsl(true)
-                .setClientAuth(ClientAuth.REQUIRED)
-                .setEnabledSecureTransportProtocols(Set.of("TLSv1.3"))
-                .setKeyCertOptions(new PfxOptions().setValue(tls.identity()).setPassword(tls.password()))
-                .setTrustOptions(new PfxOptions().setValue(tls.authorities()).setPassword(tls.password()));
     }
 
     private static <T> T within(long secondsMax, CompletableFuture<T> future, String errorMessage) {

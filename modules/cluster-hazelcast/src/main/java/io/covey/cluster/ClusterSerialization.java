@@ -20,6 +20,7 @@ final class ClusterSerialization implements DataSerializableFactory {
     static final int PAYLOAD_QUERY = 15;
     static final int CHUNK_QUERY = 16;
     static final int CHUNKS_PROCESSOR = 17;
+    static final int FRAME = 18;
 
     @Override
     public IdentifiedDataSerializable create(int typeId) {
@@ -35,6 +36,7 @@ final class ClusterSerialization implements DataSerializableFactory {
             case LOOK_PROCESSOR -> new CompareReplicasProcessor();
             case PAYLOAD_QUERY -> new PayloadQuery();
             case CHUNK_QUERY -> new ChunkQuery();
+            case FRAME -> new FrameOperation();
             default -> throw new IllegalArgumentException("unknown serialization type id " + typeId);
         };
     }

@@ -1,5 +1,6 @@
 package io.covey.cluster;
 
+import io.covey.grid.MemberEncryption;
 import io.covey.bucket.BucketLimits;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param secret the shared secret that authenticates nodes, or null for none
  * @param tls the TLS settings of the event bus, or null for plain text
  * @param nodeName the name by which other nodes log this one, or null to be logged by address
+ * @param encryption whether the traffic between nodes is encrypted; any mode but DISABLED needs a secret
+ * @param zone the node's failure domain, or the empty string if it has none
  */
 public record ClusterSettings(
         String clusterName,
@@ -22,7 +25,7 @@ public record ClusterSettings(
         Timing timing,
         @Nullable Secret secret,
         @Nullable EventBusTls tls,
-        @Nullable String nodeName) {
+        @Nullable String nodeName, MemberEncryption.Mode encryption, String zone) {
     /** The maximum backup count that Hazelcast supports. */
     public static final int BACKUP_COUNT_MAX = 6;
 
@@ -153,9 +156,10 @@ public record ClusterSettings(
     /** @throws IllegalArgumentException naming the invalid setting */
     public ClusterSettings {
         require(!clusterName.isBlank(), "the cluster name must not be empty");
+        require(encryption == MemberEncryption.Mode.DISABLED || secret != null, "encryption needs a cluster secret");
     }
 
-    /** Creates settings without a node name. */
+    /** Creates settings without a node name, encryption or zone. */
     public ClusterSettings(
             String clusterName,
             Address address,
@@ -164,7 +168,7 @@ public record ClusterSettings(
             Timing timing,
             @Nullable Secret secret,
             @Nullable EventBusTls tls) {
-        this(clusterName, address, members, buckets, timing, secret, tls, null);
+        this(clusterName, address, members, buckets, timing, secret, tls, null, MemberEncryption.Mode.DISABLED, "");
     }
 
     /** Creates settings without a node name, secret or TLS. */
@@ -174,17 +178,32 @@ public record ClusterSettings(
 
     /** Returns these settings with a secret. */
     public ClusterSettings withSecret(@Nullable Secret known) {
-        return new ClusterSettings(clusterName, address, members, buckets, timing, known, tls, nodeName);
+        return new ClusterSettings(clusterName, address, members, buckets, timing, known, tls, nodeName, encryption, zone);
     }
 
     /** Returns these settings with the given event bus TLS, or without TLS for null. */
     public ClusterSettings withTls(@Nullable EventBusTls spoken) {
-        return new ClusterSettings(clusterName, address, members, buckets, timing, secret, spoken, nodeName);
+        return new ClusterSettings(clusterName, address, members, buckets, timing, secret, spoken, nodeName, encryption, zone);
     }
 
     /** Returns these settings with a node name. */
     public ClusterSettings withNodeName(String name) {
-        return new ClusterSettings(clusterName, address, members, buckets, timing, secret, tls, name);
+        return new ClusterSettings(clusterName, address, members, buckets, timing, secret, tls, name, encryption, zone);
+    }
+
+    /** Returns these settings with an encryption mode. */
+    public ClusterSettings withEncryption(MemberEncryption.Mode mode) {
+        return new ClusterSettings(clusterName, address, members, buckets, timing, secret, tls, nodeName, mode, zone);
+    }
+
+    /** Returns these settings with a zone. */
+    public ClusterSettings withZone(String name) {
+        return new ClusterSettings(clusterName, address, members, buckets, timing, secret, tls, nodeName, encryption, name);
+    }
+
+    /** Returns whether the event bus uses TLS with certificates that derive from the secret, not the operator's. */
+    boolean derivesEventBusTls() {
+        return encryption == MemberEncryption.Mode.REQUIRED && tls == null;
     }
 
     /** Returns how many members must be present to form the cluster for the first time. */

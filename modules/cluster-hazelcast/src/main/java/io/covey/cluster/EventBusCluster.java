@@ -45,7 +45,7 @@ final class EventBusCluster extends HazelcastClusterManager {
     @Override
     public void getRegistrations(String address, Completable<List<RegistrationInfo>> found) {
         String nodeId = address.indexOf(AT) < 0 ? getNodeId() : address.substring(address.indexOf(AT) + 1);
-        found.succeed(member(nodeId) == null ? List.of() : List.of(new RegistrationInfo(nodeId, 0, false)));
+        found.succeed(member(hazelcast, nodeId) == null ? List.of() : List.of(new RegistrationInfo(nodeId, 0, false)));
     }
 
     @Override
@@ -62,7 +62,7 @@ final class EventBusCluster extends HazelcastClusterManager {
 
     @Override
     public void getNodeInfo(String nodeId, Completable<NodeInfo> found) {
-        Member member = member(nodeId);
+        Member member = member(hazelcast, nodeId);
         String bus = member == null ? null : member.getAttribute(HazelcastConfiguration.EVENT_BUS);
         if (bus == null) {
             found.fail("no member has the node id " + nodeId);
@@ -92,7 +92,8 @@ final class EventBusCluster extends HazelcastClusterManager {
         }
     }
 
-    private @Nullable Member member(String nodeId) {
+    /** Returns the member with this node id, or null if it has left or the local member has shut down. */
+    static @Nullable Member member(HazelcastInstance hazelcast, String nodeId) {
         if (!hazelcast.getLifecycleService().isRunning()) {
             return null;
         }

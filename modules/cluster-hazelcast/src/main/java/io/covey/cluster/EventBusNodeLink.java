@@ -1,5 +1,7 @@
 package io.covey.cluster;
 
+import io.vertx.core.Future;
+import com.hazelcast.cluster.Member;
 import io.covey.broker.NodeMessageCodec;
 import io.covey.control.NodeLink;
 import io.covey.control.NodeMessage;
@@ -46,6 +48,7 @@ final class EventBusNodeLink implements NodeLink {
     private final HazelcastMembership membership;
     private final PartitionHost host;
     private final FrameAuthenticator seals;
+    private final FrameTunnel tunnel;
     private final BiConsumer<ShardAddress, NodeMessage> receiver;
     private final ConcurrentHashMap<Long, Peer> peers = new ConcurrentHashMap<>();
     private final LongAdder dropped = new LongAdder();
@@ -62,12 +65,14 @@ final class EventBusNodeLink implements NodeLink {
             HazelcastMembership membership,
             PartitionHost host,
             FrameAuthenticator seals,
+            FrameTunnel tunnel,
             BiConsumer<ShardAddress, NodeMessage> receiver) {
         this.vertx = vertx;
         this.context = vertx.getOrCreateContext();
         this.membership = membership;
         this.host = host;
         this.seals = seals;
+this.tunnel = tunnel;
         this.receiver = receiver;
     }
 
@@ -79,6 +84,7 @@ final class EventBusNodeLink implements NodeLink {
                     .serializableChecker(className -> false)
                     .clusterSerializableChecker(className -> false)
                     .consumer(EventBusCluster.address(NAME, nodeId), message -> receive(nodeId, message));
+            tunnel.listen(frame -> context.runOnContext(turn -> read(frame, FrameAuthenticator.UNSEALED)));
             consumer.completion().onComplete(done -> ready.accept(done.cause()));
             vertx.setPeriodic(HELLO_MILLIS, timer -> checkPeers());
         });
@@ -112,7 +118,7 @@ final class EventBusNodeLink implements NodeLink {
         return nodeId == null ? null : peers.computeIfAbsent(node, added -> new Peer(node, nodeId));
     }
 
-    /** Reads a frame: the sender's incarnation and its messages. */
+    /** Authenticates and reads a frame from the event bus. */
     private void receive(String nodeId, Message<Object> received) {
         byte[] frame = frame(received);
         if (frame == null) {
@@ -125,6 +131,11 @@ final class EventBusNodeLink implements NodeLink {
             dropped.increment();
             return;
         }
+        read(frame, number);
+    }
+
+    /** Reads an authenticated frame: the sender's incarnation and its messages. */
+    private void read(byte[] frame, long number) {
         ByteReader in = PayloadPool.reader(frame);
         Peer peer = peer(in.i64());
         if (peer != null && !peer.isNew(number)) {
@@ -198,6 +209,14 @@ final class EventBusNodeLink implements NodeLink {
         /** The highest frame number received from this node. Confined to the link's event loop. */
         private long newest;
 
+        /** The node's member, once it has been found. This and the next two fields are confined to the event loop. */
+        private @Nullable Member member;
+
+        /** The tunnel has one frame in flight, because Hazelcast would not keep several in order. */
+        private boolean isTunnelBusy;
+
+        private boolean isFlushDeferred;
+
         Peer(long node, String nodeId) {
             this.node = node;
             this.nodeId = nodeId;
@@ -225,6 +244,36 @@ final class EventBusNodeLink implements NodeLink {
         }
 
         private void flush() {
+            if (member == null) {
+                member = tunnel.member(nodeId);
+            }
+            if (member == null || !tunnel.isNeededFor(member)) {
+                sendOnEventBus();
+            } else if (isTunnelBusy) {
+                isFlushDeferred = true;
+            } else {
+                sendInTunnel(member);
+            }
+        }
+
+        private void sendInTunnel(Member target) {
+            PendingFrame.Frame taken = take();
+            byte[] frame = taken.bytes().getBytes();
+            isTunnelBusy = true;
+            Future.fromCompletionStage(tunnel.send(target.getAddress(), frame), context).onComplete(delivered -> {
+                if (!Boolean.TRUE.equals(delivered.result())) {
+                    dropped.increment();
+                }
+                written(frame.length, taken.payloadBytes());
+                isTunnelBusy = false;
+                if (isFlushDeferred) {
+                    isFlushDeferred = false;
+                    flush();
+                }
+            });
+        }
+
+        private void sendOnEventBus() {
             PendingFrame.Frame taken = take();
             Buffer frame = taken.bytes();
             long payloadBytes = taken.payloadBytes();

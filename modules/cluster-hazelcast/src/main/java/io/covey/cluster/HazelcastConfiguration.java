@@ -262,6 +262,7 @@ final class HazelcastConfiguration {
                 .setAttribute(
                         ReplicaAffinity.ATTRIBUTE,
                         ReplicaAffinity.attribute(host.spill().store()))
+                .setAttribute(FrameTunnel.ATTRIBUTE, Boolean.toString(settings.derivesEventBusTls()))
                 .setAttribute(FEATURE_LEVEL, Integer.toString(FeatureLevel.CURRENT))
                 .setAttribute(INCARNATION, Long.toString(incarnation))
                 .setAttribute(COMMON, ClusterWideSettings.of(settings).encoded())

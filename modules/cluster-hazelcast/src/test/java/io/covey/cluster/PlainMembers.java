@@ -1,5 +1,6 @@
 package io.covey.cluster;
 
+import io.covey.grid.MemberEncryption;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.JoinConfig;
 import com.hazelcast.core.Hazelcast;
@@ -44,12 +45,16 @@ final class PlainMembers implements AutoCloseable {
     }
 
     HazelcastInstance start(@Nullable ClusterSecret secret) {
-        started.add(SecureMemberFactory.start(config(60), secret, refused));
+        return start(secret, MemberEncryption.DISABLED);
+    }
+
+    HazelcastInstance start(@Nullable ClusterSecret secret, MemberEncryption encryption) {
+        started.add(SecureMemberFactory.start(config(60), secret, encryption, refused));
         return started.get(started.size() - 1);
     }
 
     void startInVain(@Nullable ClusterSecret secret) {
-        started.add(SecureMemberFactory.start(config(4), secret, refused));
+        started.add(SecureMemberFactory.start(config(4), secret, MemberEncryption.DISABLED, refused));
     }
 
     /** Starts a member of plain Hazelcast, without secrets or an allow-list. */

@@ -33,6 +33,12 @@ public final class ClusterKeys {
                     + " introducing a secret in a running cluster")
             .bool(true);
 
+    public static final Key<String> ENCRYPTION = KEYS.define("cluster.encryption")
+            .describe("required: all traffic between nodes uses mutual TLS, with certificates derived from a"
+                    + " cluster.secret of at least 32 characters; permissive: only traffic with nodes that require"
+                    + " it, for switching in a rolling restart")
+            .choice("disabled", List.of("disabled", "permissive", "required"));
+
     public static final Key<String> HOST = KEYS.define("cluster.host")
             .describe("address at which the other nodes reach this node")
             .knownAs("node.name", "cluster/transport/tcp/bind-address", "")

@@ -15,6 +15,10 @@ public final class RefusedMembers {
         NO_SECRET,
         /** The member has a different secret. */
         OTHER_SECRET,
+        /** One of the two members requires encryption, and the other has it disabled. */
+        OTHER_ENCRYPTION,
+        /** The other side sent invalid data instead of a handshake, or did not finish the TLS handshake in time. */
+        HANDSHAKE_FAILED,
         /** The member sent too much data before authenticating. */
         TOO_MUCH,
         /**

@@ -1,5 +1,7 @@
 package io.covey.grid;
 
+import com.hazelcast.internal.networking.ChannelInitializer;
+import java.util.function.Function;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.EndpointQualifier;
@@ -21,8 +23,9 @@ import java.util.logging.Level;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts members whose connections go through a {@link MemberAuthenticator} and whose data is checked by a
- * {@link ClassAllowList}. The open-source edition of Hazelcast admits any member that knows the cluster's name.
+ * Starts members whose connections go through a {@link ProtocolNegotiation} and a {@link MemberAuthenticator}, and whose
+ * data is checked by a {@link ClassAllowList}. The open-source edition of Hazelcast has no TLS, and admits any member
+ * that knows the cluster's name.
  */
 public final class SecureMemberFactory {
     private SecureMemberFactory() {}
@@ -34,7 +37,7 @@ public final class SecureMemberFactory {
      * @param refused counts the members that this member rejects
      * @throws IllegalStateException with the reason, if the member cannot start or the cluster rejects it
      */
-    public static HazelcastInstance start(Config config, @Nullable ClusterSecret secret, RefusedMembers refused) {
+    public static HazelcastInstance start(Config config, @Nullable ClusterSecret secret, MemberEncryption encryption, RefusedMembers refused) {
         JoinRefusal refusal = new JoinRefusal();
         try {
             HazelcastInstance started = HazelcastInstanceFactory.newHazelcastInstance(
@@ -42,7 +45,7 @@ public final class SecureMemberFactory {
                         @Override
                         public NodeExtension createNodeExtension(Node node) {
                             node.getLoggingService().addLogListener(Level.SEVERE, refusal);
-                            return new Extension(node, secret, refused);
+                            return new Extension(node, secret, encryption, refused);
                         }
                     });
             GridMember.of(started).cancelManagementPolling();
@@ -54,12 +57,14 @@ public final class SecureMemberFactory {
 
     private static final class Extension extends DefaultNodeExtension {
         private final @Nullable ClusterSecret secret;
+        private final MemberEncryption encryption;
         private final JoinRefusalLog refusals;
         private final ClassAllowList allowed;
 
-        Extension(Node node, @Nullable ClusterSecret secret, RefusedMembers refused) {
+        Extension(Node node, @Nullable ClusterSecret secret, MemberEncryption encryption, RefusedMembers refused) {
             super(node);
             this.secret = secret;
+this.encryption = encryption;
             this.refusals = new JoinRefusalLog(node.getLogger(MemberAuthenticator.class), refused);
             this.allowed = new ClassAllowList(refusals::forbiddenClass);
         }
@@ -90,6 +95,12 @@ public final class SecureMemberFactory {
                 throw JoinRefusal.otherVersion(request.getMemberVersion(), cluster);
             }
             super.validateJoinRequest(request);
+        }
+
+        @Override
+        public Function<EndpointQualifier, ChannelInitializer> createChannelInitializerFn(ServerContext context) {
+            // The member endpoint is the only one that Covey opens.
+            return endpoint -> channel -> ProtocolNegotiation.start(channel, context, encryption, refusals);
         }
 
         @Override

@@ -29,6 +29,10 @@
  * resuming notifies the hot restart service of each departed member; the thread that assigns partitions sleeps for 250
  * ms when it sees a pause</td></tr>
  * <tr><td>{@link SecureMemberFactory}</td><td>the node extension creates the connection handlers</td></tr>
+ * <tr><td>{@link ProtocolNegotiation}</td><td>it does what {@code MemberChannelInitializer} does: each side sends three
+ * bytes, the connecting one first, and no packet is sent before they are exchanged</td></tr>
+ * <tr><td>{@link TlsConnection}</td><td>a pipeline chains the buffers of its handlers, runs all handlers again while one
+ * is dirty, and resumes a blocked one on {@code wakeup}; a packet buffer is larger than a TLS record</td></tr>
  * <tr><td>{@link RestrictedSerialization}</td><td>it configures what {@code DefaultNodeExtension} configures, and every
  * serializer that loads a class by name uses the service's class loader</td></tr>
  * <tr><td>{@link MemberAuthenticator}</td><td>the first packet in each direction is Hazelcast's own handshake, and nothing else
@@ -40,7 +44,8 @@
  * <tr><td>{@link HazelcastClock}</td><td>all timestamps come from one clock, whose class is set by a system
  * property</td></tr></table>
  *
- * <p>{@code ClusterSecretTest}, {@code DeserializationTest}, {@code HazelcastBucketsTest}, {@code FormationTest},
+ * <p>{@code ClusterSecretTest}, {@code EncryptionTest}, {@code ZonesTest},
+ * {@code DeserializationTest}, {@code HazelcastBucketsTest}, {@code FormationTest},
  * {@code MembersLeaveTest}, {@code SpilledQueueMoveTest}, {@code SplitTest} and {@code WallClocksTest} cover these
  * assumptions. When they pass, update {@link GridMember#TESTED}.
  */

@@ -24,6 +24,7 @@ final class ClusterProcesses implements AutoCloseable {
     private final Path[] data;
 
     private IntFunction<List<String>> programs = index -> List.of();
+    private IntFunction<List<String>> nodeAssignments = index -> List.of();
     private int listed;
 
     private ClusterProcesses(int size, List<String> assignments, List<String> javaOptions) throws IOException {
@@ -58,6 +59,14 @@ final class ClusterProcesses implements AutoCloseable {
     /** The same with more configuration. */
     static ClusterProcesses start(int size, List<String> assignments) throws IOException, InterruptedException {
         return startFirst(size, size, assignments, List.of());
+    }
+
+    /** Starts the nodes together, each with its own additional configuration, which a restart evaluates again. */
+    static ClusterProcesses start(int size, IntFunction<List<String>> nodeAssignments)
+            throws IOException, InterruptedException {
+        ClusterProcesses cluster = new ClusterProcesses(size, List.of(), List.of());
+        cluster.nodeAssignments = nodeAssignments;
+        return startFirst(size, cluster);
     }
 
     /** Starts only the first nodes, of a cluster that is to have more. */
@@ -104,6 +113,7 @@ final class ClusterProcesses implements AutoCloseable {
                 "cluster.event-bus-port=" + ports[index][3],
                 "cluster.members=" + members));
         all.addAll(assignments);
+        all.addAll(nodeAssignments.apply(index));
         String name = "node" + (index + 1);
         List<String> program = programs.apply(index);
         nodes[index] = program.isEmpty()
@@ -172,6 +182,11 @@ final class ClusterProcesses implements AutoCloseable {
 
     int size() {
         return size;
+    }
+
+    /** Returns Hazelcast's port and the event bus port of every node. */
+    List<Integer> clusterPorts() {
+        return Arrays.stream(ports).flatMap(node -> Stream.of(node[2], node[3])).toList();
     }
 
     /** The MQTT ports of all nodes, the one with this index first. */

@@ -421,7 +421,9 @@ public enum Metric {
             "covey_nodes_refused_total",
             "connections from other nodes that this node refused; a refused node retries every second",
             "`other_secret`, `no_secret`: the peer has a wrong `cluster.secret` or none; the log has its"
-                    + " address. `too_much`: the peer sent too much data before authenticating. `forbidden_class` counts"
+                    + " address. `other_encryption`: `cluster.encryption` is required on one node and disabled on the other."
+                    + " `handshake_failed`: the peer sent invalid data, or did not finish the TLS handshake in 5 s."
+                    + " `too_much`: the peer sent too much data before authenticating. `forbidden_class` counts"
                     + " packets that named a class outside the deserialization allow-list.",
             "reason"),
     LINK_DROPPED(

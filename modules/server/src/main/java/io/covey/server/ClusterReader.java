@@ -1,5 +1,7 @@
 package io.covey.server;
 
+import java.util.Locale;
+import io.covey.grid.MemberEncryption;
 import io.covey.bucket.BucketLimits;
 import io.covey.cluster.ClusterSettings;
 import io.covey.config.ClusterKeys;
@@ -18,6 +20,9 @@ final class ClusterReader {
 
     /** A shorter secret could be brute-forced by an attacker who captures the handshake between two nodes. */
     private static final int SECRET_LENGTH_MIN = 16;
+
+    /** With encryption, any host that reaches a cluster port gets a certificate to test guesses against. */
+    private static final int ENCRYPTION_SECRET_LENGTH_MIN = 32;
 
     private static final Pattern MEMBER =
             Pattern.compile("(?:[A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+(?:%[A-Za-z0-9._-]+)?])(?::(?<port>\\d{1,5}))?");
@@ -55,10 +60,26 @@ final class ClusterReader {
                     new ClusterSettings.Buckets(partitions, backups, backups, buckets),
                     ClusterSettings.Timing.DEFAULT.withLease(configuration.millis(ClusterKeys.LEASE)),
                     secret(configuration),
-                    EventBusCertificate.of(configuration));
+                    EventBusCertificate.of(configuration)).withEncryption(encryption(configuration));
         } catch (IllegalArgumentException notAllowed) {
             throw new ConfigurationException("cluster: " + notAllowed.getMessage());
         }
+    }
+
+    private static MemberEncryption.Mode encryption(Configuration configuration) {
+        String value = configuration.get(ClusterKeys.ENCRYPTION);
+        MemberEncryption.Mode mode = MemberEncryption.Mode.valueOf(value.toUpperCase(Locale.ROOT));
+        String setting = ClusterKeys.ENCRYPTION + ": '" + value + "' (from " + configuration.source(ClusterKeys.ENCRYPTION) + ")";
+        if (mode != MemberEncryption.Mode.DISABLED
+                && configuration.text(ClusterKeys.SECRET).length() < ENCRYPTION_SECRET_LENGTH_MIN) {
+            throw new ConfigurationException(setting + " needs a cluster.secret of " + ENCRYPTION_SECRET_LENGTH_MIN
+                    + " characters or more, such as those of `openssl rand -hex 32`");
+        }
+        if (mode == MemberEncryption.Mode.REQUIRED && !configuration.get(ClusterKeys.SECRET_REQUIRED)) {
+            throw new ConfigurationException(setting + " is not allowed while cluster.secret-required is false (from "
+                    + configuration.source(ClusterKeys.SECRET_REQUIRED) + "); expected disabled or permissive");
+        }
+        return mode;
     }
 
     private static ClusterSettings.@Nullable Secret secret(Configuration configuration) {

@@ -1,5 +1,6 @@
 package io.covey.server;
 
+import io.covey.grid.MemberEncryption;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -82,6 +83,25 @@ class ClusterReaderTest {
         assertThat(cluster(settings).formationQuorum()).isEqualTo(3);
         assertThat(settings.node().membership().configuredMembers()).isEqualTo(4);
         assertThat(settings.node().membership().minimumMembers()).isEqualTo(2);
+    }
+
+    @Test
+    void encryptionNeedsALongSecretThatIsRequired() {
+        List<String> assignments = new ArrayList<>(CLUSTER);
+        assertThat(cluster(settings(assignments)).encryption()).isEqualTo(MemberEncryption.Mode.DISABLED);
+
+        assignments.add("cluster.encryption=required");
+        String tooShort = "cluster.encryption: 'required' (from --set) needs a cluster.secret of 32 characters";
+        assertThatThrownBy(() -> settings(assignments)).hasMessageStartingWith(tooShort);
+        assignments.add("cluster.secret=" + "x".repeat(31));
+        assertThatThrownBy(() -> settings(assignments)).hasMessageStartingWith(tooShort);
+        assignments.add("cluster.secret=" + "x".repeat(32));
+        assertThat(cluster(settings(assignments)).encryption()).isEqualTo(MemberEncryption.Mode.REQUIRED);
+
+        assignments.add("cluster.secret-required=false");
+        assertThatThrownBy(() -> settings(assignments)).hasMessageContaining("while cluster.secret-required is false");
+        assignments.add("cluster.encryption=permissive");
+        assertThat(cluster(settings(assignments)).encryption()).isEqualTo(MemberEncryption.Mode.PERMISSIVE);
     }
 
     @Test
