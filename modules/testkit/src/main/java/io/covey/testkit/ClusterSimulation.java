@@ -36,6 +36,7 @@ public final class ClusterSimulation {
             long events,
             long digest) {}
 
+    private final ClusterShape shape;
     private final long seed;
     private final Tampering tampering;
     private final EventQueue events;
@@ -50,15 +51,28 @@ public final class ClusterSimulation {
 
     /** @param tampering the bug to inject into this run, or NONE */
     public ClusterSimulation(long seed, Tampering tampering) {
-        this(seed, tampering, tampering == Tampering.NONE || tampering.concernsDisks() ? SpillScenario.of(seed) : null);
+        this(ClusterShape.SMALL, seed, tampering);
+    }
+
+    ClusterSimulation(ClusterShape shape, long seed, Tampering tampering) {
+        this(
+                shape,
+                seed,
+                tampering,
+                tampering == Tampering.NONE || tampering.concernsDisks() ? SpillScenario.of(seed) : null);
     }
 
     /** @param spill how queues spill to disk, or null to keep them in memory */
     ClusterSimulation(long seed, Tampering tampering, @Nullable SpillScenario spill) {
+        this(ClusterShape.SMALL, seed, tampering, spill);
+    }
+
+    private ClusterSimulation(ClusterShape shape, long seed, Tampering tampering, @Nullable SpillScenario spill) {
+        this.shape = shape;
         this.seed = seed;
         this.tampering = tampering;
         events = new EventQueue(new SplittableRandom(seed));
-        scenario = Scenario.draw(events, spill);
+        scenario = shape.resize(Scenario.draw(events, spill), seed);
         SimulatedNetwork network = new SimulatedNetwork(events, scenario.hosts(), 0.02, 0.02);
         history = new History(events, scenario);
         hosts = new SimulatedHosts(events, network, scenario, tampering, history, this::note);
@@ -147,7 +161,7 @@ public final class ClusterSimulation {
     }
 
     private String replayCommand() {
-        return "\nreplay: scripts/sim " + seed + (tampering == Tampering.NONE ? "" : " 1 " + tampering);
+        return "\nreplay: scripts/sim " + shape.option + seed + (tampering == Tampering.NONE ? "" : " 1 " + tampering);
     }
 
     private void note(String line) {

@@ -2,8 +2,10 @@ package io.covey.testkit;
 
 import java.util.Arrays;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
-/** Injects host and network faults. Never affects more hosts concurrently than a bucket has backups. */
+/** Injects host and network faults. Never affects more hosts concurrently than a bucket has backups, except for a whole zone. */
 final class FaultInjector {
     private static final long STOP_MICROS_MAX = 30_000_000;
     private static final long POLL_MICROS = 20_000;
@@ -81,7 +83,9 @@ final class FaultInjector {
             hosts.join(host); // for the first time
             return;
         }
-        if (scenario.has(Scenario.Feature.SPLITS) && events.chance(0.3)) {
+        if (hosts.grid().isPlacedByZones() && events.chance(0.5)) {
+            failZone(scenario.zoneOf(host));
+        } else if (scenario.has(Scenario.Feature.SPLITS) && events.chance(0.3)) {
             split();
         } else if (scenario.has(Scenario.Feature.ROLLING_STOPS) && events.chance(0.3)) {
             stop(host);
@@ -94,6 +98,28 @@ final class FaultInjector {
                         injectFault(other);
                     }
                 });
+            }
+        }
+    }
+
+    /** Kills all hosts of a zone, or isolates the zone from the others. */
+    private void failZone(int zone) {
+        IntPredicate inZone = host -> scenario.zoneOf(host) == zone;
+        hosts.grid().verifyAvailableWithout(inZone);
+        long millis = events.between(2_000, 15_000);
+        if (events.chance(0.4)) {
+            note.accept(events.nowMillis() + " ms: zone " + zone + " is isolated for " + millis + " ms");
+            network.split(IntStream.range(0, hosts.count())
+                    .map(host -> inZone.test(host) ? 1 : 0)
+                    .toArray());
+            healAfter(millis);
+            return;
+        }
+        note.accept(events.nowMillis() + " ms: zone " + zone + " is killed for " + millis + " ms");
+        for (int host : IntStream.range(0, hosts.count()).filter(inZone).toArray()) {
+            if (hosts.member(host) != null) {
+                hosts.kill(host);
+                events.after(millis * 1000 + events.between(0, 1_000_000), () -> hosts.join(host));
             }
         }
     }

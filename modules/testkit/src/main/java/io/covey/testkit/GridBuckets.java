@@ -8,6 +8,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Replicates and migrates the buckets of the simulated grid. A newly assigned backup receives its replica after a
@@ -21,11 +24,13 @@ final class GridBuckets {
     private final EventQueue events;
     private final SimulatedNetwork network;
     private final SimulatedGrid grid;
+    private final @Nullable ZonePlanner zones;
 
-    GridBuckets(EventQueue events, SimulatedNetwork network, SimulatedGrid grid) {
+    GridBuckets(EventQueue events, SimulatedNetwork network, SimulatedGrid grid, @Nullable ZonePlanner zones) {
         this.events = events;
         this.network = network;
         this.grid = grid;
+        this.zones = zones;
     }
 
     /** Applies a new partition table: fills the member's backups and drops the replicas that it no longer holds. */
@@ -81,6 +86,8 @@ final class GridBuckets {
         List<Long> staying = staying(master);
         PartitionTable table = master.table();
         int wanted = Math.min(grid.backups() + 1, staying.size());
+        List<List<Long>> plan =
+                zones == null || staying.isEmpty() ? null : zones.plan(master.id(), staying, table.replicas());
         for (int p = 0; p < grid.partitions(); p++) {
             List<Long> before = table.of(p);
             List<Long> holders = new ArrayList<>();
@@ -93,7 +100,7 @@ final class GridBuckets {
             while (holders.size() < wanted) {
                 // If all replicas are lost, the owner has no bucket and waits for a replica from the other side of a
                 // split brain.
-                holders.add(leastLoaded(staying, table, holders));
+                holders.add(leastLoaded(plan == null ? staying : plan.get(p), table, holders));
             }
             if (!holders.equals(before)) {
                 table = table.with(p, holders);
@@ -102,7 +109,24 @@ final class GridBuckets {
         if (table.version() != master.table().version()) {
             grid.publish(master, master.view, table);
         }
-        moveOwnership(master, staying);
+        if (plan == null) {
+            moveOwnership(master, staying);
+        } else {
+            followPlan(master, plan);
+        }
+    }
+
+    /** Migrates one partition that is not on its planned members yet, taking turns in case one cannot migrate now. */
+    private void followPlan(GridMember master, List<List<Long>> plan) {
+        int first = (int) events.between(0, grid.partitions() - 1);
+        for (int i = 0; i < grid.partitions(); i++) {
+            int p = (first + i) % grid.partitions();
+            List<Long> holders = plan.get(p);
+            if (!master.table().of(p).equals(holders)) {
+                migrate(master, p, master.table().owner(p), holders, () -> holders);
+                return;
+            }
+        }
     }
 
     private List<Long> staying(GridMember master) {
@@ -151,8 +175,18 @@ final class GridBuckets {
     }
 
     private void migrate(GridMember master, int partition, long from, long to) {
+        migrate(master, partition, from, List.of(to), () -> {
+            List<Long> holders = new ArrayList<>(master.table().of(partition));
+            holders.remove(to);
+            holders.add(0, to);
+            return holders.subList(0, Math.min(grid.backups() + 1, holders.size()));
+        });
+    }
+
+    /** Pauses a partition, copies its bucket to the targets, and then assigns it to the new holders. */
+    private void migrate(
+            GridMember master, int partition, long from, List<Long> targets, Supplier<List<Long>> holders) {
         GridMember source = grid.known(from);
-        GridMember target = grid.known(to);
         long version = master.viewNumber;
         // Only the master ends a migration, by publishing a new view number. A source that does not know the outcome
         // must wait, because the partition may already have another owner.
@@ -171,31 +205,36 @@ final class GridBuckets {
             }
             source.migrating.add(partition);
             byte[] snapshot = grid.snapshot(bucket);
-            network.stream(source.process.host(), target.process.host(), target.process, () -> {
-                if (!follows(target, master, version)) {
-                    return;
+            Predicate<GridMember> receive = target -> {
+                boolean accepted = follows(target, master, version);
+                if (accepted && target != source) {
+                    target.replicas.put(partition, grid.restore(snapshot));
+                    grid.ownerChanges(source);
                 }
-                target.replicas.put(partition, grid.restore(snapshot));
-                grid.ownerChanges(source);
-                network.stream(target.process.host(), master.process.host(), master.process, () -> {
-                    // Another master may have let the source resume as the owner. Its bucket would then be newer than
-                    // the migrated copy.
-                    boolean sourceWaits = source.process.isAlive() && source.migrating.contains(partition);
-                    if (grid.isMaster(master) && master.viewNumber == version && sourceWaits) {
-                        List<Long> holders = new ArrayList<>(master.table().of(partition));
-                        holders.remove(to);
-                        holders.add(0, to);
-                        grid.publish(
-                                master,
-                                master.view,
-                                master.table()
-                                        .with(
-                                                partition,
-                                                holders.subList(0, Math.min(grid.backups() + 1, holders.size()))));
-                        rebalanceLater(master);
-                    }
-                });
+                return accepted;
+            };
+            relay(source, targets, receive, master, () -> {
+                // Another master may have let the source resume as the owner. Its bucket would then be newer than
+                // the migrated copy.
+                boolean sourceWaits = source.process.isAlive() && source.migrating.contains(partition);
+                if (grid.isMaster(master) && master.viewNumber == version && sourceWaits) {
+                    grid.publish(master, master.view, master.table().with(partition, holders.get()));
+                    rebalanceLater(master);
+                }
             });
+        });
+    }
+
+    /** Passes a message through the targets in turn. If all accept it, {@code done} runs on the master. */
+    private void relay(
+            GridMember from, List<Long> targets, Predicate<GridMember> receive, GridMember master, Runnable done) {
+        GridMember next = targets.isEmpty() ? master : grid.known(targets.get(0));
+        network.stream(from.process.host(), next.process.host(), next.process, () -> {
+            if (targets.isEmpty()) {
+                done.run();
+            } else if (receive.test(next)) {
+                relay(next, targets.subList(1, targets.size()), receive, master, done);
+            }
         });
     }
 
@@ -343,10 +382,11 @@ final class GridBuckets {
             dropped[p] = owned(p).statistics().losses().byQueueLimit();
         }
         for (Missing one : missing) {
-            if (one.partition() == Missing.NOT_QUEUED) {
+            int partition = one.partition().applyAsInt(grid.partitions());
+            if (partition == Missing.NOT_QUEUED) {
                 return false;
             }
-            dropped[one.partition()]--;
+            dropped[partition]--;
         }
         return Arrays.stream(dropped).noneMatch(unexplained -> unexplained < 0);
     }

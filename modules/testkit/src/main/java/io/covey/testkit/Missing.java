@@ -2,26 +2,27 @@ package io.covey.testkit;
 
 import io.covey.bucket.Partitions;
 import io.covey.testkit.History.PublishKey;
+import java.util.function.IntUnaryOperator;
 
 /**
  * A message that a client or group should have received but has not.
  *
- * @param partition the partition of the message's queue, which may have been full; {@link #NOT_QUEUED} if it has no
+ * @param partition given the partition count, returns the partition of the message's queue, which may have been full; {@link #NOT_QUEUED} if it has no
  *     queue
  * @param text describes the receiver and the message
  */
-record Missing(int partition, String text) {
+record Missing(IntUnaryOperator partition, String text) {
     static final int NOT_QUEUED = -1;
 
     /** Describes a message that a client has not received. */
     static Missing of(String client, boolean queued, PublishKey key) {
-        int partition = queued ? Partitions.ofClient(client, SimulatedHosts.PARTITIONS) : NOT_QUEUED;
+        IntUnaryOperator partition = count -> queued ? Partitions.ofClient(client, count) : NOT_QUEUED;
         return new Missing(partition, client + " lacks " + key);
     }
 
     /** Describes a message that no member of a group has received. */
     static Missing ofGroup(String filter, PublishKey key) {
-        int partition = Partitions.ofShared(filter, SimulatedHosts.PARTITIONS);
+        IntUnaryOperator partition = count -> Partitions.ofShared(filter, count);
         return new Missing(partition, "the group of " + filter + " lacks " + key);
     }
 

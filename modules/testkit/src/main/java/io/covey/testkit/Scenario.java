@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param queueMessagesMax the capacity of a session's or group's queue
  * @param overflow the policy for a full queue
  * @param spill how queues spill to disk, or null if they stay in memory
+ * @param partitions the number of partitions
+ * @param zones the number of zones, which get the hosts in turn; 0 for none
  */
 record Scenario(
         int hosts,
@@ -23,7 +25,20 @@ record Scenario(
         int queueMessagesMax,
         QueueOverflow overflow,
         Set<Scenario.Feature> features,
-        @Nullable SpillScenario spill) {
+        @Nullable SpillScenario spill,
+        int partitions,
+        int zones) {
+    /** Creates a scenario with few partitions and no zones. */
+    Scenario(
+            int hosts,
+            int backups,
+            int queueMessagesMax,
+            QueueOverflow overflow,
+            Set<Scenario.Feature> features,
+            @Nullable SpillScenario spill) {
+        this(hosts, backups, queueMessagesMax, overflow, features, spill, SimulatedHosts.PARTITIONS, 0);
+    }
+
     /** An optional feature of a run, in addition to persistent subscribers, publishers and single-host faults. */
     enum Feature {
         /** Subscribers whose sessions end with their connections. */
@@ -94,6 +109,15 @@ record Scenario(
         QueueOverflow[] rules = QueueOverflow.values();
         QueueOverflow rule = rules[(int) events.between(0, rules.length - 1)];
         return new Scenario(hosts, backups, (int) events.between(5, 60), rule, features, spill);
+    }
+
+    Scenario resized(int hostCount, int backupCount, int partitionCount, int zoneCount) {
+        return new Scenario(
+                hostCount, backupCount, queueMessagesMax, overflow, features, spill, partitionCount, zoneCount);
+    }
+
+    int zoneOf(int host) {
+        return host % zones;
     }
 
     BucketLimits limits() {

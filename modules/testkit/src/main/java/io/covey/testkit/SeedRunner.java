@@ -16,6 +16,7 @@ import java.util.function.Consumer;
  * scenario cannot trigger it.
  */
 final class SeedRunner {
+    private final ClusterShape shape;
     private final long first;
     private final long count;
     private final Tampering tampering;
@@ -23,6 +24,11 @@ final class SeedRunner {
     private final SortedMap<Long, AssertionError> failures = new TreeMap<>();
 
     SeedRunner(long first, long count, Tampering tampering) {
+        this(ClusterShape.SMALL, first, count, tampering);
+    }
+
+    SeedRunner(ClusterShape shape, long first, long count, Tampering tampering) {
+        this.shape = shape;
         this.first = first;
         this.count = count;
         this.tampering = tampering;
@@ -65,7 +71,7 @@ final class SeedRunner {
                 continue;
             }
             try {
-                ClusterSimulation.Report report = new ClusterSimulation(seed, tampering).run();
+                ClusterSimulation.Report report = new ClusterSimulation(shape, seed, tampering).run();
                 synchronized (failures) {
                     kept.accept(report);
                 }

@@ -4,10 +4,12 @@ import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketLimits;
 import io.covey.protocol.ByteReader;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,24 +57,25 @@ final class SimulatedGrid {
     private final Host host;
     private final GridBuckets buckets;
     private final VersionHistory lineage;
+    private final @Nullable ZonePlanner zones;
     private final Map<Long, GridMember> members = new LinkedHashMap<>();
 
     SimulatedGrid(
             EventQueue events,
             SimulatedNetwork network,
             int partitions,
-            int backups,
-            BucketLimits limits,
+            Scenario scenario,
             Host host,
             VersionHistory lineage) {
         this.events = events;
         this.network = network;
         this.partitions = partitions;
-        this.backups = backups;
-        this.limits = limits;
+        this.backups = scenario.backups();
+        this.limits = scenario.limits();
         this.host = host;
         this.lineage = lineage;
-        this.buckets = new GridBuckets(events, network, this);
+        this.zones = scenario.zones() == 0 ? null : new ZonePlanner(this, scenario);
+        this.buckets = new GridBuckets(events, network, this, zones);
     }
 
     int partitions() {
@@ -149,26 +152,56 @@ final class SimulatedGrid {
     /** Forms the cluster of these members, with empty buckets. */
     void form(List<GridMember> founders) {
         List<Long> view = founders.stream().map(GridMember::id).toList();
-        List<List<Long>> replicas = new ArrayList<>();
+        founders.forEach(founder -> members.put(founder.id(), founder));
+        List<List<Long>> replicas = zones == null
+                ? roundRobin(view)
+                : zones.plan(view.get(0), view, Collections.nCopies(partitions, List.of()));
         for (int p = 0; p < partitions; p++) {
-            List<Long> holders = new ArrayList<>();
-            for (int r = 0; r <= backups && r < founders.size(); r++) {
-                GridMember holder = founders.get((p + r) % founders.size());
-                holders.add(holder.id());
-                holder.replicas.put(p, new Bucket(limits));
+            for (long holder : replicas.get(p)) {
+                known(holder).replicas.put(p, new Bucket(limits));
             }
-            replicas.add(List.copyOf(holders));
         }
         PartitionTable table = new PartitionTable(1, List.copyOf(replicas));
         for (GridMember founder : founders) {
             founders.forEach(
                     other -> founder.learn(other.id(), other.incarnation().id()));
-            members.put(founder.id(), founder);
             events.after(events.between(0, 5000), founder.process, () -> {
                 founder.time.synchronize(founders.get(0).time.millis());
                 founder.adopt(1, view, table, events.nowMillis());
             });
             startDetection(founder);
+        }
+    }
+
+    private List<List<Long>> roundRobin(List<Long> view) {
+        List<List<Long>> replicas = new ArrayList<>();
+        for (int p = 0; p < partitions; p++) {
+            List<Long> holders = new ArrayList<>();
+            for (int r = 0; r <= backups && r < view.size(); r++) {
+                holders.add(view.get((p + r) % view.size()));
+            }
+            replicas.add(List.copyOf(holders));
+        }
+        return replicas;
+    }
+
+    /** Returns whether the grid has zones, and all members have the table that was planned for them. */
+    boolean isPlacedByZones() {
+        return zones != null && alive().stream().allMatch(zones::isReached);
+    }
+
+    /** Checks that every partition has a replica with all confirmed batches on a host that is not lost. */
+    void verifyAvailableWithout(IntPredicate isLost) {
+        for (int p = 0; p < partitions; p++) {
+            int partition = p;
+            boolean available = alive().get(0).table().of(p).stream()
+                    .map(this::known)
+                    .filter(holder -> !isLost.test(holder.process.host()))
+                    .map(holder -> holder.replicas.get(partition))
+                    .anyMatch(replica -> replica != null && lineage.holdsAllConfirmed(partition, replica.version()));
+            if (!available) {
+                throw new History.InvariantViolated("partition " + p + " has no replica outside the failing zone");
+            }
         }
     }
 

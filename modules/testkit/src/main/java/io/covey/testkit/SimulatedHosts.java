@@ -62,7 +62,7 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
             Tampering tampering,
             History history,
             Consumer<String> note) {
-        this(events, network, scenario, tampering, history, note, PARTITIONS);
+        this(events, network, scenario, tampering, history, note, scenario.partitions());
     }
 
     SimulatedHosts(
@@ -78,8 +78,7 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
         this.history = history;
         this.note = note;
         VersionHistory lineage = new VersionHistory(partitions, !tampering.isForClientsToSee());
-        this.grid =
-                new SimulatedGrid(events, network, partitions, scenario.backups(), scenario.limits(), this, lineage);
+        this.grid = new SimulatedGrid(events, network, partitions, scenario, this, lineage);
         this.calls = new InFlightBatches(events);
         this.bugInjector = new BugInjector(tampering, this::deliver);
         SpillScenario settings = scenario.spill();
@@ -88,6 +87,8 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
                 : new SimulatedSpill(events, grid, settings, bugInjector, scenario.hosts());
         this.processes = new SimulatedProcess[scenario.hosts()];
         this.wallClocks = new SimulatedWallClocks(events, scenario, note);
+        // Partitions migrate one by one, and a rebalancing should take equally long with any number of them.
+        grid.rebalanceMicrosMax = Math.max(60_000, grid.rebalanceMicrosMax * PARTITIONS / scenario.partitions());
         if (tampering == Tampering.BACKUP_SKIPPED) {
             grid.rebalanceMicrosMax = 5_000_000;
         }

@@ -2,9 +2,10 @@ package io.covey.testkit;
 
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Set;
 
-/** Replays seeds from the command line: {@code scripts/sim SEED [COUNT] [TAMPERING]}; {@code scripts/sim traffic [PARTITIONS]} counts messages between nodes. */
+/** Replays seeds from the command line: {@code scripts/sim [--zones|--large] SEED [COUNT] [TAMPERING]}; {@code scripts/sim traffic [PARTITIONS]} counts messages between nodes. */
 public final class SimulationMain {
     /** Up to this many seeds, every run is reported; beyond it, every hundredth. */
     private static final int REPORTED_SEEDS_MAX = 100;
@@ -23,17 +24,26 @@ public final class SimulationMain {
             ClusterTraffic.printTable(args.length > 1 ? Integer.parseInt(args[1]) : PARTITIONS, System.out);
             return;
         }
+        ClusterShape shape = Arrays.stream(ClusterShape.values())
+                .filter(each -> each.option.strip().equals(args[0]))
+                .findAny()
+                .orElse(ClusterShape.SMALL);
+        run(shape, Arrays.copyOfRange(args, shape == ClusterShape.SMALL ? 0 : 1, args.length));
+    }
+
+    private static void run(ClusterShape shape, String[] args) {
         long first = Long.parseLong(args[0]);
         long count = args.length > 1 ? Long.parseLong(args[1]) : 1;
         Tampering tampering = args.length > 2 ? Tampering.valueOf(args[2]) : Tampering.NONE;
         PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
-        Set<Long> failed = count == 1 ? trace(first, tampering, out) : runAll(first, count, tampering, out);
+        Set<Long> failed =
+                count == 1 ? trace(shape, first, tampering, out) : runAll(shape, first, count, tampering, out);
         out.println(failed.size() + " of " + count + " seeds failed " + failed);
         System.exit(failed.isEmpty() ? 0 : 1);
     }
 
-    private static Set<Long> trace(long seed, Tampering tampering, PrintStream out) {
-        ClusterSimulation simulation = new ClusterSimulation(seed, tampering);
+    private static Set<Long> trace(ClusterShape shape, long seed, Tampering tampering, PrintStream out) {
+        ClusterSimulation simulation = new ClusterSimulation(shape, seed, tampering);
         simulation.trace(out::println);
         try {
             print(simulation.run(), out);
@@ -44,9 +54,9 @@ public final class SimulationMain {
         }
     }
 
-    private static Set<Long> runAll(long first, long count, Tampering tampering, PrintStream out) {
+    private static Set<Long> runAll(ClusterShape shape, long first, long count, Tampering tampering, PrintStream out) {
         long[] done = new long[1];
-        return new SeedRunner(first, count, tampering)
+        return new SeedRunner(shape, first, count, tampering)
                 .run(
                         tampering == Tampering.NONE ? Long.MAX_VALUE : 1,
                         report -> {

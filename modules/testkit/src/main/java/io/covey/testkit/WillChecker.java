@@ -113,7 +113,7 @@ final class WillChecker {
                     if (!will.receivedMicros.containsKey(watcher.client())) {
                         String text = watcher.client() + " lacks the will " + will.key + " (" + will.reason + " at "
                                 + will.decidedMicros / 1000 + " ms)";
-                        missing.add(new Missing(Missing.NOT_QUEUED, text));
+                        missing.add(new Missing(count -> Missing.NOT_QUEUED, text));
                     }
                 }
             }

@@ -47,6 +47,29 @@ class ClusterSimulationTest {
     }
 
     @Test
+    void nothingIsLostWhenAWholeZoneFails() {
+        List<String> faults = faultsOf(ClusterShape.ZONES, 6);
+
+        assertThat(faults).anyMatch(line -> line.matches(".*zone [01] is killed.*"));
+        assertThat(faults).anyMatch(line -> line.matches(".*zone [01] is isolated.*"));
+    }
+
+    @Tag("slow")
+    @Test
+    void nothingIsLostInLargeClusters() {
+        assertThat(faultsOf(ClusterShape.LARGE, 3)).hasSizeGreaterThan(3);
+    }
+
+    /** Runs the first seeds of a shape, and returns the faults that they survived. */
+    private static List<String> faultsOf(ClusterShape shape, int seeds) {
+        List<String> faults = new ArrayList<>();
+        SortedMap<Long, AssertionError> violations = new SeedRunner(shape, 1, seeds, Tampering.NONE)
+                .run(Long.MAX_VALUE, report -> faults.addAll(report.faults()), violation -> {});
+        assertThat(violations.values()).isEmpty();
+        return faults;
+    }
+
+    @Test
     void theSameSeedRunsTheSameWay() {
         ClusterSimulation.Report first = new ClusterSimulation(7, Tampering.NONE).run();
         ClusterSimulation.Report second = new ClusterSimulation(7, Tampering.NONE).run();
