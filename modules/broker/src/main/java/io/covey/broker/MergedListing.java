@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds one sorted page from many buckets by a k-way merge. Each bucket is read in slices, and only when its previous
- * slice is used up, so memory use depends only on the page size. Confined to the event loop of the node's first shard.
+ * slice is used up, so memory use depends only on the page size. Confined to the event loop of the node's last shard.
  */
 final class MergedListing<T> {
     private final Shard shard;

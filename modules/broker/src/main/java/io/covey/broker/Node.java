@@ -268,20 +268,20 @@ public final class Node {
 
     /** Looks up the session of a client id anywhere in the cluster. Thread-safe. */
     public void describe(String clientId, SessionCallback answer) {
-        Shard shard = shards.get(Math.floorMod(clientId.hashCode(), shards.size()));
+        Shard shard = shards.get(operatorShard());
         shard.loop.submit(() -> shard.describe(clientId, answer));
     }
 
     /** Lists the first {@code max} sessions of the cluster in this order. Thread-safe. */
     public void listSessions(
             SessionSelection selection, MaintenanceCommand.SortOrder order, int max, SessionsCallback answer) {
-        Shard shard = shards.get(0);
+        Shard shard = shards.get(operatorShard());
         shard.loop.submit(() -> shard.search.list(selection, order, max, answer));
     }
 
     /** Deletes the selected offline sessions in the whole cluster. Thread-safe. */
     public void endSessions(SessionSelection selection, SessionsCallback answer) {
-        Shard shard = shards.get(0);
+        Shard shard = shards.get(operatorShard());
         shard.loop.submit(() -> shard.search.end(selection, answer));
     }
 
@@ -300,7 +300,7 @@ public final class Node {
      * Thread-safe.
      */
     public void findClients(SessionFilter filter, String after, int max, ClientsCallback answer) {
-        Shard shard = shards.get(0);
+        Shard shard = shards.get(operatorShard());
         shard.loop.submit(() -> shard.clients.list(filter, after, max, answer));
     }
 
@@ -311,7 +311,7 @@ public final class Node {
      *     or is unavailable
      */
     public void command(String clientId, Command command, Consumer<@Nullable Result> answer) {
-        Shard shard = shards.get(0);
+        Shard shard = shards.get(operatorShard());
         shard.loop.submit(() -> shard.clients.command(clientId, command, answer));
     }
 
@@ -341,13 +341,13 @@ public final class Node {
     /** Changes a subscription of an offline session; see {@link OperatorChanges#offlineSubscription}. Thread-safe. */
     public void changeOfflineSubscription(
             String clientId, long epoch, SubscriptionChange change, Consumer<@Nullable ReasonCode> done) {
-        Shard shard = shards.get(0);
+        Shard shard = shards.get(operatorShard());
         shard.loop.submit(() -> shard.changes.offlineSubscription(clientId, epoch, change, done));
     }
 
     /** Moves one session's queued messages to another session; see {@link QueueMove}. Thread-safe. */
     public void moveQueue(String from, String to, Consumer<QueueMove.Outcome> done) {
-        Shard shard = shards.get(0);
+        Shard shard = shards.get(operatorShard());
         shard.loop.submit(() -> shard.changes.moveQueue(from, to, done));
     }
 
@@ -375,7 +375,7 @@ public final class Node {
 
     /** Finds the cluster's durable sessions that match a topic, at most {@code max} per partition. Thread-safe. */
     public void findReceivers(String topic, int max, ReceiversCallback answer) {
-        Shard shard = shards.get(0);
+        Shard shard = shards.get(operatorShard());
         shard.loop.submit(() -> shard.topics.receivers(topic, max, answer));
     }
 
@@ -408,7 +408,7 @@ public final class Node {
 
     /** Lists the cluster's retained messages in topic order; see {@link TopicSearch#retained}. Thread-safe. */
     public void listRetained(String filter, Predicate<Message> wanted, String after, int max, RetainedCallback answer) {
-        Shard shard = shards.get(0);
+        Shard shard = shards.get(operatorShard());
         shard.loop.submit(() -> shard.topics.retained(filter, wanted, after, max, answer));
     }
 
@@ -443,6 +443,14 @@ public final class Node {
     /** Ends this incarnation: it stops serving and calls {@link NodeLifecycle#restart} once. Thread-safe. */
     public void endIncarnation(String reason) {
         loops.get(0).submit(() -> control.endIncarnation(reason));
+    }
+
+    /**
+     * Returns the index of the shard that runs the operator's queries and clients. It is the last one, so that they do
+     * not delay the first, whose event loop renews the lease.
+     */
+    public int operatorShard() {
+        return shards.size() - 1;
     }
 
     private void abandonShards() {

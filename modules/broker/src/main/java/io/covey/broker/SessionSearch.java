@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * Lists or deletes sessions in every bucket of the cluster at an operator's request. Confined to the event loop of the
- * node's first shard.
+ * node's last shard.
  */
 final class SessionSearch {
     /** After this timeout, the results so far are returned. */

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Runs an operator's topic queries against the cluster's buckets. Confined to the event loop of the node's first shard.
+ * Runs an operator's topic queries against the cluster's buckets. Confined to the event loop of the node's last shard.
  */
 final class TopicSearch {
     /** After this timeout, the results so far are returned. */

@@ -47,6 +47,21 @@ class ClientSearchTest {
     }
 
     @Test
+    void queriesDoNotUseTheEventLoopThatRenewsTheLease() {
+        TestCluster.TestNode other = cluster.start(2, 2);
+        node.client().connect("c", false, WEEK_SECONDS);
+        cluster.time.pass(500);
+        int before = other.controlLoopTasks;
+
+        Page page = new Page();
+        other.node.findClients(new SessionFilter("*", List.of(), ConnectionState.ANY, false, false, 0), "", 10, page);
+        cluster.time.pass(TopicSearch.MILLIS_MAX + 100);
+
+        assertThat(page.clientIds).containsExactly("c");
+        assertThat(other.controlLoopTasks).isEqualTo(before);
+    }
+
+    @Test
     void pagesAreInOrderAndComplete() {
         List<String> clientIds =
                 IntStream.range(0, 500).mapToObj(i -> "c" + (1000 + i)).toList();

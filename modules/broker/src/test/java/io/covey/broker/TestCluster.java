@@ -76,12 +76,14 @@ final class TestCluster {
         NodeState state;
         Runnable abandon = () -> {};
         BucketCommands commands;
+        /** The number of tasks submitted to the event loop of the control plane. */
+        int controlLoopTasks;
 
         private TestNode(long incarnation, int shards) {
             this.incarnation = incarnation;
             List<EventLoop> loops = new ArrayList<>();
             for (int i = 0; i < shards; i++) {
-                loops.add(time.loop());
+                loops.add(time.loop(i == 0 ? () -> controlLoopTasks++ : () -> {}));
             }
             NodeLifecycle lifecycle = new NodeLifecycle() {
                 @Override

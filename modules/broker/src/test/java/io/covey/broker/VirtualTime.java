@@ -65,9 +65,15 @@ final class VirtualTime {
 
     /** A loop in this time. */
     EventLoop loop() {
+        return loop(() -> {});
+    }
+
+    /** Creates an event loop that runs {@code onSubmit} whenever it is given a task. */
+    EventLoop loop(Runnable onSubmit) {
         return new EventLoop() {
             @Override
             public void submit(Runnable task) {
+                onSubmit.run();
                 after(0, task);
             }
 

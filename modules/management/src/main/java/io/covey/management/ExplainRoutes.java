@@ -109,7 +109,7 @@ public final class ExplainRoutes implements Routes {
     }
 
     private void respond(RoutingContext context, ClientDiagnostics facts) {
-        long offset = System.currentTimeMillis() - broker.firstLoop().clusterMillis();
+        long offset = System.currentTimeMillis() - broker.operatorLoop().clusterMillis();
         LongFunction<String> time =
                 millis -> Instant.ofEpochMilli(millis + offset).toString();
         Responses.json(context, new Diagnosis(facts, time).toJson());

@@ -20,9 +20,6 @@ import java.util.UUID;
  * event loop.
  */
 final class OperatorClient extends InProcessClient {
-    /** The shard on which these clients run. */
-    private static final int SHARD = 0;
-
     /** The prefix of these clients' ids. */
     private static final String ID = SelfTestClient.id("operator/");
 
@@ -62,7 +59,7 @@ final class OperatorClient extends InProcessClient {
 
     private void begin(Node node) {
         connect(
-                connection -> node.connect(SHARD, connection),
+                connection -> node.connect(node.operatorShard(), connection),
                 new Connect(
                         ProtocolVersion.V5,
                         false,

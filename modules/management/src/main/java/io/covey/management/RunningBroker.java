@@ -24,8 +24,8 @@ public interface RunningBroker {
         return node;
     }
 
-    /** Returns the event loop of the first shard. Valid only while the node is serving. */
-    EventLoop firstLoop();
+    /** Returns the event loop of {@link Node#operatorShard}. Valid only while the node is serving. */
+    EventLoop operatorLoop();
 
     /** Returns the number of event loops that serve clients. */
     int shards();

@@ -77,7 +77,7 @@ public final class SinkRoutes implements Routes {
     }
 
     private long clusterMillis() {
-        return broker.firstLoop().clusterMillis();
+        return broker.operatorLoop().clusterMillis();
     }
 
     /** Returns the reports by the name of their sink, each list sorted by node. */

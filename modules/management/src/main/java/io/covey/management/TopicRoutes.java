@@ -62,7 +62,7 @@ public final class TopicRoutes implements Routes {
         router.delete("/api/v1/retained").handler(this::delete);
         router.post("/api/v1/publish").handler(this::publish);
         router.get("/api/v1/subscribe")
-                .handler(context -> MessageStream.begin(context, broker.requireServing(), broker.firstLoop()));
+                .handler(context -> MessageStream.begin(context, broker.requireServing(), broker.operatorLoop()));
     }
 
     // The subscribers of a topic.
@@ -152,7 +152,7 @@ public final class TopicRoutes implements Routes {
         int max = (int) parameters.number("limit", LISTED, 1, LISTED_MAX);
         int payloadBytes = (int) parameters.number("payloadBytes", MessageJson.PAYLOAD_BYTES, 0, PAYLOAD_BYTES_MAX);
         list(context, filter(parameters.text("filter")), wanted(parameters), after, max, page -> {
-            long now = broker.firstLoop().clusterMillis();
+            long now = broker.operatorLoop().clusterMillis();
             JsonArray messages = new JsonArray(page.messages.stream()
                     .map(message -> MessageJson.of(message, message.qos(), true, payloadBytes, now))
                     .toList());
@@ -173,7 +173,7 @@ public final class TopicRoutes implements Routes {
         broker.requireServing(); // fail early: a node that has not served yet has no event loop to read the time from
         long untilMillis = olderSeconds == 0
                 ? Long.MAX_VALUE
-                : broker.firstLoop().clusterMillis() - TimeUnit.SECONDS.toMillis(olderSeconds);
+                : broker.operatorLoop().clusterMillis() - TimeUnit.SECONDS.toMillis(olderSeconds);
         return message -> message.publishedAtMillis() <= untilMillis
                 && (contains.isEmpty()
                         || message.topic().toLowerCase(Locale.ROOT).contains(contains));
@@ -279,7 +279,7 @@ public final class TopicRoutes implements Routes {
         Context own = context.vertx().getOrCreateContext();
         OperatorPublisher.begin(
                 broker.requireServing(),
-                broker.firstLoop(),
+                broker.operatorLoop(),
                 new ArrayList<>(messages),
                 outcome -> own.runOnContext(back -> {
                     if (outcome.reasons().isEmpty()) {

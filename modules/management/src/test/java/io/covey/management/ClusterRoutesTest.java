@@ -23,7 +23,7 @@ class ClusterRoutesTest {
         }
 
         @Override
-        public EventLoop firstLoop() {
+        public EventLoop operatorLoop() {
             throw new IllegalStateException("not serving");
         }
 

@@ -20,7 +20,7 @@ class TopicRoutesTest {
         }
 
         @Override
-        public EventLoop firstLoop() {
+        public EventLoop operatorLoop() {
             return List.<EventLoop>of().get(0);
         }
 

@@ -138,8 +138,8 @@ final class RunningNode implements Sessions, RunningBroker, TraceSource {
     }
 
     @Override
-    public EventLoop firstLoop() {
-        return loops.get(0);
+    public EventLoop operatorLoop() {
+        return loops.get(loops.size() - 1);
     }
 
     @Override
