@@ -28,6 +28,9 @@ class AllNodesStoppedTest {
             long begun = System.nanoTime();
             cluster.terminateAll();
             Duration stop = Duration.ofNanos(System.nanoTime() - begun);
+            for (int node = 0; node < cluster.size(); node++) {
+                assertThat(cluster.node(node).log()).doesNotContain("completely lost", "LOST", "\tat ");
+            }
             cluster.restartAll(new int[] {1, 2, 0}, 0);
 
             traffic.awaitProgress(EACH);

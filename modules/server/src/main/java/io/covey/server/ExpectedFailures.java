@@ -7,6 +7,7 @@ import ch.qos.logback.core.spi.FilterReply;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
 
@@ -63,6 +64,13 @@ public final class ExpectedFailures extends TurboFilter {
                     failure -> failure instanceof IllegalStateException
                             && isThrownIn(failure, "io.vertx.core.eventbus.impl.clustered.OutboundConnection")));
 
+    /**
+     * Hazelcast calls a partition lost when no running member has it, as when all nodes stop together. Its data is
+     * still on disk, and LostPartitionRecovery reports a partition that is really unavailable.
+     */
+    private static final Pattern PARTITION_LOST =
+            Pattern.compile("partitionId=\\d+ is completely lost!|Assigning new owners for \\d+ LOST partitions!");
+
     private record KnownFailure(String logger, Predicate<Throwable> failure) {}
 
     private static boolean isThrownIn(Throwable failure, String className) {
@@ -83,11 +91,20 @@ public final class ExpectedFailures extends TurboFilter {
             @Nullable String format,
             Object @Nullable [] parameters,
             @Nullable Throwable failure) {
-        if (failure == null || !level.isGreaterOrEqual(Level.WARN) || !isExpected(logger.getName(), failure)) {
+        if (!level.isGreaterOrEqual(Level.WARN)
+                || !(failure == null
+                        ? isPartitionLost(logger.getName(), format)
+                        : isExpected(logger.getName(), failure))) {
             return FilterReply.NEUTRAL;
         }
         logger.debug(format, failure);
         return FilterReply.DENY;
+    }
+
+    private static boolean isPartitionLost(String logger, @Nullable String message) {
+        return message != null
+                && logger.startsWith("com.hazelcast.internal.partition.")
+                && PARTITION_LOST.matcher(message).find();
     }
 
     private static boolean isExpected(String logger, Throwable failure) {

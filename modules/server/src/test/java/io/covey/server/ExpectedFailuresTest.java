@@ -67,6 +67,16 @@ class ExpectedFailuresTest {
     }
 
     @Test
+    void hazelcastsClaimThatPartitionsAreLostIsNotLogged() {
+        String logger = "com.hazelcast.internal.partition.impl.MigrationManagerImpl";
+        log.getLogger(logger).warn("partitionId=7 is completely lost!");
+        log.getLogger(logger).warn("Assigning new owners for 21 LOST partitions!");
+        log.getLogger(logger).warn("another warning");
+
+        assertThat(told.list).extracting(ILoggingEvent::getMessage).containsExactly("another warning");
+    }
+
+    @Test
     void itIsToldAtDebug() {
         log.getLogger("com.hazelcast").setLevel(Level.DEBUG);
 
