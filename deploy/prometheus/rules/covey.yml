@@ -96,6 +96,15 @@ groups:
           summary: "{{ $labels.instance }} has {{ $value }} under-replicated partitions"
           description: "QoS 1 and 2 publishes to these partitions are not acknowledged, and another node failure may lose messages. Restart the missing nodes."
 
+      - alert: CoveyZoneLossRisk
+        expr: max by (risk) (covey_zone_loss_risk{job="covey"}) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The loss of one zone would cost {{ $labels.risk }}"
+          description: "/health/ready names the zones. Start the missing nodes, or spread the nodes evenly over at least three zones."
+
       - alert: CoveyRecoveryWaits
         expr: covey_recovery_waiting{job="covey"} == 1
         for: 5m

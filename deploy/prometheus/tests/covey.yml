@@ -283,6 +283,23 @@ tests:
           - labels: 'ALERTS{alertname="CoveyUnderReplicated", alertstate="firing", instance="a:8080", job="covey", severity="page"}'
             value: 1
 
+  - name: CoveyZoneLossRisk
+    interval: 1m
+    input_series:
+      - series: 'covey_zone_loss_risk{job="covey",instance="a:8080",risk="data"}'
+        values: '0x5 1x5 0x20'
+      - series: 'covey_zone_loss_risk{job="covey",instance="a:8080",risk="quorum"}'
+        values: '0x5 2x25'
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="CoveyZoneLossRisk", alertstate="firing"}'
+        eval_time: 20m
+        exp_samples: []
+      - expr: 'ALERTS{alertname="CoveyZoneLossRisk", alertstate="firing"}'
+        eval_time: 22m
+        exp_samples:
+          - labels: 'ALERTS{alertname="CoveyZoneLossRisk", alertstate="firing", risk="quorum", severity="warning"}'
+            value: 1
+
   - name: CoveyRecoveryWaits
     interval: 1m
     input_series:

@@ -11,7 +11,7 @@ import io.covey.control.EventLoop;
 import io.covey.control.NodeLink;
 import io.covey.control.NodeMessage;
 import io.covey.control.SteadyClock;
-import io.covey.grid.ClusterSecret;
+import io.covey.control.ZoneStatus;
 import io.covey.grid.GridMember;
 import io.covey.grid.HazelcastClock;
 import io.covey.grid.RefusedMembers;
@@ -24,12 +24,8 @@ import io.covey.routing.ShardAddress;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxBuilder;
 import io.vertx.core.VertxOptions;
-import io.vertx.core.eventbus.EventBusOptions;
-import io.vertx.core.http.ClientAuth;
-import io.vertx.core.net.PfxOptions;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -125,7 +121,7 @@ public final class ClusterNode {
         hazelcast = join(HazelcastConfiguration.of(settings, incarnation, nodeId, host));
         host.joined(hazelcast);
         GridMember.of(hazelcast)
-                .setPlacementPolicy(new ReplicaAffinity(settings.buckets().backupCount()));
+                .setPlacementPolicy(new ZonePolicy(settings.buckets().backupCount()));
         buckets = new HazelcastBuckets(
                 hazelcast,
                 settings.buckets().partitionCount(),
@@ -265,8 +261,8 @@ public final class ClusterNode {
                 "the event bus cannot start at " + settings.address().host() + ":"
                         + settings.address().eventBusPort());
         vertx = started;
-        EventBusNodeLink bus =
-                new EventBusNodeLink(started, membership, host, security.frameAuthenticator(), new FrameTunnel(hazelcast), this::received);
+        EventBusNodeLink bus = new EventBusNodeLink(
+                started, membership, host, security.frameAuthenticator(), new FrameTunnel(hazelcast), this::received);
         CompletableFuture<Boolean> listening = new CompletableFuture<>();
         bus.start(nodeId, failure -> {
             if (failure == null) {
@@ -486,6 +482,11 @@ public final class ClusterNode {
      */
     public int underReplicatedPartitions() {
         return replicas.behindHere() + host.spill().statistics().incompletePartitions();
+    }
+
+    /** Returns the cluster's zones and what the loss of each would cost. Thread-safe. */
+    public ZoneStatus zones() {
+        return membership.zones();
     }
 
     public QueueSpill spill() {

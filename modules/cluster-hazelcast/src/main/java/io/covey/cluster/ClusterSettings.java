@@ -1,7 +1,7 @@
 package io.covey.cluster;
 
-import io.covey.grid.MemberEncryption;
 import io.covey.bucket.BucketLimits;
+import io.covey.grid.MemberEncryption;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
 import java.util.List;
@@ -25,7 +25,9 @@ public record ClusterSettings(
         Timing timing,
         @Nullable Secret secret,
         @Nullable EventBusTls tls,
-        @Nullable String nodeName, MemberEncryption.Mode encryption, String zone) {
+        @Nullable String nodeName,
+        MemberEncryption.Mode encryption,
+        String zone) {
     /** The maximum backup count that Hazelcast supports. */
     public static final int BACKUP_COUNT_MAX = 6;
 
@@ -178,12 +180,14 @@ public record ClusterSettings(
 
     /** Returns these settings with a secret. */
     public ClusterSettings withSecret(@Nullable Secret known) {
-        return new ClusterSettings(clusterName, address, members, buckets, timing, known, tls, nodeName, encryption, zone);
+        return new ClusterSettings(
+                clusterName, address, members, buckets, timing, known, tls, nodeName, encryption, zone);
     }
 
     /** Returns these settings with the given event bus TLS, or without TLS for null. */
     public ClusterSettings withTls(@Nullable EventBusTls spoken) {
-        return new ClusterSettings(clusterName, address, members, buckets, timing, secret, spoken, nodeName, encryption, zone);
+        return new ClusterSettings(
+                clusterName, address, members, buckets, timing, secret, spoken, nodeName, encryption, zone);
     }
 
     /** Returns these settings with a node name. */
@@ -198,7 +202,8 @@ public record ClusterSettings(
 
     /** Returns these settings with a zone. */
     public ClusterSettings withZone(String name) {
-        return new ClusterSettings(clusterName, address, members, buckets, timing, secret, tls, nodeName, encryption, name);
+        return new ClusterSettings(
+                clusterName, address, members, buckets, timing, secret, tls, nodeName, encryption, name);
     }
 
     /** Returns whether the event bus uses TLS with certificates that derive from the secret, not the operator's. */

@@ -1,6 +1,5 @@
 package io.covey.cluster;
 
-import io.vertx.core.Future;
 import com.hazelcast.cluster.Member;
 import io.covey.broker.NodeMessageCodec;
 import io.covey.control.NodeLink;
@@ -9,6 +8,7 @@ import io.covey.protocol.ByteReader;
 import io.covey.routing.ShardAddress;
 import io.covey.storage.PayloadPool;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.Message;
@@ -72,7 +72,7 @@ final class EventBusNodeLink implements NodeLink {
         this.membership = membership;
         this.host = host;
         this.seals = seals;
-this.tunnel = tunnel;
+        this.tunnel = tunnel;
         this.receiver = receiver;
     }
 
@@ -260,17 +260,18 @@ this.tunnel = tunnel;
             PendingFrame.Frame taken = take();
             byte[] frame = taken.bytes().getBytes();
             isTunnelBusy = true;
-            Future.fromCompletionStage(tunnel.send(target.getAddress(), frame), context).onComplete(delivered -> {
-                if (!Boolean.TRUE.equals(delivered.result())) {
-                    dropped.increment();
-                }
-                written(frame.length, taken.payloadBytes());
-                isTunnelBusy = false;
-                if (isFlushDeferred) {
-                    isFlushDeferred = false;
-                    flush();
-                }
-            });
+            Future.fromCompletionStage(tunnel.send(target.getAddress(), frame), context)
+                    .onComplete(delivered -> {
+                        if (!Boolean.TRUE.equals(delivered.result())) {
+                            dropped.increment();
+                        }
+                        written(frame.length, taken.payloadBytes());
+                        isTunnelBusy = false;
+                        if (isFlushDeferred) {
+                            isFlushDeferred = false;
+                            flush();
+                        }
+                    });
         }
 
         private void sendOnEventBus() {

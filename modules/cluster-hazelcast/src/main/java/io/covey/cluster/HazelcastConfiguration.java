@@ -263,6 +263,7 @@ final class HazelcastConfiguration {
                         ReplicaAffinity.ATTRIBUTE,
                         ReplicaAffinity.attribute(host.spill().store()))
                 .setAttribute(FrameTunnel.ATTRIBUTE, Boolean.toString(settings.derivesEventBusTls()))
+                .setAttribute(ZonePolicy.ATTRIBUTE, settings.zone())
                 .setAttribute(FEATURE_LEVEL, Integer.toString(FeatureLevel.CURRENT))
                 .setAttribute(INCARNATION, Long.toString(incarnation))
                 .setAttribute(COMMON, ClusterWideSettings.of(settings).encoded())

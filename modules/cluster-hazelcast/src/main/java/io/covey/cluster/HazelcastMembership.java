@@ -14,6 +14,7 @@ import com.hazelcast.partition.MigrationState;
 import com.hazelcast.partition.Partition;
 import com.hazelcast.partition.ReplicaMigrationEvent;
 import io.covey.control.MembershipView;
+import io.covey.control.ZoneStatus;
 import io.covey.grid.GridMember;
 import io.covey.local.MembershipTracker;
 import java.util.ArrayList;
@@ -61,6 +62,7 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
     private final MigrationBroadcast migrations;
     private final FailureDetector failureDetector;
     private final AgreedSize size;
+    private final ZoneMonitor zones;
     private final MembershipTracker incarnations = new MembershipTracker();
     private final AtomicBoolean pollPending = new AtomicBoolean();
 
@@ -102,6 +104,7 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
         this.memberLeft = memberLeft;
         this.migrations = new MigrationBroadcast(hazelcast, host);
         this.failureDetector = new FailureDetector(hazelcast, settings.timing(), thread, this::processEnded);
+        this.zones = new ZoneMonitor(hazelcast, settings);
         this.size = new AgreedSize(hazelcast, settings, host.storage(), thread, nodes -> {
             if (listener != null) {
                 listener.agreedSize(nodes);
@@ -212,15 +215,31 @@ final class HazelcastMembership implements MembershipListener, MigrationListener
 
     private void pollAndQuery() {
         runLoggingFailure(migrations::resumeMigrations);
+        runLoggingFailure(() -> GridMember.of(hazelcast).continueRebalancing());
         boolean asks = polls++ % LOOKS_PER_QUESTION == 0;
         if (asks) {
             runLoggingFailure(this::queryStorageFull);
         }
         asked.removeIf(id -> asks || !newest.containsKey(id));
         poll();
+        runLoggingFailure(this::pollZones);
         if (asks || view == null || view.nodes().size() != size.nodes()) {
             runLoggingFailure(this::querySize);
         }
+    }
+
+    private void pollZones() {
+        zones.update(
+                hazelcast.getCluster().getMembers().stream()
+                        .filter(member -> nodeIds.containsValue(
+                                String.valueOf(member.getAttribute(HazelcastConfiguration.NODE_ID))))
+                        .toList(),
+                size.nodes());
+    }
+
+    /** Returns the zones at the last poll. Thread-safe. */
+    ZoneStatus zones() {
+        return zones.status();
     }
 
     private void querySize() {

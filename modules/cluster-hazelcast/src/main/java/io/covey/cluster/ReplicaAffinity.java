@@ -1,7 +1,6 @@
 package io.covey.cluster;
 
 import com.hazelcast.cluster.Member;
-import io.covey.grid.PlacementPolicy;
 import io.covey.storage.ChunkStore;
 import java.util.Base64;
 import java.util.BitSet;
@@ -16,7 +15,7 @@ import java.util.stream.IntStream;
  * Hazelcast would choose arbitrary partitions. A rebalancing is left unchanged unless a member without replicas has
  * queues on disk.
  */
-final class ReplicaAffinity implements PlacementPolicy {
+final class ReplicaAffinity {
     /** Member attribute: the partitions that had chunks on the member's disk when it started. */
     static final String ATTRIBUTE = "covey.partitions-on-disk";
 
@@ -47,17 +46,21 @@ final class ReplicaAffinity implements PlacementPolicy {
         return Base64.getEncoder().encodeToString(onDisk.toByteArray());
     }
 
-    @Override
-    public int[] assign(List<Member> members, List<List<UUID>> current, List<List<UUID>> proposed) {
+    /** Returns the partitions that had chunks on a member's disk when it started. */
+    static BitSet onDisk(Member member) {
+        return BitSet.valueOf(Base64.getDecoder().decode(member.getAttributes().getOrDefault(ATTRIBUTE, "")));
+    }
+
+    /** Implements {@link io.covey.grid.PlacementPolicy#assign}. */
+    int[] assign(List<Member> members, List<List<UUID>> current, List<List<UUID>> proposed) {
         Map<UUID, BitSet> onDisk = new HashMap<>();
         for (Member member : members) {
-            String encoded = member.getAttributes().getOrDefault(ATTRIBUTE, "");
-            onDisk.put(member.getUuid(), BitSet.valueOf(Base64.getDecoder().decode(encoded)));
+            onDisk.put(member.getUuid(), onDisk(member));
         }
         return assign(onDisk, current, proposed);
     }
 
-    /** Like the method of {@link PlacementPolicy}, given the partitions that each member had on disk at its start. */
+    /** Assigns the proposed replica lists, given the partitions that each member had on disk at its start. */
     int[] assign(Map<UUID, BitSet> onDisk, List<List<UUID>> current, List<List<UUID>> proposed) {
         Costs costs = new Costs(onDisk, holders(current), holders(proposed));
         int[] assigned = IntStream.range(0, proposed.size()).toArray();

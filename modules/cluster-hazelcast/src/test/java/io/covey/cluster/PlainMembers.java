@@ -1,11 +1,11 @@
 package io.covey.cluster;
 
-import io.covey.grid.MemberEncryption;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.JoinConfig;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import io.covey.grid.ClusterSecret;
+import io.covey.grid.MemberEncryption;
 import io.covey.grid.RefusedMembers;
 import io.covey.grid.SecureMemberFactory;
 import io.covey.testkit.LoopbackPorts;

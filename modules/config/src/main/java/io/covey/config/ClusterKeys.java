@@ -91,6 +91,11 @@ public final class ClusterKeys {
             .knownAs("durable_storage.messages.replication_factor", "cluster/replication/replica-count", "")
             .integer(1, 0, 6);
 
+    public static final Key<String> ZONE = KEYS.define("cluster.zone")
+            .describe("failure domain of this node, such as an availability zone or a rack; the replicas of a"
+                    + " partition are placed in different zones; empty: the node is a zone of its own")
+            .text("");
+
     public static final Key<Integer> MINIMUM_MEMBERS = KEYS.define("cluster.minimum-members")
             .describe("quorum: the number of nodes that must be connected to serve clients; 0: a majority of"
                     + " cluster.members; required with cluster.dns, and must then be a majority of the nodes")

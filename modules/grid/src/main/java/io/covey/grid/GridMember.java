@@ -50,6 +50,7 @@ public final class GridMember {
     private final ClusterServiceImpl cluster;
     private final InternalPartitionServiceImpl partitions;
     private final OperationServiceImpl operations;
+    private volatile @Nullable AdjustedPlacement placement;
 
     private GridMember(Node node) {
         this.node = node;
@@ -309,7 +310,15 @@ public final class GridMember {
 
     /** Sets the policy that adjusts each partition table that this member computes as the master. */
     public void setPlacementPolicy(PlacementPolicy policy) {
-        AdjustedPlacement.install(partitions.getPartitionStateManager(), policy);
+        placement = AdjustedPlacement.install(partitions.getPartitionStateManager(), policy);
+    }
+
+    /** Starts the second rebalancing that some placements need, once the first has finished. Call periodically. */
+    public void continueRebalancing() {
+        AdjustedPlacement installed = placement;
+        if (installed != null && !partitions.hasOnGoingMigrationLocal() && installed.takeGaps()) {
+            partitions.getMigrationManager().triggerControlTask();
+        }
     }
 
     /** Sends a request to a member. The response is an object or its serialized form (see {@link #toObject}). */

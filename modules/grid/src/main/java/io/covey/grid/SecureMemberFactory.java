@@ -1,7 +1,5 @@
 package io.covey.grid;
 
-import com.hazelcast.internal.networking.ChannelInitializer;
-import java.util.function.Function;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.EndpointQualifier;
@@ -12,6 +10,7 @@ import com.hazelcast.instance.impl.Node;
 import com.hazelcast.instance.impl.NodeExtension;
 import com.hazelcast.internal.cluster.impl.JoinMessage;
 import com.hazelcast.internal.hotrestart.InternalHotRestartService;
+import com.hazelcast.internal.networking.ChannelInitializer;
 import com.hazelcast.internal.networking.InboundHandler;
 import com.hazelcast.internal.networking.OutboundHandler;
 import com.hazelcast.internal.serialization.InternalSerializationService;
@@ -19,6 +18,7 @@ import com.hazelcast.internal.server.ServerConnection;
 import com.hazelcast.internal.server.ServerContext;
 import com.hazelcast.internal.server.tcp.TcpServerConnection;
 import com.hazelcast.version.Version;
+import java.util.function.Function;
 import java.util.logging.Level;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +37,8 @@ public final class SecureMemberFactory {
      * @param refused counts the members that this member rejects
      * @throws IllegalStateException with the reason, if the member cannot start or the cluster rejects it
      */
-    public static HazelcastInstance start(Config config, @Nullable ClusterSecret secret, MemberEncryption encryption, RefusedMembers refused) {
+    public static HazelcastInstance start(
+            Config config, @Nullable ClusterSecret secret, MemberEncryption encryption, RefusedMembers refused) {
         JoinRefusal refusal = new JoinRefusal();
         try {
             HazelcastInstance started = HazelcastInstanceFactory.newHazelcastInstance(
@@ -64,7 +65,7 @@ public final class SecureMemberFactory {
         Extension(Node node, @Nullable ClusterSecret secret, MemberEncryption encryption, RefusedMembers refused) {
             super(node);
             this.secret = secret;
-this.encryption = encryption;
+            this.encryption = encryption;
             this.refusals = new JoinRefusalLog(node.getLogger(MemberAuthenticator.class), refused);
             this.allowed = new ClassAllowList(refusals::forbiddenClass);
         }

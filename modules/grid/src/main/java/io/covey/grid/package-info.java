@@ -23,8 +23,9 @@
  * time, and the owner does not modify the partition while it takes the copy</td></tr>
  * <tr><td>{@link GridMember#setMigrationListener}</td><td>one thread on the oldest member coordinates migrations and calls the
  * interceptor before each</td></tr>
- * <tr><td>{@link AdjustedPlacement}</td><td>one generator in a private field computes every partition table, and the
- * migration planner can reach any table from any other</td></tr>
+ * <tr><td>{@link AdjustedPlacement}</td><td>one generator in a private field computes every partition table</td></tr>
+ * <tr><td>{@link ReplicaRows}, {@link GridMember#continueRebalancing}</td><td>the migration planner reaches any row from
+ * any other unless members trade indexes in a cycle; the control task computes a new table</td></tr>
  * <tr><td>{@link FastLeaderFailover}</td><td>a new master pauses migrations until the member list is agreed, and before
  * resuming notifies the hot restart service of each departed member; the thread that assigns partitions sleeps for 250
  * ms when it sees a pause</td></tr>

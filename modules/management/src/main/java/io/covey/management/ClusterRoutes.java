@@ -2,6 +2,7 @@ package io.covey.management;
 
 import io.covey.broker.Node;
 import io.covey.control.NodeState;
+import io.covey.control.ZoneStatus;
 import io.covey.observability.BrokerMetrics;
 import io.covey.observability.BuildInfo;
 import io.covey.observability.Health;
@@ -89,6 +90,7 @@ public final class ClusterRoutes implements Routes {
                 .put("commit", BuildInfo.running().commit())
                 .put("state", drains ? "draining" : reasons.isEmpty() ? "ready" : "notReady")
                 .put("reasons", new JsonArray(reasons))
+                .put("zone", health.zones().own())
                 .put("uptimeSeconds", TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startedNanos))
                 .put("sessions", (long) meters.sum(Metric.SESSIONS))
                 .put("retainedMessages", (long) meters.sum(Metric.RETAINED_MESSAGES))
@@ -130,8 +132,21 @@ public final class ClusterRoutes implements Routes {
                             .put("cluster", clusterName)
                             .put("nodes", new JsonArray(all))
                             .put("nodesNeeded", node == null ? 0 : node.state().membersNeeded())
+                            .put("zones", describeZones())
                             .put("missing", Responses.missing(answers, 0)));
         });
+    }
+
+    private JsonArray describeZones() {
+        JsonArray zones = new JsonArray();
+        for (ZoneStatus.Zone zone : health.zones().zones()) {
+            zones.add(new JsonObject()
+                    .put("name", zone.name())
+                    .put("nodes", zone.nodes())
+                    .put("partitionsAtRisk", zone.partitionsAtRisk())
+                    .put("quorumAtRisk", zone.quorumAtRisk()));
+        }
+        return zones;
     }
 
     /**

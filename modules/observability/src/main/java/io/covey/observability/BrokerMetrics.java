@@ -252,12 +252,14 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         meters.register(Metric.PARTITIONS_UNDER_REPLICATED, underReplicated::getAsInt);
     }
 
-    /** Registers a gauge for the node's readiness and one for each readiness condition. */
+    /** Registers a gauge for the node's readiness, one for each readiness condition, and the zone risks. */
     public void addHealth(Health health) {
         meters.register(Metric.READY, () -> health.conditions().stream().allMatch(Health.Condition::met) ? 1 : 0);
         for (Health.Condition each : health.conditions()) {
             meters.register(Metric.CONDITION, () -> isMet(health.conditions(), each.name()) ? 1 : 0, each.name());
         }
+        meters.register(Metric.ZONE_LOSS_RISK, () -> health.zones().zonesRiskingData(), "data");
+        meters.register(Metric.ZONE_LOSS_RISK, () -> health.zones().zonesRiskingQuorum(), "quorum");
     }
 
     /** Registers the time for which the node's self-test has received no response. */

@@ -1,6 +1,7 @@
 package io.covey.observability;
 
 import io.covey.control.EventLoop;
+import io.covey.control.ZoneStatus;
 import java.util.List;
 
 /** Supplies the node's state to the health endpoints. Called on the management event loop; must not block. */
@@ -15,6 +16,11 @@ public interface Health {
 
     /** Returns all readiness conditions, whether they are met or not. */
     List<Condition> conditions();
+
+    /** Returns the cluster's zones and what the loss of each would cost. */
+    default ZoneStatus zones() {
+        return ZoneStatus.NONE;
+    }
 
     /** Returns whether the node has been ready at least once since the process started. */
     boolean hasStarted();

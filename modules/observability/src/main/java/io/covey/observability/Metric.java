@@ -372,6 +372,13 @@ public enum Metric {
             "covey_cluster_members_needed",
             "the quorum: a majority of the agreed cluster size, and at least `cluster.minimum-members`",
             "Above covey_cluster_members: there is no quorum, and clients are refused."),
+    ZONE_LOSS_RISK(
+            Kind.GAUGE,
+            "covey_zone_loss_risk",
+            "zones whose loss would cost `data` (the zone holds all replicas of a partition) or the `quorum` (too few"
+                    + " nodes would remain); 0 without `cluster.zone`",
+            "Above 0 for long: start the missing nodes, or spread the nodes evenly over at least three zones.",
+            "risk"),
     PARTITIONS(Kind.GAUGE, "covey_partitions", "partitions of the cluster", ""),
     PARTITIONS_OWNED(
             Kind.GAUGE,

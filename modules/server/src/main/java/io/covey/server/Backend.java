@@ -6,6 +6,7 @@ import io.covey.cluster.PartitionDrain;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeLink;
 import io.covey.control.SteadyClock;
+import io.covey.control.ZoneStatus;
 import io.covey.grid.RefusedMembers;
 import io.covey.local.QueueSpill;
 import io.covey.storage.BackupSection;
@@ -54,6 +55,11 @@ interface Backend {
 
     /** Returns the number of owned partitions with a missing or lagging backup. Thread-safe. */
     int underReplicatedPartitions();
+
+    /** Returns the cluster's zones and what the loss of each would cost. Thread-safe. */
+    default ZoneStatus zones() {
+        return ZoneStatus.NONE;
+    }
 
     /**
      * Starts the current incarnation of the node, and delivers membership changes, partition ownership and messages to

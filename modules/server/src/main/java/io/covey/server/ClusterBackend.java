@@ -14,6 +14,7 @@ import io.covey.control.NodeLink;
 import io.covey.control.NodeMessage;
 import io.covey.control.NodeState;
 import io.covey.control.SteadyClock;
+import io.covey.control.ZoneStatus;
 import io.covey.grid.RefusedMembers;
 import io.covey.local.BucketMemoryTracker;
 import io.covey.local.ProcessClock;
@@ -23,6 +24,7 @@ import io.covey.routing.ShardAddress;
 import io.covey.storage.BackupSection;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
@@ -171,6 +173,12 @@ final class ClusterBackend implements Backend {
     public int underReplicatedPartitions() {
         ClusterNode running = member;
         return running == null ? 0 : running.underReplicatedPartitions();
+    }
+
+    @Override
+    public ZoneStatus zones() {
+        ClusterNode running = member;
+        return running == null ? new ZoneStatus(cluster.zone(), List.of(), 0) : running.zones();
     }
 
     @Override

@@ -1,15 +1,15 @@
 package io.covey.server;
 
-import java.util.Locale;
-import io.covey.grid.MemberEncryption;
 import io.covey.bucket.BucketLimits;
 import io.covey.cluster.ClusterSettings;
 import io.covey.config.ClusterKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.Key;
+import io.covey.grid.MemberEncryption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +23,8 @@ final class ClusterReader {
 
     /** With encryption, any host that reaches a cluster port gets a certificate to test guesses against. */
     private static final int ENCRYPTION_SECRET_LENGTH_MIN = 32;
+
+    private static final Pattern ZONE = Pattern.compile("[\\p{L}\\p{N}._:/-]{0,253}");
 
     private static final Pattern MEMBER =
             Pattern.compile("(?:[A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+(?:%[A-Za-z0-9._-]+)?])(?::(?<port>\\d{1,5}))?");
@@ -50,26 +52,41 @@ final class ClusterReader {
         int backups = configuration.get(ClusterKeys.BACKUP_COUNT);
         try {
             return new ClusterSettings(
-                    configuration.get(ClusterKeys.NAME),
-                    new ClusterSettings.Address(
-                            configuration.get(ClusterKeys.HOST),
-                            configuration.get(ClusterKeys.PORT),
-                            configuration.get(ClusterKeys.EVENT_BUS_PORT)),
-                    new ClusterSettings.Members(
-                            members, expectedMembers(configuration), configuration.get(ClusterKeys.MINIMUM_MEMBERS)),
-                    new ClusterSettings.Buckets(partitions, backups, backups, buckets),
-                    ClusterSettings.Timing.DEFAULT.withLease(configuration.millis(ClusterKeys.LEASE)),
-                    secret(configuration),
-                    EventBusCertificate.of(configuration)).withEncryption(encryption(configuration));
+                            configuration.get(ClusterKeys.NAME),
+                            new ClusterSettings.Address(
+                                    configuration.get(ClusterKeys.HOST),
+                                    configuration.get(ClusterKeys.PORT),
+                                    configuration.get(ClusterKeys.EVENT_BUS_PORT)),
+                            new ClusterSettings.Members(
+                                    members,
+                                    expectedMembers(configuration),
+                                    configuration.get(ClusterKeys.MINIMUM_MEMBERS)),
+                            new ClusterSettings.Buckets(partitions, backups, backups, buckets),
+                            ClusterSettings.Timing.DEFAULT.withLease(configuration.millis(ClusterKeys.LEASE)),
+                            secret(configuration),
+                            EventBusCertificate.of(configuration))
+                    .withEncryption(encryption(configuration))
+                    .withZone(zone(configuration));
         } catch (IllegalArgumentException notAllowed) {
             throw new ConfigurationException("cluster: " + notAllowed.getMessage());
         }
     }
 
+    private static String zone(Configuration configuration) {
+        String zone = configuration.get(ClusterKeys.ZONE);
+        if (!ZONE.matcher(zone).matches()) {
+            throw new ConfigurationException(
+                    ClusterKeys.ZONE + ": '" + zone + "' (from " + configuration.source(ClusterKeys.ZONE)
+                            + ") is not allowed; expected up to 253 letters, digits and the characters . _ : / -");
+        }
+        return zone;
+    }
+
     private static MemberEncryption.Mode encryption(Configuration configuration) {
         String value = configuration.get(ClusterKeys.ENCRYPTION);
         MemberEncryption.Mode mode = MemberEncryption.Mode.valueOf(value.toUpperCase(Locale.ROOT));
-        String setting = ClusterKeys.ENCRYPTION + ": '" + value + "' (from " + configuration.source(ClusterKeys.ENCRYPTION) + ")";
+        String setting = ClusterKeys.ENCRYPTION + ": '" + value + "' (from "
+                + configuration.source(ClusterKeys.ENCRYPTION) + ")";
         if (mode != MemberEncryption.Mode.DISABLED
                 && configuration.text(ClusterKeys.SECRET).length() < ENCRYPTION_SECRET_LENGTH_MIN) {
             throw new ConfigurationException(setting + " needs a cluster.secret of " + ENCRYPTION_SECRET_LENGTH_MIN

@@ -2,6 +2,7 @@ package io.covey.server;
 
 import io.covey.broker.Node;
 import io.covey.control.EventLoop;
+import io.covey.control.ZoneStatus;
 import io.covey.local.QueueSpill;
 import io.covey.local.SpillStatistics;
 import io.covey.observability.Health;
@@ -86,6 +87,11 @@ final class NodeHealth implements Health {
     }
 
     @Override
+    public ZoneStatus zones() {
+        return backend.zones();
+    }
+
+    @Override
     public List<Condition> conditions() {
         Node current = running.node();
         boolean leased = isLeased();
@@ -106,7 +112,8 @@ final class NodeHealth implements Health {
                 new Condition("listeners", listening, listening ? "open" : "not open"),
                 readinessProbe.condition(),
                 watched == null ? new Condition("clock", true, "not checked yet") : watched.condition(),
-                opened == null ? new Condition("bridges", true, "not started yet") : opened.condition());
+                opened == null ? new Condition("bridges", true, "not started yet") : opened.condition(),
+                new Condition("zones", true, zones().describe()));
     }
 
     /**

@@ -1,12 +1,12 @@
 package io.covey.server;
 
-import io.covey.grid.MemberEncryption;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.covey.cluster.ClusterSettings;
 import io.covey.config.ConfigurationException;
 import io.covey.config.ConfigurationLoader;
+import io.covey.grid.MemberEncryption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -102,6 +102,17 @@ class ClusterReaderTest {
         assertThatThrownBy(() -> settings(assignments)).hasMessageContaining("while cluster.secret-required is false");
         assignments.add("cluster.encryption=permissive");
         assertThat(cluster(settings(assignments)).encryption()).isEqualTo(MemberEncryption.Mode.PERMISSIVE);
+    }
+
+    @Test
+    void aZoneIsAName() {
+        List<String> assignments = new ArrayList<>(CLUSTER);
+        assertThat(cluster(settings(assignments)).zone()).isEmpty();
+        assignments.add("cluster.zone=eu-west-1a");
+        assertThat(cluster(settings(assignments)).zone()).isEqualTo("eu-west-1a");
+        assignments.add("cluster.zone=a,b");
+        assertThatThrownBy(() -> settings(assignments))
+                .hasMessageStartingWith("cluster.zone: 'a,b' (from --set) is not allowed; expected");
     }
 
     @Test

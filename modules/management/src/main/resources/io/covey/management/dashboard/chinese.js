@@ -192,6 +192,10 @@ const messages = {
   'findings.stillCountsToward': '该节点仍计入法定人数。请重启它；如需永久移除，请参阅 docs/clustering.md。',
   'findings.stopOnceClients': '待其客户端和数据迁移完成后即可停止。',
   'findings.whatToDo': '如何处理',
+  'findings.zoneDataAdvice': '该可用区故障将导致这些分区不可用。请在其他可用区运行节点，副本会自动迁移。',
+  'findings.zoneHoldsAllReplicas': '{n} 个分区的全部副本都位于可用区 {name}',
+  'findings.zoneHoldsQuorum': '可用区 {name} 故障后，剩余节点将不足以提供服务',
+  'findings.zoneQuorumAdvice': '请启动缺失的节点，或将节点均匀分布到至少三个可用区。',
 
   'frame.client': '客户端',
   'frame.localTrustTitle': '本机请求无需凭据',
@@ -238,6 +242,7 @@ const messages = {
   'overview.uptime': '运行时长',
   'overview.usedOfMax': '{used} / {max}',
   'overview.version': '版本',
+  'overview.zone': '可用区',
 
   'password.clientsNowAuthenticate': '客户端现在可以使用新密码认证。',
   'password.newPassword': '新密码',

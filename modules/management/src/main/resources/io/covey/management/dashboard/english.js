@@ -193,6 +193,10 @@ const messages = {
   'findings.stillCountsToward': 'It still counts toward the quorum. Restart it, or see docs/clustering.md to remove it permanently.',
   'findings.stopOnceClients': 'You can stop it once its clients and data have migrated.',
   'findings.whatToDo': 'What to do',
+  'findings.zoneDataAdvice': 'Its loss would make them unavailable. Run nodes in another zone; the replicas move there automatically.',
+  'findings.zoneHoldsAllReplicas': 'Zone {name} holds all replicas of {n} {n|partition|partitions}',
+  'findings.zoneHoldsQuorum': 'Losing zone {name} would leave too few nodes to serve clients',
+  'findings.zoneQuorumAdvice': 'Start the missing nodes, or spread the nodes evenly over at least three zones.',
 
   'frame.client': 'Client',
   'frame.localTrustTitle': 'Local requests need no credentials',
@@ -239,6 +243,7 @@ const messages = {
   'overview.uptime': 'Uptime',
   'overview.usedOfMax': '{used} of {max}',
   'overview.version': 'Version',
+  'overview.zone': 'Zone',
 
   'password.clientsNowAuthenticate': 'Clients can now authenticate with the new password.',
   'password.newPassword': 'New password',

@@ -48,6 +48,24 @@ function ofDisk(node) {
   return found;
 }
 
+/**
+ * @param {{name: string, partitionsAtRisk: number, quorumAtRisk: boolean}} zone an entry of the zones of GET /api/v1/nodes
+ * @returns {object[]} the findings about what its loss would cost
+ */
+function ofZone(zone) {
+  const name = html`<${Said} text=${zone.name} />`;
+  const found = [];
+  if (zone.partitionsAtRisk > 0) {
+    found.push({key: `zone data ${zone.name}`, kind: 'warning', title: t('findings.zoneHoldsAllReplicas', {name, n: zone.partitionsAtRisk}),
+      text: t('findings.zoneDataAdvice')});
+  }
+  if (zone.quorumAtRisk) {
+    found.push({key: `zone quorum ${zone.name}`, kind: 'warning', title: t('findings.zoneHoldsQuorum', {name}),
+      text: t('findings.zoneQuorumAdvice')});
+  }
+  return found;
+}
+
 function ofNode(node) {
   const name = html`<${Said} text=${node.name} />`;
   const found = [];
@@ -159,7 +177,8 @@ function ofRefusals(refusals) {
 }
 
 export function findings(nodes, refusals, bridges, sinks) {
-  const found = [...nodes.nodes.flatMap(ofNode), ...nodes.nodes.flatMap(ofDisk), ...bridges.flatMap(ofBridge), ...sinks.flatMap(ofSink)];
+  const found = [...nodes.nodes.flatMap(ofNode), ...nodes.nodes.flatMap(ofDisk), ...bridges.flatMap(ofBridge), ...sinks.flatMap(ofSink),
+    ...(nodes.zones ?? []).flatMap(ofZone)];
   const ready = nodes.nodes.filter((node) => node.state === 'ready').length;
   if (ready < nodes.nodesNeeded) {
     found.unshift({key: 'few', kind: 'bad', title: t('findings.clusterNoQuorum'),

@@ -68,6 +68,7 @@ function Nodes({nodes}) {
   const columns = [
     [t('common.node'), (node) => html`<b><${Said} text=${node.name} /></b>`],
     [t('common.state'), (node) => html`<${Badge} kind=${(STATES[node.state] ?? ['', ''])[0]}>${(STATES[node.state] ?? ['', node.state])[1]}<//>`],
+    ...(nodes.some((node) => node.zone) ? [[t('overview.zone'), (node) => node.zone || '–']] : []),
     [t('overview.version'), (node) => node.version ?? '–'],
     [t('overview.uptime'), (node) => node.uptimeSeconds === undefined ? '–' : duration(node.uptimeSeconds)],
     [t('overview.connections'), (node) => node.connections === undefined ? '–' : number(node.connections), 'number'],
