@@ -73,7 +73,13 @@ final class KafkaClients {
                 : KafkaSinkKeys.PROPERTIES;
         try {
             boolean transactions = section.get(KafkaSinkKeys.TRANSACTIONS);
-            new ProducerConfig(transactions ? transactionalProperties("id") : sharedProperties());
+            ProducerConfig config =
+                    new ProducerConfig(transactions ? transactionalProperties("id") : sharedProperties());
+            if (config.getString(ProducerConfig.ACKS_CONFIG).equals("0")) {
+                throw section.notAllowed(
+                        source,
+                        "acks=1 or acks=all; with acks=0 the sink would discard rows that Kafka has not accepted");
+            }
         } catch (ConfigException | NumberFormatException invalid) {
             throw section.notAllowed(source, "valid producer properties: " + invalid.getMessage());
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.covey.config.ConfigurationException;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -99,5 +100,12 @@ class TargetConfigurationTest {
                     """)
     void kafka(String keys, String key, String message) {
         assertRejected("kafka", List.of("servers=localhost", "topic=plant"), keys, key, message);
+    }
+
+    @Test
+    void kafkaMustAcknowledgeRecords() {
+        List<String> valid = List.of("servers=localhost", "topic=plant");
+        assertRejected(
+                "kafka", valid, "properties=enable.idempotence=false;acks=0", "properties", "acks=1 or acks=all");
     }
 }
