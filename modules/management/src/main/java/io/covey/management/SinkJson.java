@@ -6,6 +6,7 @@ import io.covey.targets.SinkRecord;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -78,13 +79,15 @@ final class SinkJson {
     }
 
     /**
-     * Sums the counters of the reports. The rule and the backlog, which every node reports in full, are the first one's.
+     * Sums the counters of the reports. Every node reports the rule and the backlog in full. They are taken from the
+     * report with the largest backlog, because a node that has just started has not measured it yet.
      *
      * @param reports at least one, each with the name of its node
      * @param nodes the names of all nodes that responded
      */
     static JsonObject merge(List<JsonObject> reports, List<String> nodes) {
-        JsonObject sink = reports.get(0).copy();
+        JsonObject sink = Collections.max(reports, Comparator.comparingLong(each -> each.getLong("bytes")))
+                .copy();
         sink.remove(NODE);
         sink.remove(LAST_FAILURE);
         for (String field : SUMMED) {

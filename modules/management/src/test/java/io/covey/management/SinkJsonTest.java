@@ -48,6 +48,16 @@ class SinkJsonTest {
     }
 
     @Test
+    void aNodeThatHasJustStartedDoesNotHideTheBacklog() {
+        JsonObject started =
+                report("a", false, false, "", 0).mergeIn(SinkJson.backlog("db", new SinkStatus.Backlog(0, 0, 0, 0)));
+
+        assertThat(SinkJson.merge(List.of(started, report("b", false, false, "", 0)), NODES)
+                        .getLong("queued"))
+                .isEqualTo(7);
+    }
+
+    @Test
     void theStateShowsAProblemOfAnyNode() {
         JsonObject healthy = report("a", false, false, "", 0);
         JsonObject paused = report("b", true, false, "", 0);
