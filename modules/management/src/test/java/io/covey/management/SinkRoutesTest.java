@@ -27,7 +27,7 @@ class SinkRoutesTest {
         }
 
         @Override
-        public EventLoop firstLoop() {
+        public EventLoop operatorLoop() {
             throw new IllegalStateException("the node has no event loop");
         }
 
