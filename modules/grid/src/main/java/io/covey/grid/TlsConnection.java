@@ -188,8 +188,11 @@ final class TlsConnection {
                 }
                 if (result.getStatus() == Status.BUFFER_OVERFLOW) {
                     return HandlerStatus.DIRTY;
-                } else if (result.getStatus() == Status.CLOSED || result.bytesProduced() == 0) {
-                    return HandlerStatus.BLOCKED; // until the decoder advances the handshake or closes the connection
+                } else if (result.getStatus() == Status.CLOSED) {
+                    return HandlerStatus.BLOCKED; // the connection is about to be closed
+                } else if (result.bytesProduced() == 0) {
+                    // A new packet does not resume a blocked pipeline, so only the handshake may block it.
+                    return isEstablished ? HandlerStatus.DIRTY : HandlerStatus.BLOCKED;
                 }
             }
         }
