@@ -1,6 +1,7 @@
 package io.covey.cluster;
 
 import com.hazelcast.config.Config;
+import com.hazelcast.core.HazelcastException;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleEvent;
 import com.hazelcast.core.LifecycleEvent.LifecycleState;
@@ -425,11 +426,21 @@ public final class ClusterNode {
      * Removes this drained node from the agreed cluster size. Blocks, for up to one lease duration if another node has
      * just left.
      *
+     * @return false if the size could not be changed, as when all other nodes have stopped meanwhile
      * @throws InterruptedException when interrupted
      */
-    public void recordDrained() throws InterruptedException {
-        membership.recordDrained();
-        recovery.recordDrained();
+    public boolean recordDrained() throws InterruptedException {
+        try {
+            membership.recordDrained();
+            recovery.recordDrained();
+            return true;
+        } catch (HazelcastException unavailable) {
+            LOG.warn(
+                    "cannot remove this node from the cluster size; reason={}; start it with the other nodes, and"
+                            + " drain it again",
+                    unavailable.getMessage());
+            return false;
+        }
     }
 
     /** Returns the drain that migrates this member's buckets while the node keeps serving. */

@@ -99,8 +99,13 @@ interface Backend {
         return null;
     }
 
-    /** Notifies the cluster that this drained node will not return, which reduces the cluster size by one. Blocks. */
-    default void leavePermanently() throws InterruptedException {}
+    /**
+     * Notifies the cluster that this drained node will not return, which reduces the cluster size by one. Returns false
+     * if the other nodes are unavailable. Blocks.
+     */
+    default boolean leavePermanently() throws InterruptedException {
+        return true;
+    }
 
     /**
      * Leaves the cluster after the remaining buckets have migrated to other nodes.

@@ -295,8 +295,8 @@ final class ClusterBackend implements Backend {
     }
 
     @Override
-    public void leavePermanently() throws InterruptedException {
-        member().recordDrained();
+    public boolean leavePermanently() throws InterruptedException {
+        return member().recordDrained();
     }
 
     @Override

@@ -408,8 +408,7 @@ final class CoveyServer implements Drain, Reload.Reloadable {
             readinessProbe.probe(null);
             sinks.suspend();
             stop(current);
-            backend.leavePermanently();
-            gracefulLeave.markDrained();
+            gracefulLeave.markDrained(backend.leavePermanently());
         }
     }
 

@@ -172,8 +172,9 @@ final class GracefulLeave {
     }
 
     /** Records that the drain has completed. */
-    void markDrained() {
-        detail = "no client and no data depend on this node";
+    void markDrained(boolean hasReducedSize) {
+        detail = "no client and no data depend on this node"
+                + (hasReducedSize ? "" : ", but it still counts toward the cluster size: the other nodes are down");
         state = State.DRAINED;
         LOG.info("drain complete; the process can be stopped");
     }
