@@ -1,12 +1,16 @@
 # Default values of the covey chart. The table in README.md is generated from these comments.
 
+# For a parent chart's dependency condition, such as `condition: covey.enabled`. This chart does not read it.
+enabled: true
+
 # The number of nodes. 1 runs a standalone node. High availability needs at least 3; 2 cannot survive a node failure.
 replicaCount: 3
 
 # The node's configuration file. Accepts every key in docs/configuration.md except those that the chart manages
 # (node.name; ports and certificates of the listeners tcp, websocket, tls and secure-websocket; management.host and
-# port; cluster.enabled, host, port, event-bus-port, members, dns, secret and drain-on-stop; storage.directory;
-# auth.allow-anonymous and auth.password-file). Example: {mqtt: {max-packet-size: 262144}}
+# port; cluster.enabled, host, port, event-bus-port, members, initial-members, dns, secret, encryption, zone and
+# drain-on-stop; storage.directory; auth.allow-anonymous and auth.password-file).
+# Example: {mqtt: {max-packet-size: 262144}}
 config: {}
 
 # The credentials and certificates of the sinks in config.sinks, from existing Secrets, by sink and configuration key.
@@ -14,7 +18,7 @@ config: {}
 sinkSecrets: {}
 
 image:
-  # The image repository.
+  # The image repository. global.imageRegistry, if set, replaces its registry.
   repository: covey
   # The image tag. Defaults to the chart's appVersion.
   tag: ""
@@ -22,7 +26,7 @@ image:
   digest: ""
   # Always, IfNotPresent or Never.
   pullPolicy: IfNotPresent
-  # Image pull secrets: [{name: ...}].
+  # Image pull secrets: [{name: ...}]. Those in global.imagePullSecrets are added.
   pullSecrets: []
 
 # Overrides the chart name in object names.
@@ -37,8 +41,8 @@ auth:
   anonymous: false
   # The MQTT user that the chart creates.
   username: covey
-  # That user's password, at most 72 bytes. If empty, it is generated on install and kept across upgrades; the release
-  # notes show how to read it.
+  # That user's password, at most 72 bytes. If empty, it is generated on install, and kept as long as the volumes; the
+  # release notes show how to read it.
   password: ""
   # Additional users, as name: bcrypt hash ($2a$, $2b$ or $2y$, as written by `covey passwd` or `htpasswd -B`).
   users: {}
@@ -66,14 +70,28 @@ clusterSecret:
   # For secret rotation: the Secret with the previous value under the key `secret`. Nodes accept both values while this
   # is set.
   formerSecret: ""
-  # Whether nodes without the secret are refused: true or false. Empty means true, except during the upgrade that first
-  # gives the secret to running nodes.
+  # Whether nodes without the secret are refused: true or false. Empty means true, except while running nodes may lack
+  # the secret.
   required: ""
+
+# Encryption of all traffic between nodes: disabled, permissive or required. Empty means required for a new
+# installation, the current setting for an upgrade, and permissive when rendering without cluster access.
+clusterEncryption: ""
+
+zone:
+  # Whether to set cluster.zone, so that the replicas of a partition are in different zones. The zone is the label
+  # below, or else the machine's name.
+  enabled: true
+  # The label with the zone. Kubernetes 1.35 and newer copy this one from the machine to the pod.
+  label: topology.kubernetes.io/zone
+  # For older versions: whether Helm reads the label from the machines at each install and upgrade. Needs permission to
+  # list Nodes.
+  lookupNodes: false
 
 clusterTls:
   # A Secret with tls.crt, tls.key and ca.crt, as written by cert-manager. Enables TLS on the event bus between nodes;
-  # use a CA dedicated to this cluster. Read only at startup. Hazelcast traffic is not encrypted: see
-  # docs/clustering.md.
+  # use a CA dedicated to this cluster. Read only at startup. clusterEncryption covers both cluster ports and needs
+  # no certificates.
   existingSecret: ""
 
 management:
@@ -84,6 +102,43 @@ management:
   operators: []
   # A Secret with API tokens under the key `tokens`, one per line as `read TOKEN` or `operate TOKEN`.
   tokensSecret: ""
+  service:
+    # Whether to create a Service for the dashboard and the REST API. The Ingress and backups imply it.
+    enabled: false
+    # ClusterIP, NodePort or LoadBalancer. The last two require usersSecret or tokensSecret.
+    type: ClusterIP
+    # Annotations of that Service.
+    annotations: {}
+  ingress:
+    # Whether to create an Ingress for the dashboard and the REST API. Requires usersSecret or tokensSecret.
+    enabled: false
+    # The Ingress class. Empty uses the cluster's default.
+    className: ""
+    # Annotations of that Ingress.
+    annotations: {}
+    # The dashboard's host name. Empty matches any host.
+    host: ""
+    # The Ingress TLS configuration: [{secretName: ..., hosts: [...]}].
+    tls: []
+
+backup:
+  # Whether a CronJob writes backup files to the volume below.
+  enabled: false
+  # The schedule, in the time zone of the Kubernetes control plane.
+  schedule: "0 2 * * *"
+  # How many backup files to keep.
+  keep: 7
+  # The volume for backup files, as in a pod: {persistentVolumeClaim: {claimName: ...}}, {nfs: ...} or {csi: ...}.
+  volume: {}
+  # A Secret whose key `credentials` has an operate token or USER:PASSWORD. If empty, a token is generated, which needs
+  # cluster access and an empty management.tokensSecret.
+  credentialsSecret: ""
+  # CPU and memory of a backup. It holds one partition in memory at a time, without its queues on disk.
+  resources:
+    requests: {cpu: 100m, memory: 256Mi}
+    limits: {memory: 1Gi}
+  # The backup file that `helm install` restores: its name on the volume, or latest. Upgrades ignore it.
+  restore: ""
 
 websocket:
   # Whether to enable a listener for MQTT over WebSocket (path /mqtt).
@@ -141,8 +196,8 @@ persistence:
   storageClass: ""
   # The access modes of the volumes.
   accessModes: [ReadWriteOnce]
-  # Size of each node's volume. Queued messages may use half of it (storage.max-size). It cannot be changed by an
-  # upgrade.
+  # Size of each node's volume. Queued messages may use half of it (storage.max-size). To grow it, see
+  # docs/kubernetes.md.
   size: 8Gi
   # Annotations of the volume claims.
   annotations: {}
@@ -194,6 +249,11 @@ autoscaling:
       stabilizationWindowSeconds: 600
       policies: [{type: Pods, value: 1, periodSeconds: 300}]
 
+scaleDownGuard:
+  # Whether the API server rejects the removal of more than cluster.backup-count nodes at a time, also by kubectl or
+  # Argo CD. Creates a cluster-scoped ValidatingAdmissionPolicy, and needs Kubernetes 1.30.
+  enabled: false
+
 networkPolicy:
   # Whether to create a NetworkPolicy with the rules below. It opens the cluster ports only to Covey nodes.
   enabled: true
@@ -235,6 +295,16 @@ prometheusRule:
   # Labels by which the Prometheus Operator selects the object.
   labels: {}
 
+grafanaDashboard:
+  # Whether to create a ConfigMap with the Grafana dashboard, scoped to this release.
+  enabled: false
+  # The ConfigMap's namespace. Defaults to the release's namespace.
+  namespace: ""
+  # Labels by which Grafana's sidecar selects the ConfigMap.
+  labels: {grafana_dashboard: "1"}
+  # Annotations of the ConfigMap, such as the Grafana folder.
+  annotations: {}
+
 # Spreads the pods across zones and machines. A missing label selector is filled in.
 topologySpreadConstraints:
   - maxSkew: 1
@@ -264,6 +334,14 @@ extraEnv: []
 extraVolumes: []
 # Additional volume mounts of the container.
 extraVolumeMounts: []
+# Additional sources of environment variables: [{secretRef: {name: ...}}].
+envFrom: []
+# Init containers of the pods. Those without a securityContext get the one below.
+initContainers: []
+# Additional containers of the pods, likewise. Set config.management.trust-local to false if one is a proxy.
+sidecars: []
+# Additional objects to deploy, as maps or strings. They are rendered as templates.
+extraDeploy: []
 
 # The pod security context. With the container security context, it meets the "restricted" Pod Security Standard.
 podSecurityContext:

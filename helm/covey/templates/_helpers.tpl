@@ -49,15 +49,46 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end -}}
 
 {{- define "covey.image" -}}
-{{- if .Values.image.digest -}}
-{{- printf "%s@%s" .Values.image.repository .Values.image.digest -}}
-{{- else -}}
-{{- printf "%s:%s" .Values.image.repository (default .Chart.AppVersion .Values.image.tag) -}}
+{{- $repository := .Values.image.repository -}}
+{{- with dig "imageRegistry" "" (default dict .Values.global) -}}
+{{- /* As in Docker, the first component is a registry if it looks like a host name. */ -}}
+{{- $repository = printf "%s/%s" (trimSuffix "/" .) (regexReplaceAll "^(localhost|[^/]*[.:][^/]*)/" $repository "") -}}
 {{- end -}}
+{{- if .Values.image.digest -}}
+{{- printf "%s@%s" $repository .Values.image.digest -}}
+{{- else -}}
+{{- printf "%s:%s" $repository (default .Chart.AppVersion .Values.image.tag) -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Charts write global.imagePullSecrets as names or as {name: ...}; both are accepted. */}}
+{{- define "covey.pullSecrets" -}}
+{{- $secrets := default list .Values.image.pullSecrets -}}
+{{- range dig "imagePullSecrets" list (default dict .Values.global) -}}
+{{- $secrets = append $secrets (ternary (dict "name" .) . (kindIs "string" .)) -}}
+{{- end -}}
+{{- with $secrets }}{{ toYaml (uniq .) }}{{ end -}}
 {{- end -}}
 
 {{- define "covey.authSecretName" -}}
 {{- default (printf "%s-auth" (include "covey.fullname" .)) .Values.auth.existingSecret -}}
+{{- end -}}
+
+{{- define "covey.managementName" -}}
+{{- printf "%s-management" (include "covey.fullname" .) -}}
+{{- end -}}
+
+{{- define "covey.backupName" -}}
+{{- printf "%s-backup" (include "covey.fullname" .) -}}
+{{- end -}}
+
+{{/* The Secret with the API tokens: the operator's, the one generated for backups, or empty. */}}
+{{- define "covey.tokensSecretName" -}}
+{{- if .Values.management.tokensSecret -}}
+{{- .Values.management.tokensSecret -}}
+{{- else if and .Values.backup.enabled (not .Values.backup.credentialsSecret) -}}
+{{- include "covey.backupName" . -}}
+{{- end -}}
 {{- end -}}
 
 {{/* The initial cluster size. */}}
@@ -69,31 +100,30 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end -}}
 {{- end -}}
 
+{{/*
+An object in the release's namespace as JSON, or the list of its kind if the name is empty. Takes (list $ API KIND NAME).
+Each lookup takes several requests, so the result is cached in the root context.
+*/}}
+{{- define "covey.lookup" -}}
+{{- $root := first . -}}
+{{- $key := printf "covey.lookup/%s" (join "/" (rest .)) -}}
+{{- if not (hasKey $root $key) -}}
+{{- $_ := set $root $key (lookup (index . 1) (index . 2) $root.Release.Namespace (index . 3) | default dict | toJson) -}}
+{{- end -}}
+{{- get $root $key -}}
+{{- end -}}
+
 {{/* The installed StatefulSet. Empty on first install, or if Helm has no cluster access. */}}
 {{- define "covey.installed" -}}
-{{- lookup "apps/v1" "StatefulSet" .Release.Namespace (include "covey.fullname" .) | default dict | toJson -}}
+{{- include "covey.lookup" (list . "apps/v1" "StatefulSet" (include "covey.fullname" .)) -}}
 {{- end -}}
 
 {{/*
-The StatefulSet's replica count. With autoscaling this is the current count, because Kubernetes resets a removed field
-to 1. Empty when rendering without cluster access, so that a sync does not undo the autoscaler's changes.
-*/}}
-{{- define "covey.replicas" -}}
-{{- $running := int (dig "spec" "replicas" 0 (include "covey.installed" . | fromJson)) -}}
-{{- if not .Values.autoscaling.enabled -}}
-{{- int .Values.replicaCount -}}
-{{- else if $running -}}
-{{- $running -}}
-{{- else if include "covey.seesCluster" . -}}
-{{- int .Values.autoscaling.minReplicas -}}
-{{- end -}}
-{{- end -}}
-
-{{/*
-Empty if Helm cannot look up the user's Secret, which means that it renders without cluster access, as in Argo CD.
+Empty if Helm renders without cluster access, as in `helm template` and Argo CD. With access, a list is never an empty
+map, even in a namespace that does not exist yet.
 */}}
 {{- define "covey.seesCluster" -}}
-{{- if or (not .Values.auth.existingSecret) (lookup "v1" "Secret" .Release.Namespace .Values.auth.existingSecret) -}}true{{- end -}}
+{{- if ne (include "covey.lookup" (list . "apps/v1" "StatefulSet" "")) "{}" -}}true{{- end -}}
 {{- end -}}
 
 {{/* Empty for a standalone node. */}}
@@ -143,6 +173,9 @@ management.tokens-file: management.tokensSecret
 cluster.secret: clusterSecret.existingSecret
 cluster.secret-required: clusterSecret.required
 cluster.former-secret: clusterSecret.formerSecret
+cluster.encryption: clusterEncryption
+cluster.zone: zone.label
+cluster.initial-members: replicaCount
 cluster.event-bus: clusterTls.existingSecret
 cluster.enabled: replicaCount
 cluster.host: the pod's address
@@ -156,20 +189,9 @@ auth.allow-anonymous: auth.anonymous
 auth.password-file: auth.password, auth.users or auth.existingSecret
 {{- end -}}
 
-{{/*
-A majority of the initial nodes, which prevents split brain while the cluster forms. Afterwards the cluster tracks its
-own size and this is only a lower bound. It does not grow on scale-up, which would restart all nodes, but shrinks if a
-scale-down makes it too high.
-*/}}
-{{- define "covey.minimumMembers" -}}
-{{- $majority := add1 (div (int (include "covey.founders" .)) 2) -}}
-{{- $before := dig "cluster" "minimum-members" 0 (include "covey.configBefore" . | fromYaml) -}}
-{{- if and $before (lt (int $before) (int $majority)) }}{{ int $before }}{{ else }}{{ $majority }}{{ end -}}
-{{- end -}}
-
 {{/* The installed configuration file. Empty on first install, or if Helm has no cluster access. */}}
 {{- define "covey.configBefore" -}}
-{{- $map := lookup "v1" "ConfigMap" .Release.Namespace (include "covey.fullname" .) | default dict -}}
+{{- $map := include "covey.lookup" (list . "v1" "ConfigMap" (include "covey.fullname" .)) | fromJson -}}
 {{- dig "data" "covey.yaml" "" $map -}}
 {{- end -}}
 
@@ -192,49 +214,6 @@ secure-websocket: {{ merge (dict "type" "secure-websocket" "port" 8084) $tls | t
 {{- end }}
 {{- end -}}
 
-{{- define "covey.generatedClusterSecretName" -}}
-{{- printf "%s-cluster" (include "covey.fullname" .) -}}
-{{- end -}}
-
-{{/*
-The name of the Secret with the cluster secret, or empty. It is generated only if Helm has cluster access or also
-generates the client password. Otherwise each rendering would produce a new secret, and nodes would reject each other.
-*/}}
-{{- define "covey.clusterSecretName" -}}
-{{- if and .Values.clusterSecret.enabled (include "covey.clustered" .) -}}
-{{- if .Values.clusterSecret.existingSecret -}}
-{{- .Values.clusterSecret.existingSecret -}}
-{{- else if include "covey.seesCluster" . -}}
-{{- include "covey.generatedClusterSecretName" . -}}
-{{- end -}}
-{{- end -}}
-{{- end -}}
-
-{{/* Whether the installed nodes require the cluster secret: true, false, or empty if they have none. */}}
-{{- define "covey.clusterSecretBefore" -}}
-{{- $present := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "covey.fullname" .) | default dict -}}
-{{- range (dig "spec" "template" "spec" "containers" list $present) -}}
-{{- range .env -}}
-{{- if eq .name "COVEY_CLUSTER__SECRET_REQUIRED" -}}{{- .value -}}{{- end -}}
-{{- end -}}
-{{- end -}}
-{{- end -}}
-
-{{/*
-Running nodes receive a new secret in a rolling restart, during which they must still accept nodes without it.
-*/}}
-{{- define "covey.clusterSecretRequired" -}}
-{{- $present := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "covey.fullname" .) | default dict -}}
-{{- $running := int (dig "spec" "replicas" 0 $present) -}}
-{{- $was := include "covey.clusterSecretBefore" . -}}
-{{- $all := and (eq (dig "status" "currentRevision" "" $present) (dig "status" "updateRevision" "-" $present)) (eq (int (dig "status" "readyReplicas" 0 $present)) $running) -}}
-{{- if ne (toString .Values.clusterSecret.required) "" -}}
-{{- .Values.clusterSecret.required -}}
-{{- else -}}
-{{- or (eq $running 0) (eq $was "true") (and (eq $was "false") $all) -}}
-{{- end -}}
-{{- end -}}
-
 {{/*
 The node's configuration file: the `config` value merged with the chart's settings. Nodes discover each other through
 the headless Service.
@@ -246,7 +225,7 @@ the headless Service.
 {{- $_ := set $management "users-file" "/etc/covey/management/users/users" -}}
 {{- $_ := set $management "operators" .Values.management.operators -}}
 {{- end -}}
-{{- if .Values.management.tokensSecret -}}
+{{- if include "covey.tokensSecretName" . -}}
 {{- $_ := set $management "tokens-file" "/etc/covey/management/tokens/tokens" -}}
 {{- end -}}
 {{- $cluster := dict "enabled" false -}}
@@ -254,7 +233,8 @@ the headless Service.
 {{- if include "covey.clustered" . -}}
 {{- $cluster = dict "enabled" true "port" 5701 "event-bus-port" 5702 -}}
 {{- $_ := set $cluster "dns" (include "covey.headlessName" .) -}}
-{{- $_ := set $defaults "minimum-members" (include "covey.minimumMembers" . | int) -}}
+{{- /* Independent of replicaCount, so that scaling restarts no node. start.sh sets the initial quorum. */ -}}
+{{- $_ := set $defaults "minimum-members" 2 -}}
 {{- if .Values.clusterTls.existingSecret -}}
 {{- $files := dict "certificate-file" "tls.crt" "key-file" "tls.key" "ca-file" "ca.crt" -}}
 {{- range $key, $file := $files }}{{- $_ := set $files $key (printf "/etc/covey/cluster-tls/%s" $file) }}{{- end -}}
@@ -271,6 +251,9 @@ the headless Service.
 {{- /* A service-mesh sidecar forwards requests from other pods over loopback. */ -}}
 {{- if or .Values.management.usersSecret .Values.management.tokensSecret -}}
 {{- $_ := set $overridable "management" (dict "trust-local" false) -}}
+{{- else if include "covey.tokensSecretName" . -}}
+{{- /* Only the backup has a token, so `kubectl port-forward` must keep working without one. */ -}}
+{{- $_ := set $overridable "management" (dict "trust-local" true) -}}
 {{- end -}}
 {{- toYaml (mustMergeOverwrite $overridable (deepCopy .Values.config) $owned) -}}
 {{- end -}}

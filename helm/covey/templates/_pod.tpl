@@ -5,24 +5,9 @@ automountServiceAccountToken: false
 # The Service variables that Kubernetes injects would collide with Covey's own if the release is named covey.
 enableServiceLinks: false
 terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
-{{- with .Values.image.pullSecrets }}
-imagePullSecrets:
-  {{- toYaml . | nindent 2 }}
-{{- end }}
-{{- with .Values.podSecurityContext }}
-securityContext:
-  {{- toYaml . | nindent 2 }}
-{{- end }}
+{{- include "covey.podSettings" . }}
 {{- with .Values.priorityClassName }}
 priorityClassName: {{ . }}
-{{- end }}
-{{- with .Values.nodeSelector }}
-nodeSelector:
-  {{- toYaml . | nindent 2 }}
-{{- end }}
-{{- with .Values.tolerations }}
-tolerations:
-  {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- include "covey.affinity" . }}
 {{- with .Values.topologySpreadConstraints }}
@@ -31,11 +16,20 @@ topologySpreadConstraints:
   - {{ toYaml (merge (dict) . (dict "labelSelector" (dict "matchLabels" (include "covey.nodeLabels" $ | fromYaml)))) | nindent 4 | trim }}
   {{- end }}
 {{- end }}
+{{- with .Values.initContainers }}
+initContainers:
+  {{- include "covey.containers" (dict "list" . "root" $) | nindent 2 }}
+{{- end }}
 containers:
   - name: covey
     image: {{ include "covey.image" . | quote }}
     imagePullPolicy: {{ .Values.image.pullPolicy }}
+    command: [sh, /etc/covey/start.sh]
     args: [start, --config, /etc/covey/covey.yaml]
+    {{- with .Values.envFrom }}
+    envFrom:
+      {{- toYaml . | nindent 6 }}
+    {{- end }}
     env:
       - name: COVEY_NODE__NAME
         valueFrom:
@@ -46,6 +40,16 @@ containers:
         valueFrom:
           fieldRef:
             fieldPath: status.podIP
+      {{- if .Values.zone.enabled }}
+      - name: POD_ZONE
+        valueFrom:
+          fieldRef:
+            fieldPath: metadata.labels['{{ .Values.zone.label }}']
+      - name: MACHINE_NAME
+        valueFrom:
+          fieldRef:
+            fieldPath: spec.nodeName
+      {{- end }}
       {{- end }}
       {{- /* A standalone node cannot be drained. It stops with its pod and recovers its data from the volume. */}}
       {{- if and .Values.drain.enabled (include "covey.clustered" .) }}
@@ -57,6 +61,12 @@ containers:
         value: /etc/covey/cluster/secret
       - name: COVEY_CLUSTER__SECRET_REQUIRED
         value: {{ include "covey.clusterSecretRequired" . | quote }}
+      {{- $encryption := include "covey.encryption" . }}
+      {{- if ne $encryption "disabled" }}
+      {{- /* An earlier image rejects the first name and ignores the second, which is compatible with disabled. */}}
+      - name: {{ ternary "COVEY_CLUSTER__ENCRYPTION" "COVEY_CLUSTER_ENCRYPTION" (eq $encryption "required") }}
+        value: {{ $encryption }}
+      {{- end }}
       {{- if .Values.clusterSecret.formerSecret }}
       - name: COVEY_CLUSTER__FORMER_SECRET_FILE
         value: /etc/covey/cluster-former/secret
@@ -116,6 +126,10 @@ containers:
         mountPath: /etc/covey/covey.yaml
         subPath: covey.yaml
         readOnly: true
+      - name: config
+        mountPath: /etc/covey/start.sh
+        subPath: start.sh
+        readOnly: true
       - name: auth
         mountPath: /etc/covey/auth
         readOnly: true
@@ -129,6 +143,9 @@ containers:
       {{- with .Values.extraVolumeMounts }}
       {{- toYaml . | nindent 6 }}
       {{- end }}
+  {{- with .Values.sidecars }}
+  {{- include "covey.containers" (dict "list" . "root" $) | nindent 2 }}
+  {{- end }}
 volumes:
   {{- if not .Values.persistence.enabled }}
   - name: data
@@ -150,12 +167,53 @@ volumes:
     secret:
       secretName: {{ .secret }}
       defaultMode: 288
+      {{- if .optional }}
+      optional: true
+      {{- end }}
+      {{- if eq .secret (include "covey.clusterTokenName" $) }}
+      items:
+        - key: token
+          path: secret
+      {{- end }}
   {{- end }}
   - name: tmp
     emptyDir: {}
   {{- with .Values.extraVolumes }}
   {{- toYaml . | nindent 2 }}
   {{- end }}
+{{- end -}}
+
+{{/* What the pods of nodes, jobs and tests have in common. */}}
+{{- define "covey.podSettings" -}}
+{{- with include "covey.pullSecrets" . }}
+imagePullSecrets:
+  {{- . | nindent 2 }}
+{{- end }}
+{{- with .Values.podSecurityContext }}
+securityContext:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- with .Values.nodeSelector }}
+nodeSelector:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- with .Values.tolerations }}
+tolerations:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end -}}
+
+{{/* The operator's containers, with the chart's security context as the default. Takes (dict "list" LIST "root" $). */}}
+{{- define "covey.containers" -}}
+{{- $containers := list -}}
+{{- range .list -}}
+{{- $container := deepCopy . -}}
+{{- if and $.root.Values.securityContext (not (hasKey . "securityContext")) -}}
+{{- $_ := set $container "securityContext" $.root.Values.securityContext -}}
+{{- end -}}
+{{- $containers = append $containers $container -}}
+{{- end -}}
+{{- toYaml $containers -}}
 {{- end -}}
 
 {{/*
@@ -166,6 +224,9 @@ The Secrets other than the password file. Each is mounted as a directory, so tha
 {{- with include "covey.clusterSecretName" . }}{{- $volumes = append $volumes (dict "name" "cluster-secret" "path" "cluster" "secret" .) }}{{- end -}}
 {{- if and .Values.clusterSecret.formerSecret (include "covey.clusterSecretName" .) -}}
 {{- $volumes = append $volumes (dict "name" "cluster-former-secret" "path" "cluster-former" "secret" .Values.clusterSecret.formerSecret) -}}
+{{- else if include "covey.usesClusterToken" . -}}
+{{- /* Running nodes may still use a secret that Helm has generated. */ -}}
+{{- $volumes = append $volumes (dict "name" "cluster-former-secret" "path" "cluster-former" "secret" (include "covey.generatedClusterSecretName" .) "optional" true) -}}
 {{- end -}}
 {{- if and .Values.clusterTls.existingSecret (include "covey.clustered" .) -}}
 {{- $volumes = append $volumes (dict "name" "cluster-tls" "path" "cluster-tls" "secret" .Values.clusterTls.existingSecret) -}}
@@ -175,7 +236,7 @@ The Secrets other than the password file. Each is mounted as a directory, so tha
 {{- $volumes = append $volumes (dict "name" "client-ca" "path" "client-ca" "secret" .Values.tls.clientCaSecret) -}}
 {{- end -}}
 {{- with .Values.management.usersSecret }}{{- $volumes = append $volumes (dict "name" "management-users" "path" "management/users" "secret" .) }}{{- end -}}
-{{- with .Values.management.tokensSecret }}{{- $volumes = append $volumes (dict "name" "management-tokens" "path" "management/tokens" "secret" .) }}{{- end -}}
+{{- with include "covey.tokensSecretName" . }}{{- $volumes = append $volumes (dict "name" "management-tokens" "path" "management/tokens" "secret" .) }}{{- end -}}
 {{- $sinkSecrets := list -}}
 {{- range .Values.sinkSecrets }}{{- range . }}{{- $sinkSecrets = append $sinkSecrets .name }}{{- end }}{{- end -}}
 {{- range $index, $name := uniq $sinkSecrets -}}

@@ -67,12 +67,62 @@
 {{- if and .Values.drain.enabled (lt $grace (add $deadline 30)) -}}
 {{- fail (printf "terminationGracePeriodSeconds: %d is too short for drain.deadlineSeconds=%d; it must be at least %d" $grace $deadline (add $deadline 30)) -}}
 {{- end -}}
+{{- $exposed := or .Values.management.ingress.enabled (ne .Values.management.service.type "ClusterIP") -}}
+{{- if and $exposed (not (or .Values.management.usersSecret .Values.management.tokensSecret)) -}}
+{{- fail "management.ingress, management.service.type: exposing the dashboard requires management.usersSecret or management.tokensSecret" -}}
+{{- end -}}
+{{- if and .Values.scaleDownGuard.enabled (semverCompare "<1.30-0" .Capabilities.KubeVersion.Version) -}}
+{{- fail (printf "scaleDownGuard.enabled: needs Kubernetes 1.30 or newer, but this is %s" .Capabilities.KubeVersion.Version) -}}
+{{- end -}}
+{{- if and .Values.zone.lookupNodes (not (include "covey.seesCluster" .)) -}}
+{{- fail "zone.lookupNodes: needs cluster access, which this rendering does not have; set it to false" -}}
+{{- end -}}
+{{- include "covey.validateEncryption" . -}}
+{{- include "covey.validateBackup" . -}}
 {{- include "covey.validateChange" . -}}
+{{- end -}}
+
+{{- define "covey.validateEncryption" -}}
+{{- $wanted := .Values.clusterEncryption -}}
+{{- if and (has $wanted (list "permissive" "required")) (include "covey.clustered" .) -}}
+{{- if not .Values.clusterSecret.enabled -}}
+{{- fail (printf "clusterEncryption: %s needs the cluster secret; set clusterSecret.enabled=true" $wanted) -}}
+{{- else if include "covey.clusterSecretIsShort" . -}}
+{{- fail (printf "clusterEncryption: %s needs a cluster secret of at least 32 characters; rotate the one in %s" $wanted .Values.clusterSecret.existingSecret) -}}
+{{- else if and (eq $wanted "required") (eq (include "covey.clusterSecretRequired" .) "false") -}}
+{{- fail "clusterEncryption: required needs clusterSecret.required=true; if nodes are running, first roll out clusterEncryption=permissive" -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{- define "covey.validateBackup" -}}
+{{- $backup := .Values.backup -}}
+{{- if and (or $backup.enabled (include "covey.restores" .)) (not $backup.volume) -}}
+{{- fail "backup.volume: missing; expected the volume for backup files, such as {persistentVolumeClaim: {claimName: backups}}" -}}
+{{- end -}}
+{{- if and $backup.enabled $backup.credentialsSecret (not (or .Values.management.usersSecret .Values.management.tokensSecret)) -}}
+{{- fail "backup.credentialsSecret: requires management.usersSecret or management.tokensSecret, which defines these credentials" -}}
+{{- end -}}
+{{- if and $backup.enabled (not $backup.credentialsSecret) (or .Values.management.tokensSecret (not (include "covey.seesCluster" .))) -}}
+{{- fail "backup.credentialsSecret: missing; the chart generates a token only with cluster access and without management.tokensSecret" -}}
+{{- end -}}
+{{- if include "covey.restores" . -}}
+{{- if not (include "covey.seesCluster" .) -}}
+{{- fail "backup.restore: needs cluster access; use helm install, or restore manually as in docs/backup.md" -}}
+{{- else if not .Values.persistence.enabled -}}
+{{- fail "backup.restore: requires persistence.enabled" -}}
+{{- end -}}
+{{- range dig "items" list (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "") -}}
+{{- if regexMatch (printf "^data-%s-[0-9]+$" (include "covey.fullname" $)) .metadata.name -}}
+{{- fail (printf "backup.restore: the volume claim %s exists; delete the nodes' claims to replace their data, or unset backup.restore to keep it" .metadata.name) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
 {{- end -}}
 
 {{/* Rejects changes that a rolling upgrade cannot apply. Works only if Helm has cluster access. */}}
 {{- define "covey.validateChange" -}}
-{{- $present := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "covey.fullname" .) | default dict -}}
+{{- $present := include "covey.installed" . | fromJson -}}
 {{- $running := int (dig "spec" "replicas" 0 $present) -}}
 {{- if gt $running 0 -}}
 {{- $before := include "covey.configBefore" . | fromYaml -}}
@@ -94,10 +144,28 @@
 {{- fail "clusterTls.existingSecret: a rolling upgrade cannot enable or disable TLS between nodes; scale the StatefulSet to 0 first" -}}
 {{- end -}}
 {{- include "covey.validateClusterSecret" . -}}
+{{- include "covey.validateEncryptionChange" . -}}
 {{- $backups := int (dig "cluster" "backup-count" 1 $after) -}}
-{{- $wanted := int .Values.replicaCount -}}
+{{- $wanted := int (default $running (include "covey.replicas" .)) -}}
+{{- $minimum := int (dig "cluster" "minimum-members" 0 $before) -}}
+{{- if and (lt $wanted $running) (gt $minimum (int (dig "cluster" "minimum-members" 0 $after))) -}}
+{{- fail (printf "replicaCount: the running nodes use cluster.minimum-members=%d, and lowering it restarts them; upgrade with replicaCount=%d first, then scale down" $minimum $running) -}}
+{{- end -}}
 {{- if and $is (not .Values.autoscaling.enabled) (gt (sub $running $wanted) (max 1 $backups)) -}}
 {{- fail (printf "replicaCount: cannot scale down from %d nodes to %d in one step; at most %d, the backup count, may leave at a time. Scale down in steps and wait for each" $running $wanted (max 1 $backups)) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* A node that requires encryption cannot join one that has it disabled. */}}
+{{- define "covey.validateEncryptionChange" -}}
+{{- $was := include "covey.encryptionBefore" . -}}
+{{- $next := include "covey.encryption" . -}}
+{{- if and $was (ne $was $next) (ne $next "permissive") -}}
+{{- if ne $was "permissive" -}}
+{{- fail (printf "clusterEncryption: a rolling upgrade cannot change it from %s to %s; first roll out clusterEncryption=permissive" $was $next) -}}
+{{- else if not (include "covey.rolledOut" .) -}}
+{{- fail (printf "clusterEncryption: cannot change to %s before all nodes are ready with permissive; wait for the rollout" $next) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
@@ -108,7 +176,7 @@ the old one.
 */}}
 {{- define "covey.validateClusterSecret" -}}
 {{- $next := include "covey.clusterSecretName" . -}}
-{{- $present := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "covey.fullname" .) | default dict -}}
+{{- $present := include "covey.installed" . | fromJson -}}
 {{- if and (not $next) (eq (include "covey.clusterSecretBefore" .) "true") -}}
 {{- fail "clusterSecret: the running nodes require the secret; first roll out clusterSecret.required=false, or scale the StatefulSet to 0" -}}
 {{- end -}}

@@ -1,3 +1,4 @@
+{{- include "covey.fillDefaults" . -}}
 {{- include "covey.validate" . -}}
 apiVersion: v1
 kind: ConfigMap
@@ -9,3 +10,7 @@ metadata:
 data:
   covey.yaml: |
     {{- include "covey.config" . | nindent 4 }}
+  {{- /* The keys below are not in the pods' checksum, so changing them restarts no node. */}}
+  encryption: {{ include "covey.encryption" . }}
+  start.sh: |
+    {{- include "covey.startScript" . | nindent 4 }}

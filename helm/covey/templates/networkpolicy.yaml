@@ -22,7 +22,7 @@ spec:
       from:
         {{- toYaml . | nindent 8 }}
       {{- end }}
-    # Cluster traffic, which is not encrypted.
+    # Cluster traffic.
     - ports:
         - port: hazelcast
           protocol: TCP

@@ -13,7 +13,11 @@ spec:
   groups:
     {{- /* Replaces the selector job="covey" in the rules with one for this release's nodes. */}}
     {{- $mine := printf "job=%q,namespace=%q" (include "covey.fullname" .) .Release.Namespace }}
-    {{- range $path, $unused := .Files.Glob "files/rules/*.yml" }}
+    {{- $files := .Files.Glob "files/rules/*.yml" }}
+    {{- if not $files }}
+    {{- fail "prometheusRule.enabled: this copy of the chart has no files/rules; use the chart archive of a release" }}
+    {{- end }}
+    {{- range $path, $unused := $files }}
     {{- $rules := $.Files.Get $path | replace "job=\"covey\"" $mine | fromYaml }}
     {{- toYaml $rules.groups | nindent 4 }}
     {{- end }}

@@ -23,8 +23,16 @@ metadata:
   namespace: {{ .Release.Namespace }}
   labels:
     {{- include "covey.labels" . | nindent 4 }}
+  {{- if and .Values.persistence.enabled (eq .Values.persistence.retention.whenDeleted "Retain") }}
+  annotations:
+    # The sessions on the volumes outlive the release, so their clients' password must too.
+    helm.sh/resource-policy: keep
+  {{- end }}
 type: Opaque
 data:
+  {{- if not (or .Values.auth.password (include "covey.seesCluster" .)) }}
+  # WARNING: without cluster access, each rendering generates another password. Set auth.existingSecret.
+  {{- end }}
   username: {{ $user | b64enc }}
   password: {{ $password | b64enc }}
   passwords: {{ printf "%s\n" (join "\n" $lines) | b64enc }}

@@ -1,3 +1,4 @@
+{{- include "covey.fillDefaults" . -}}
 {{- $kube := .Capabilities.KubeVersion.Version }}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -6,6 +7,9 @@ metadata:
   namespace: {{ .Release.Namespace }}
   labels:
     {{- include "covey.labels" . | nindent 4 }}
+  annotations:
+    {{- /* The next upgrade reads this; see covey.replicas. */}}
+    covey/replica-count: {{ include "covey.replicaCountMark" . | quote }}
 spec:
   serviceName: {{ include "covey.headlessName" . }}
   {{- with include "covey.replicas" . }}

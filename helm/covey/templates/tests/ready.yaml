@@ -1,3 +1,5 @@
+{{- /* Without cluster access the output goes to kubectl or Argo CD, which would run the test as an ordinary pod. */}}
+{{- if include "covey.seesCluster" . }}
 # `helm test` checks that every node is ready.
 apiVersion: v1
 kind: Pod
@@ -15,22 +17,7 @@ spec:
   serviceAccountName: {{ include "covey.serviceAccountName" . }}
   automountServiceAccountToken: false
   enableServiceLinks: false
-  {{- with .Values.image.pullSecrets }}
-  imagePullSecrets:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
-  {{- with .Values.podSecurityContext }}
-  securityContext:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
-  {{- with .Values.nodeSelector }}
-  nodeSelector:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
-  {{- with .Values.tolerations }}
-  tolerations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+  {{- include "covey.podSettings" . | trim | nindent 2 }}
   containers:
     - name: ready
       image: {{ include "covey.image" . | quote }}
@@ -59,3 +46,4 @@ spec:
   volumes:
     - name: tmp
       emptyDir: {}
+{{- end }}

@@ -8,9 +8,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.stream.Stream;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /** The chart, and Helm itself (its library, within this process) to render it. */
 final class Chart {
@@ -54,11 +53,21 @@ final class Chart {
         return Manifests.parse(template(HooksAsManifests.DIRECTORY, values, NEWEST));
     }
 
-    /** Renders from the archive that {@code helm package} makes. */
-    static Manifests renderPackaged(String values) {
-        Path target = Path.of("target").toAbsolutePath();
-        new Helm(SOURCE).packageIt().withDestination(target).call();
-        return Manifests.parse(template(target.resolve("covey-" + version() + ".tgz"), values, NEWEST));
+    /** Renders another copy of the chart, an archive of it, or a chart that depends on it. */
+    static Manifests renderFrom(Path chart, String values) {
+        return Manifests.parse(Objects.requireNonNullElse(template(chart, values, NEWEST), "")); // null if empty
+    }
+
+    /** Copies the chart into a new directory. */
+    static Path copyTo(Path target) throws IOException {
+        try (Stream<Path> files = Files.walk(SOURCE, FileVisitOption.FOLLOW_LINKS)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Path copy = target.resolve(SOURCE.relativize(file));
+                Files.createDirectories(copy.getParent());
+                Files.copy(file, copy);
+            }
+        }
+        return target;
     }
 
     /** The message with which these values are refused; fails where they are not. */
@@ -69,16 +78,6 @@ final class Chart {
             return String.valueOf(refused.getMessage());
         }
         throw new AssertionError("not refused: " + values);
-    }
-
-    private static String version() {
-        try {
-            Object chart =
-                    new Load(LoadSettings.builder().build()).loadFromString(Files.readString(file("Chart.yaml")));
-            return String.valueOf(Manifests.at(chart, "version"));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private static String template(Path chart, String values, String kubernetes) {

@@ -130,6 +130,6 @@ class ChartTest {
 
     @Test
     void valuesAreShort() throws IOException {
-        assertThat(Files.readAllLines(Chart.file("values.yaml"))).hasSizeLessThanOrEqualTo(350);
+        assertThat(Files.readAllLines(Chart.file("values.yaml"))).hasSizeLessThanOrEqualTo(400);
     }
 }

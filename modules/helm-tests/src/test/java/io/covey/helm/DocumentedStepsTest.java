@@ -13,12 +13,14 @@ class DocumentedStepsTest {
 
     @Test
     void theScriptRunsEveryCommandOfThePage() throws IOException {
-        String script = Files.readString(Chart.repository("scripts/kubernetes-test"));
+        String script = (Files.readString(Chart.repository("scripts/kubernetes-test"))
+                        + Files.readString(Chart.repository("scripts/kubernetes-steps.sh")))
+                .replace("\\$(", "$(");
         boolean block = false;
         int commands = 0;
         for (String line : Files.readAllLines(Chart.repository("docs/kubernetes.md"))) {
             if (line.startsWith("```")) {
-                block = !block;
+                block = line.equals("```sh");
             } else if (block) {
                 commands++;
                 for (String part : parts(line.replaceFirst(" {2,}#.*", ""))) {
@@ -27,6 +29,18 @@ class DocumentedStepsTest {
             }
         }
         assertThat(commands).isGreaterThan(15);
+    }
+
+    @Test
+    void everyStepHasADocumentedWait() throws IOException {
+        String page = Files.readString(Chart.repository("docs/kubernetes.md"));
+        String table = page.substring(page.indexOf("## Test your cluster"));
+
+        assertThat(Files.readAllLines(Chart.repository("scripts/kubernetes-steps.sh")))
+                .filteredOn(line -> line.startsWith("step_"))
+                .hasSizeGreaterThan(20)
+                .allSatisfy(line ->
+                        assertThat(table).contains("`" + line.substring("step_".length(), line.indexOf('(')) + "`"));
     }
 
     /** An upgrade is run by a function of the script that adds the values. */

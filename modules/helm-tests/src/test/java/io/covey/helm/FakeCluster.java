@@ -13,13 +13,24 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * As much of a Kubernetes API server as templates can ask: whether an object is there. It answers on loopback, and the file that
  * {@code KUBECONFIG} names leads Helm to it. One for all tests; a test that installs something clears it.
  */
 final class FakeCluster {
-    private static final String CORE = resources("v1", Map.of("secrets", "Secret", "configmaps", "ConfigMap"));
+    private static final String CORE = resources(
+            "v1",
+            Map.of(
+                    "secrets",
+                    "Secret",
+                    "configmaps",
+                    "ConfigMap",
+                    "persistentvolumeclaims",
+                    "PersistentVolumeClaim",
+                    "nodes",
+                    "Node"));
     private static final String APPS = resources("apps/v1", Map.of("statefulsets", "StatefulSet"));
     private static final String NOT_FOUND =
             "{\"kind\":\"Status\",\"apiVersion\":\"v1\",\"status\":\"Failure\",\"reason\":\"NotFound\",\"code\":404}";
@@ -28,6 +39,7 @@ final class FakeCluster {
 
     private static final Map<String, String> OBJECTS = new ConcurrentHashMap<>();
     private static boolean started;
+    private static volatile boolean unreachable;
 
     private FakeCluster() {}
 
@@ -40,6 +52,7 @@ final class FakeCluster {
         if (kubeconfig == null) {
             throw new IllegalStateException("KUBECONFIG must name the file that leads to this server");
         }
+        System.setProperty("sun.net.httpserver.nodelay", "true"); // or each response waits 40 ms for a delayed ACK
         try {
             HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
             server.createContext("/", FakeCluster::answer);
@@ -66,6 +79,8 @@ final class FakeCluster {
         Map<String, String> paths = Map.of(
                 "Secret", "/api/v1/namespaces/%s/secrets/%s",
                 "ConfigMap", "/api/v1/namespaces/%s/configmaps/%s",
+                "PersistentVolumeClaim", "/api/v1/namespaces/%s/persistentvolumeclaims/%s",
+                "Node", "/api/v1/nodes/%2$s",
                 "StatefulSet", "/apis/apps/v1/namespaces/%s/statefulsets/%s");
         for (Map<String, Object> object : manifests.all()) {
             String path = paths.get(String.valueOf(object.get("kind")));
@@ -78,6 +93,25 @@ final class FakeCluster {
 
     static void clear() {
         OBJECTS.clear();
+        unreachable = false;
+    }
+
+    /** Makes every lookup empty until {@link #clear}, as it is in {@code helm template} and Argo CD. */
+    static void disconnect() {
+        unreachable = true;
+    }
+
+    private static @Nullable String find(String path) {
+        if (unreachable) {
+            return null;
+        }
+        if (!path.matches(".*/(statefulsets|persistentvolumeclaims|nodes)")) {
+            return OBJECTS.get(path);
+        }
+        return OBJECTS.entrySet().stream()
+                .filter(object -> object.getKey().startsWith(path + "/"))
+                .map(Map.Entry::getValue)
+                .collect(Collectors.joining(",", "{\"kind\":\"List\",\"apiVersion\":\"v1\",\"items\":[", "]}"));
     }
 
     private static void answer(HttpExchange exchange) throws IOException {
@@ -86,7 +120,7 @@ final class FakeCluster {
                 switch (path) {
                     case "/api/v1" -> CORE;
                     case "/apis/apps/v1" -> APPS;
-                    default -> OBJECTS.get(path);
+                    default -> find(path);
                 };
         byte[] body = (found == null ? NOT_FOUND : found).getBytes(StandardCharsets.UTF_8);
         exchange.getResponseHeaders().set("content-type", "application/json");
@@ -98,8 +132,8 @@ final class FakeCluster {
     private static String resources(String version, Map<String, String> kinds) {
         String resources = kinds.entrySet().stream()
                 .map(kind ->
-                        "{\"name\":\"%s\",\"singularName\":\"\",\"namespaced\":true,\"kind\":\"%s\",\"verbs\":[\"get\"]}"
-                                .formatted(kind.getKey(), kind.getValue()))
+                        "{\"name\":\"%s\",\"singularName\":\"\",\"namespaced\":%s,\"kind\":\"%s\",\"verbs\":[\"get\"]}"
+                                .formatted(kind.getKey(), !kind.getKey().equals("nodes"), kind.getValue()))
                 .collect(Collectors.joining(","));
         return "{\"kind\":\"APIResourceList\",\"apiVersion\":\"v1\",\"groupVersion\":\"%s\",\"resources\":[%s]}"
                 .formatted(version, resources);

@@ -5,8 +5,11 @@ import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
 import io.kubernetes.client.openapi.JSON;
 import io.kubernetes.client.openapi.models.V1ConfigMap;
+import io.kubernetes.client.openapi.models.V1CronJob;
 import io.kubernetes.client.openapi.models.V1Ingress;
+import io.kubernetes.client.openapi.models.V1Job;
 import io.kubernetes.client.openapi.models.V1NetworkPolicy;
+import io.kubernetes.client.openapi.models.V1PersistentVolumeClaim;
 import io.kubernetes.client.openapi.models.V1Pod;
 import io.kubernetes.client.openapi.models.V1PodDisruptionBudget;
 import io.kubernetes.client.openapi.models.V1Secret;
@@ -37,7 +40,9 @@ final class ManifestCheck {
     private static final Kind AUTOSCALER =
             new Kind(V2HorizontalPodAutoscaler.class, V2HorizontalPodAutoscaler::validateJsonElement);
 
-    /** The two betas have the fields of what followed them, as far as the chart uses any. */
+    private static final Kind CRON_JOB = new Kind(V1CronJob.class, V1CronJob::validateJsonElement);
+
+    /** The betas have the fields of what followed them, as far as the chart uses any. */
     private static final Map<String, Kind> KINDS = Map.ofEntries(
             Map.entry("v1 ConfigMap", new Kind(V1ConfigMap.class, V1ConfigMap::validateJsonElement)),
             Map.entry("v1 Secret", new Kind(V1Secret.class, V1Secret::validateJsonElement)),
@@ -49,6 +54,12 @@ final class ManifestCheck {
                     "networking.k8s.io/v1 NetworkPolicy",
                     new Kind(V1NetworkPolicy.class, V1NetworkPolicy::validateJsonElement)),
             Map.entry("networking.k8s.io/v1 Ingress", new Kind(V1Ingress.class, V1Ingress::validateJsonElement)),
+            Map.entry(
+                    "v1 PersistentVolumeClaim",
+                    new Kind(V1PersistentVolumeClaim.class, V1PersistentVolumeClaim::validateJsonElement)),
+            Map.entry("batch/v1 Job", new Kind(V1Job.class, V1Job::validateJsonElement)),
+            Map.entry("batch/v1 CronJob", CRON_JOB),
+            Map.entry("batch/v1beta1 CronJob", CRON_JOB),
             Map.entry("policy/v1 PodDisruptionBudget", DISRUPTIONS),
             Map.entry("policy/v1beta1 PodDisruptionBudget", DISRUPTIONS),
             Map.entry("autoscaling/v2 HorizontalPodAutoscaler", AUTOSCALER),
@@ -56,6 +67,8 @@ final class ManifestCheck {
 
     /** What not every version of Kubernetes since 1.20 serves: the first minor version that does, and the first that does no more. */
     private static final Map<String, int[]> SERVED = Map.of(
+            "batch/v1beta1 CronJob", new int[] {8, 25},
+            "batch/v1 CronJob", new int[] {21, Integer.MAX_VALUE},
             "policy/v1beta1 PodDisruptionBudget", new int[] {5, 25},
             "policy/v1 PodDisruptionBudget", new int[] {21, Integer.MAX_VALUE},
             "autoscaling/v2beta2 HorizontalPodAutoscaler", new int[] {12, 26},

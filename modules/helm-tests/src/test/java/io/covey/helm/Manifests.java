@@ -59,6 +59,15 @@ record Manifests(List<Map<String, Object>> all) {
         return String.valueOf(at(get("ConfigMap", Chart.NAME), "data.covey\\.yaml"));
     }
 
+    /** Returns the value of a variable of the node's container, or the empty string. */
+    String variable(String name) {
+        return maps(at(container(), "env")).stream()
+                .filter(variable -> name.equals(variable.get("name")))
+                .map(variable -> String.valueOf(variable.get("value")))
+                .findFirst()
+                .orElse("");
+    }
+
     /** A decoded value of the secret with the users. */
     String secret(String key) {
         Object value = at(get("Secret", Chart.NAME + "-auth"), "data." + key);

@@ -2,12 +2,16 @@ package io.covey.helm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
@@ -15,13 +19,42 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 class MonitoringTest {
     private static final Path RULES = Chart.repository("deploy/prometheus/rules");
 
-    /** In the tree the rules are a link, which Helm follows; in an archive they are files. */
+    /** In the repository, the rules and the dashboard are symbolic links that lead out of the chart. */
     @Test
-    void rulesAreInThePackageToo() {
+    void releasedArchiveHasRulesAndDashboardAlsoWhenUnpacked(@TempDir Path directory) throws Exception {
         String values = ValueSets.of("monitoring");
+        Path archive = Path.of(run(Chart.repository("scripts/release").toString(), "--chart", directory.toString()));
+        run("tar", "-xzf", archive.toString(), "-C", directory.toString());
+        Manifests expected = Chart.render(values);
 
-        assertThat(Chart.renderPackaged(values).get("PrometheusRule", Chart.NAME))
-                .isEqualTo(Chart.render(values).get("PrometheusRule", Chart.NAME));
+        for (Path chart : List.of(archive, directory.resolve("covey"))) {
+            Manifests rendered = Chart.renderFrom(chart, values);
+            assertThat(rendered.of("PrometheusRule")).isEqualTo(expected.of("PrometheusRule"));
+            assertThat(rendered.of("ConfigMap")).hasSize(2).isEqualTo(expected.of("ConfigMap"));
+        }
+    }
+
+    private static String run(String... command) throws IOException, InterruptedException {
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+        return output.strip();
+    }
+
+    @Test
+    void grafanaDashboardQueriesOnlyTheNodesOfTheRelease() throws IOException {
+        Map<String, Object> map = Chart.render(ValueSets.of("monitoring")).get("ConfigMap", Chart.NAME + "-dashboard");
+        String source = Files.readString(Chart.repository("deploy/grafana/dashboards/covey.json"))
+                .replace("job=\\\"covey\\\"", "job=\\\"demo-covey\\\", namespace=\\\"mq\\\"");
+
+        String json = String.valueOf(Manifests.at(map, "data.mq-demo-covey\\.json"));
+        JsonObject dashboard = JsonParser.parseString(json).getAsJsonObject();
+
+        assertThat(json).contains("demo-covey\\\", namespace=").doesNotContain("job=\\\"covey");
+        assertThat(dashboard.get("panels"))
+                .isEqualTo(JsonParser.parseString(source).getAsJsonObject().get("panels"));
+        assertThat(dashboard.get("uid").getAsString()).matches("covey-[0-9a-f]{16}");
+        assertThat(Manifests.at(map, "metadata.labels.grafana_dashboard")).isEqualTo("1");
     }
 
     @Test

@@ -36,7 +36,7 @@ class NodeConfigurationTest {
     private static final String SAMPLE_USERS = "sample:$2b$10$abcdefghijklmnopqrstuuuuuuuuuuuuuuuuuuuuuuuuuuuuuuuuu\n";
     /** What the pod mounts from secrets, by its path below /etc/covey. */
     private static final Map<String, String> SECRETS = Map.ofEntries(
-            Map.entry("cluster/secret", "what only the nodes know"),
+            Map.entry("cluster/secret", "what only the nodes of this cluster know"),
             Map.entry("cluster-former/secret", "what they knew before that"),
             Map.entry("cluster-tls/tls.crt", resource("tls.crt")),
             Map.entry("cluster-tls/tls.key", resource("tls.key")),
@@ -117,8 +117,22 @@ class NodeConfigurationTest {
         assertThat(checked("autoscaling"))
                 .contains("cluster.dns = demo-covey-headless  #")
                 .contains("cluster.minimum-members = 2  #");
-        assertThat(Chart.render("replicaCount: 5").configuration()).contains("minimum-members: 3\n");
-        assertThat(Chart.render("replicaCount: 4").configuration()).contains("minimum-members: 3\n");
+    }
+
+    @Test
+    void coveyKnowsTheVariablesOfTheStartScript() throws IOException, InterruptedException {
+        Manifests manifests = Chart.render("replicaCount: 5");
+        String exported = new PodShell(directory.resolve("pod")).start(manifests, Map.of("MACHINE_NAME", "m1"));
+        List<Object> variables =
+                new ArrayList<>(Manifests.maps(manifests.container().get("env")));
+        exported.lines()
+                .map(line -> line.split("=", 2))
+                .forEach(pair -> variables.add(Map.of("name", pair[0], "value", pair[1])));
+        manifests.container().put("env", variables);
+
+        assertThat(new String(
+                        covey(manifests, "check", List.of()).getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                .contains("cluster.initial-members = 5  #", "cluster.zone = m1  #", "cluster.encryption = required  #");
     }
 
     @Test
@@ -199,7 +213,8 @@ class NodeConfigurationTest {
             Files.createDirectories(path.getParent());
             Files.writeString(path, secret.getValue());
         }
-        boolean own = manifests.of("Secret").isEmpty();
+        boolean own =
+                manifests.of("Secret").stream().noneMatch(secret -> Manifests.at(secret, "data.passwords") != null);
         Path passwords =
                 Files.writeString(directory.resolve("passwords"), own ? SAMPLE_USERS : manifests.secret("passwords"));
         List<String> line = new ArrayList<>(List.of(
@@ -224,13 +239,13 @@ class NodeConfigurationTest {
 
     /** The container's variables, of the pod of the second node. */
     private static Map<String, String> variables(Manifests manifests) {
-        Map<String, String> fields = Map.of("metadata.name", POD, "status.podIP", ADDRESS);
+        Map<String, String> fields = Map.of("metadata.name", POD, "status.podIP", ADDRESS, "spec.nodeName", "machine");
         Map<String, String> variables = new HashMap<>();
         for (Map<String, Object> variable : Manifests.maps(Manifests.at(manifests.container(), "env"))) {
             Object field = Manifests.at(variable, "valueFrom.fieldRef.fieldPath");
             variables.put(
                     String.valueOf(variable.get("name")),
-                    field == null ? String.valueOf(variable.get("value")) : fields.get(field));
+                    field == null ? String.valueOf(variable.get("value")) : fields.getOrDefault(field, ""));
         }
         return variables;
     }

@@ -52,6 +52,19 @@ class UpgradeTest {
     }
 
     @Test
+    void passwordOutlivesTheReleaseIfTheVolumesDo() {
+        String policy = "metadata.annotations.helm\\.sh/resource-policy";
+
+        assertThat(Manifests.at(Chart.render("{}").get("Secret", Chart.NAME + "-auth"), policy))
+                .isEqualTo("keep");
+        assertThat(Manifests.at(
+                        Chart.render("persistence: {retention: {whenDeleted: Delete}}")
+                                .get("Secret", Chart.NAME + "-auth"),
+                        policy))
+                .isNull();
+    }
+
+    @Test
     void newPasswordOfTheOperatorReplacesTheOldOne() {
         install("{}");
 
@@ -145,7 +158,9 @@ class UpgradeTest {
                 .contains("the running nodes use the secret in demo-covey-cluster");
         assertThat(Chart.refusal("clusterSecret: {enabled: false}")).contains("the running nodes require the secret");
 
-        install("clusterSecret: {required: false}");
+        Manifests optional = Chart.render("clusterSecret: {required: false}");
+        optional.statefulSet().put("status", Map.of("currentRevision", "b", "updateRevision", "b", "readyReplicas", 3));
+        FakeCluster.install(optional);
         assertThat(required(Chart.render("clusterSecret: {enabled: false}"))).isEqualTo("none");
     }
 
@@ -169,12 +184,6 @@ class UpgradeTest {
                 .contains("clusterTls.existingSecret: a rolling upgrade cannot enable or disable TLS between nodes");
     }
 
-    /** Each rendering would make another one, and nodes would refuse each other. */
-    @Test
-    void noSecretIsGeneratedWhereHelmMayNotSeeTheCluster() {
-        assertThat(required(Chart.render("auth: {existingSecret: mine}"))).isEqualTo("none");
-    }
-
     @Test
     void nodesLeaveInStepsOfAsManyAsThereAreCopies() {
         install("replicaCount: 5");
@@ -187,33 +196,6 @@ class UpgradeTest {
                 .isEqualTo(9);
     }
 
-    /** Kubernetes takes a field that an upgrade leaves out for 1, and would end all other pods at once. */
-    @Test
-    void theAutoscalerBeginsWithTheNodesThatAreThere() {
-        String scaled = "autoscaling: {enabled: true, minReplicas: 3}";
-        assertThat(replicas(Chart.render(scaled))).isEqualTo(3);
-
-        Manifests installed = install("replicaCount: 5");
-        assertThat(replicas(Chart.render(scaled))).isEqualTo(5);
-
-        Manifests.map(installed.statefulSet().get("spec")).put("replicas", 7);
-        FakeCluster.install(installed);
-        assertThat(replicas(Chart.render(scaled)))
-                .as("what the autoscaler did stays")
-                .isEqualTo(7);
-    }
-
-    /** Argo CD renders without the cluster, and would undo what the autoscaler did. */
-    @Test
-    void theAutoscalerAloneCountsWhereHelmDoesNotSeeTheCluster() {
-        assertThat(replicas(Chart.render("{autoscaling: {enabled: true}, auth: {existingSecret: mine}}")))
-                .isNull();
-    }
-
-    private static Object replicas(Manifests manifests) {
-        return Manifests.at(manifests.statefulSet(), "spec.replicas");
-    }
-
     /** The cluster counts its nodes itself, so none is restarted because others come. */
     @Test
     void moreNodesDoNotRestartThoseThatAreThere() {
@@ -223,15 +205,6 @@ class UpgradeTest {
 
         assertThat(checksum(five)).isEqualTo(before);
         assertThat(five.configuration()).contains("minimum-members: 2\n");
-    }
-
-    @Test
-    void fewerNodesLowerTheMinimumWhereItWouldBeTooHigh() {
-        install("replicaCount: 5");
-        Manifests four = install("replicaCount: 4");
-        assertThat(four.configuration()).contains("minimum-members: 3\n");
-
-        assertThat(Chart.render("replicaCount: 3").configuration()).contains("minimum-members: 2\n");
     }
 
     @Test

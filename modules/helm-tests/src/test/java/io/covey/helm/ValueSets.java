@@ -24,6 +24,7 @@ final class ValueSets {
                   namespace: monitoring
                   labels: {release: prometheus}
                   metricRelabelings: [{action: labeldrop, regex: pod}]
+                grafanaDashboard: {enabled: true, namespace: monitoring, annotations: {grafana_folder: MQTT}}
                 prometheusRule: {enabled: true, namespace: monitoring, labels: {release: prometheus}}
                 networkPolicy:
                   managementFrom: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]
@@ -100,6 +101,13 @@ final class ValueSets {
                 extraEnv: [{name: TZ, value: UTC}]
                 extraVolumes: [{name: more, emptyDir: {}}]
                 extraVolumeMounts: [{name: more, mountPath: /more}]
+                envFrom: [{secretRef: {name: more}}]
+                initContainers: [{name: prepare, image: busybox}]
+                sidecars: [{name: agent, image: agent, securityContext: {runAsUser: 7}}]
+                extraDeploy:
+                  - {apiVersion: v1, kind: ConfigMap, metadata: {name: "{{ .Release.Name }}-map"}}
+                  - "{apiVersion: v1, kind: ConfigMap, metadata: {name: {{ .Release.Name }}-text}}"
+                backup: {enabled: true, volume: {nfs: {server: files.example, path: /covey}}}
                 drain: {deadlineSeconds: 500}
                 terminationGracePeriodSeconds: 600
                 """);
@@ -111,7 +119,11 @@ final class ValueSets {
                 service: {ports: {mqtts: 18883}}
                 clusterSecret: {existingSecret: nodes, formerSecret: nodes-before, required: false}
                 clusterTls: {existingSecret: node-tls}
-                management: {usersSecret: operators, operators: [sample], tokensSecret: tokens}
+                management:
+                  usersSecret: operators
+                  operators: [sample]
+                  tokensSecret: tokens
+                  ingress: {enabled: true, host: covey.example.com, tls: [{secretName: dashboard-tls}]}
                 config: {management: {metrics-open: false}}
                 """);
         ALL.put(

@@ -87,6 +87,24 @@ class ValuesRefusedTest {
                 refused(
                         "{config: {sinks: {db: {type: sql, password: p}}}, sinkSecrets: {db: {password: {name: s, key: k}}}}",
                         "sinkSecrets.db.password: cannot be combined with config.sinks.db.password"),
+                refused("config: {cluster: {zone: a}}", "config: the key cluster.zone is managed by the chart"),
+                refused(
+                        "management: {ingress: {enabled: true}}",
+                        "exposing the dashboard requires management.usersSecret"),
+                refused(
+                        "management: {service: {type: NodePort}}",
+                        "exposing the dashboard requires management.usersSecret"),
+                refused("backup: {enabled: true}", "backup.volume: missing"),
+                refused("backup: {restore: latest}", "backup.volume: missing"),
+                refused(
+                        "{backup: {enabled: true, volume: {emptyDir: {}}}, management: {tokensSecret: mine}}",
+                        "backup.credentialsSecret: missing"),
+                refused(
+                        "{clusterEncryption: required, clusterSecret: {enabled: false}}",
+                        "clusterEncryption: required needs the cluster secret"),
+                refused(
+                        "{clusterEncryption: required, clusterSecret: {required: false}}",
+                        "clusterEncryption: required needs clusterSecret.required=true"),
                 refused("ingress: {enabled: true}", "ingress.enabled: an Ingress carries only MQTT over WebSocket"),
                 refused(
                         "auth: {existingSecret: s, password: p}",

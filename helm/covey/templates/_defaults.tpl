@@ -1,0 +1,34 @@
+{{/*
+`helm upgrade --reuse-values` takes the defaults from the installed chart, so values that were added after 0.1.0 are
+missing. This repeats their defaults from values.yaml; ReusedValuesTest checks that the two agree.
+*/}}
+{{- define "covey.addedValues" -}}
+clusterEncryption: ""
+zone: {enabled: true, label: topology.kubernetes.io/zone, lookupNodes: false}
+management:
+  service: {enabled: false, type: ClusterIP}
+  ingress: {enabled: false}
+backup:
+  enabled: false
+  schedule: "0 2 * * *"
+  keep: 7
+  resources: {requests: {cpu: 100m, memory: 256Mi}, limits: {memory: 1Gi}}
+scaleDownGuard: {enabled: false}
+grafanaDashboard: {enabled: false, labels: {grafana_dashboard: "1"}}
+{{- end -}}
+
+{{/* Adds the missing defaults to .Values. A template that reads an added value starts with this. */}}
+{{- define "covey.fillDefaults" -}}
+{{- include "covey.fillMissing" (dict "into" .Values "from" (include "covey.addedValues" . | fromYaml)) -}}
+{{- end -}}
+
+{{/* Unlike Sprig's merge, this keeps false, and the operator's own labels and resources. */}}
+{{- define "covey.fillMissing" -}}
+{{- range $key, $default := .from -}}
+{{- if not (hasKey $.into $key) -}}
+{{- $_ := set $.into $key $default -}}
+{{- else if and (kindIs "map" $default) (not (has $key (list "labels" "resources"))) -}}
+{{- include "covey.fillMissing" (dict "into" (get $.into $key) "from" $default) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}

@@ -1,0 +1,4 @@
+{{- range .Values.extraDeploy }}
+---
+{{ tpl (ternary (toString .) (toYaml .) (kindIs "string" .)) $ }}
+{{- end }}

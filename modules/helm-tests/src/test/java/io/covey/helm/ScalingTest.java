@@ -1,0 +1,125 @@
+package io.covey.helm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Who owns the replica count, and which changes of it restart nodes. */
+class ScalingTest {
+    private static final String AUTOSCALED = "autoscaling: {enabled: true, minReplicas: 3}";
+
+    @AfterEach
+    void uninstall() {
+        FakeCluster.clear();
+    }
+
+    private static Manifests install(String values) {
+        Manifests installed = Chart.render(values);
+        FakeCluster.install(installed);
+        return installed;
+    }
+
+    /** Scales as kubectl and the autoscaler do. Helm 4 is a field manager with Apply, Helm 3 one with Update. */
+    private static void scale(Manifests installed, int replicas, String helmOperation) {
+        Manifests.map(installed.statefulSet().get("spec")).put("replicas", replicas);
+        Manifests.map(installed.statefulSet().get("metadata"))
+                .put("managedFields", List.of(manager(helmOperation, "f:template"), manager("Update", "f:replicas")));
+        FakeCluster.install(installed);
+    }
+
+    private static Map<String, Object> manager(String operation, String field) {
+        return Map.of("operation", operation, "fieldsV1", Map.of("f:spec", Map.of(field, Map.of())));
+    }
+
+    private static @Nullable Object replicas(String values) {
+        return Manifests.at(Chart.render(values).statefulSet(), "spec.replicas");
+    }
+
+    @Test
+    void scalingDownFromTheInitialSizeRestartsNoNode() {
+        Manifests four = install("replicaCount: 4");
+
+        Manifests three = Chart.render("replicaCount: 3");
+
+        assertThat(three.pod()).isEqualTo(four.pod());
+        assertThat(four.configuration()).contains("minimum-members: 2\n");
+        assertThat(PodShell.startScript(four)).contains("COVEY_CLUSTER_INITIAL_MEMBERS=4\n");
+        assertThat(PodShell.startScript(three)).contains("COVEY_CLUSTER_INITIAL_MEMBERS=3\n");
+    }
+
+    @Test
+    void minimumIsLoweredBeforeScalingDown() {
+        install("{replicaCount: 4, config: {cluster: {minimum-members: 3}}}");
+
+        assertThat(Chart.refusal("replicaCount: 3")).contains("upgrade with replicaCount=4 first, then scale down");
+        install("replicaCount: 4");
+        assertThat(replicas("replicaCount: 3")).isEqualTo(3);
+    }
+
+    @Test
+    void helm4KeepsTheCountOfKubectlUntilReplicaCountChanges() {
+        scale(install("{}"), 5, "Apply");
+
+        assertThat(replicas("{}")).isEqualTo(5);
+        assertThat(replicas("replicaCount: 4")).isEqualTo(4);
+    }
+
+    @Test
+    void helm3RestoresReplicaCount() {
+        scale(install("{}"), 4, "Update");
+
+        assertThat(replicas("{}")).isEqualTo(3);
+    }
+
+    @Test
+    void upgradeStartsAStoppedCluster() {
+        scale(install("{}"), 0, "Apply");
+
+        assertThat(replicas("{}")).isEqualTo(3);
+    }
+
+    @Test
+    void releaseThatStartsWithTheAutoscalerNeverHasACount() {
+        assertThat(replicas(AUTOSCALED)).isNull();
+
+        scale(install(AUTOSCALED), 7, "Update");
+        assertThat(replicas(AUTOSCALED)).isNull();
+
+        FakeCluster.disconnect();
+        assertThat(replicas(AUTOSCALED)).isNull();
+    }
+
+    /** Kubernetes would reset the count to 1 if its only owner removed it. */
+    @Test
+    void countIsRemovedOnlyAfterTheAutoscalerOwnsIt() {
+        install("replicaCount: 5");
+        assertThat(replicas(AUTOSCALED)).isEqualTo(5);
+
+        Manifests autoscaled = install(AUTOSCALED);
+        assertThat(replicas(AUTOSCALED)).isEqualTo(5);
+        scale(autoscaled, 7, "Update");
+        assertThat(replicas(AUTOSCALED))
+                .as("Helm 3 removes the field whoever owns it")
+                .isEqualTo(7);
+        scale(autoscaled, 7, "Apply");
+        assertThat(replicas(AUTOSCALED)).isNull();
+    }
+
+    @Test
+    void admissionPolicyAllowsAsManyNodesToLeaveAsThereAreBackups() {
+        Manifests manifests = Chart.render(
+                "{replicaCount: 5, scaleDownGuard: {enabled: true}, config: {cluster: {backup-count: 2}}}");
+
+        Map<String, Object> policy = manifests.get("ValidatingAdmissionPolicy", "demo-covey.mq");
+        assertThat(String.valueOf(Manifests.at(policy, "spec.validations.0.expression")))
+                .endsWith("oldObject.spec.replicas - object.spec.replicas <= 2");
+        assertThat(Manifests.at(policy, "spec.matchConstraints.resourceRules.0.resourceNames"))
+                .isEqualTo(List.of(Chart.NAME));
+        assertThat(Manifests.at(manifests.get("ValidatingAdmissionPolicyBinding", "demo-covey.mq"), "spec.policyName"))
+                .isEqualTo("demo-covey.mq");
+    }
+}

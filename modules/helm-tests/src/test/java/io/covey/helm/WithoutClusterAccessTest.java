@@ -1,0 +1,89 @@
+package io.covey.helm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Rendering as {@code helm template} and Argo CD do it, where the chart cannot tell an installation from an upgrade. */
+class WithoutClusterAccessTest {
+    private static final String USERS = "auth: {existingSecret: users}";
+    private static final String REQUIRED = "COVEY_CLUSTER__SECRET_REQUIRED";
+
+    @BeforeEach
+    void disconnect() {
+        FakeCluster.disconnect();
+    }
+
+    @AfterEach
+    void reconnect() {
+        FakeCluster.clear();
+    }
+
+    @Test
+    void renderingIsRepeatableAndHasNoTestPod() {
+        Manifests manifests = Chart.renderWithHooks(USERS);
+
+        assertThat(Chart.renderWithHooks(USERS)).isEqualTo(manifests);
+        assertThat(manifests.of("Pod")).isEmpty();
+        assertThat(ManifestCheck.faults(manifests)).isEmpty();
+    }
+
+    @Test
+    void kubernetesGeneratesTheClusterSecret() {
+        Manifests manifests = Chart.render("{}");
+
+        assertThat(manifests.get("Secret", Chart.NAME + "-cluster-token"))
+                .containsEntry("type", "kubernetes.io/service-account-token")
+                .doesNotContainKey("data");
+        assertThat(Manifests.maps(Manifests.at(manifests.pod(), "spec.volumes")))
+                .filteredOn(volume -> "cluster-secret".equals(volume.get("name")))
+                .extracting(volume -> Manifests.at(volume, "secret.items.0"))
+                .containsExactly(Map.of("key", "token", "path", "secret"));
+        assertThat(manifests.variable(REQUIRED)).isEqualTo("true");
+    }
+
+    @Test
+    void nodesAlsoAcceptASecretThatHelmGeneratedEarlier(@TempDir Path directory) throws Exception {
+        PodShell pod = new PodShell(directory);
+        Manifests manifests = Chart.render("{}");
+        assertThat(pod.start(manifests, Map.of())).doesNotContain("FORMER_SECRET");
+
+        pod.write("etc/covey/cluster-former/secret", "earlier");
+
+        assertThat(pod.start(manifests, Map.of()))
+                .contains("COVEY_CLUSTER__FORMER_SECRET_FILE=/etc/covey/cluster-former/secret\n");
+    }
+
+    @Test
+    void nodesThatMayHaveNoSecretAreAcceptedUntilTheOperatorRequiresIt() {
+        assertThat(Chart.render(USERS).variable(REQUIRED)).isEqualTo("false");
+        assertThat(Chart.render(USERS + "\nclusterSecret: {required: true}").variable(REQUIRED))
+                .isEqualTo("true");
+    }
+
+    @Test
+    void encryptionIsPermissiveUnlessTheSecretIsTooShort(@TempDir Path directory) throws Exception {
+        PodShell pod = new PodShell(directory);
+        Manifests manifests = Chart.render("clusterSecret: {existingSecret: nodes}");
+        assertThat(manifests.variable("COVEY_CLUSTER_ENCRYPTION")).isEqualTo("permissive");
+
+        pod.write("etc/covey/cluster/secret", "x".repeat(32));
+        assertThat(pod.start(manifests, Map.of())).doesNotContain("ENCRYPTION");
+        pod.write("etc/covey/cluster/secret", "x".repeat(31) + "\n");
+        assertThat(pod.start(manifests, Map.of())).contains("COVEY_CLUSTER_ENCRYPTION=disabled\n", "is not encrypted");
+    }
+
+    @Test
+    void valuesThatNeedClusterAccessAreRejected() {
+        assertThat(Chart.refusal("zone: {lookupNodes: true}")).contains("zone.lookupNodes: needs cluster access");
+        assertThat(Chart.refusal("backup: {restore: latest, volume: {emptyDir: {}}}"))
+                .contains("backup.restore: needs cluster access");
+        assertThat(Chart.refusal("backup: {enabled: true, volume: {emptyDir: {}}}"))
+                .contains("backup.credentialsSecret: missing");
+    }
+}
