@@ -26,14 +26,23 @@ final class ConnectCommand extends LoadCommand {
             defaultValue = "50")
     int lines = 50;
 
+    @Option(
+            names = "--subscriptions",
+            paramLabel = "N",
+            description =
+                    "new filters that each client subscribes to, one at a time, before it disconnects (default: ${DEFAULT-VALUE})",
+            defaultValue = "0")
+    int subscriptions;
+
     @Override
     void check() {
         run.check();
         Options.requireRange("--lines", lines, 1, 10_000);
+        Options.requireRange("--subscriptions", subscriptions, 0, 10_000);
     }
 
     @Override
     Report run() throws InterruptedException {
-        return new ConnectRun(target, run, lines).run();
+        return new ConnectRun(target, run, lines, subscriptions).run();
     }
 }

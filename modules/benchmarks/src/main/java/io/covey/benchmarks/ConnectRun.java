@@ -3,23 +3,27 @@ package io.covey.benchmarks;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Measures the cost of a connection without traffic. Several concurrent workers each connect, await CONNACK and
- * disconnect in a loop.
+ * Measures the cost of a connection without traffic. Several concurrent workers each connect, await CONNACK,
+ * optionally subscribe, and disconnect in a loop.
  */
 final class ConnectRun {
 
     private final TargetOptions target;
     private final RunOptions run;
     private final int lines;
+    private final int subscriptions;
     private final String runId = UUID.randomUUID().toString().substring(0, 8);
 
-    ConnectRun(TargetOptions target, RunOptions run, int lines) {
+    ConnectRun(TargetOptions target, RunOptions run, int lines, int subscriptions) {
         this.target = target;
         this.run = run;
         this.lines = lines;
+        this.subscriptions = subscriptions;
     }
 
     /**
@@ -31,6 +35,8 @@ final class ConnectRun {
         private int visits;
         private long openedNanos;
         private boolean over;
+        private @Nullable Connection open;
+        private int subscribed;
 
         ConnectWorker(EventLoop loop, int number) {
             this.loop = loop;
@@ -49,7 +55,26 @@ final class ConnectRun {
                 loop.stats.acknowledgement.record(System.nanoTime() - openedNanos);
             }
             LoopStats.add(loop.stats.acknowledged, 1);
-            connection.disconnect();
+            open = connection;
+            subscribed = 0;
+            subscribeOrLeave();
+        }
+
+        private void subscribeOrLeave() {
+            Connection connection = Objects.requireNonNull(open);
+            if (subscribed == subscriptions) {
+                connection.disconnect();
+                return;
+            }
+            String filter = "bench/" + runId + "/" + number + "/" + visits + "/" + subscribed++;
+            byte[] packet = WireFormat.subscribe(1, filter, 0, target.version);
+            connection.reserve(packet.length).put(packet);
+        }
+
+        @Override
+        public void onSubAck() {
+            LoopStats.add(loop.stats.delivered, 1); // the counter is free, because no message is delivered
+            subscribeOrLeave();
         }
 
         @Override
@@ -91,12 +116,16 @@ final class ConnectRun {
     }
 
     private Report report(LoopGroup loopGroup, Measurement measured) {
-        return target.report("connect")
-                .put("qos", 1)
+        Report report = target.report("connect");
+        if (subscriptions > 0) {
+            report.put("cpuMicrosPerSubscribe", measured.cpuMicrosEach(measured.delivered()));
+        }
+        return report.put("qos", 1)
                 .put("lines", lines)
                 .put("perSecond", measured.acknowledged() / measured.seconds())
                 .put("cpuMicrosPerClient", measured.cpuMicrosEach(measured.acknowledged()))
                 .put("othersCpuShare", measured.othersCpuShare())
+                .put("busiestNodeShare", measured.busiestNodeShare())
                 .put("connack", loopGroup.merged(stats -> stats.acknowledgement))
                 .requireNone(loopGroup.sum(stats -> stats.faults), "unexpected packets")
                 .requireNone(loopGroup.sum(stats -> stats.lostConnections), "connections lost");

@@ -116,6 +116,12 @@ record Measurement(
                 : Math.max(0, hostCpuMicros - brokerCpuMicrosSum() - driverCpuMicros) / seconds / 1e6;
     }
 
+    /** Returns the CPU time of the busiest broker process divided by the average, or NaN if there is none. */
+    double busiestNodeShare() {
+        long busiest = brokerCpuMicros.stream().mapToLong(Long::longValue).max().orElse(0);
+        return (double) busiest * brokerCpuMicros.size() / brokerCpuMicrosSum();
+    }
+
     /** Adds the message rate and the per-message costs to a report. */
     void report(Report report, long messages) {
         long cpuMicros = brokerCpuMicrosSum();
@@ -126,6 +132,7 @@ record Measurement(
                 .put("cpuMicrosPerMessage", cpuMicrosEach(messages))
                 .put("brokerCpuShare", brokerCpuMicros.isEmpty() ? Double.NaN : cpuMicros / seconds / 1e6)
                 .put("othersCpuShare", othersCpuShare())
+                .put("busiestNodeShare", busiestNodeShare())
                 .put("brokerCpuMicros", brokerCpuMicros)
                 .put("brokerResidentBytes", brokerResidentBytes)
                 .put("driverCpuMicrosPerMessage", (double) driverCpuMicros / messages);
