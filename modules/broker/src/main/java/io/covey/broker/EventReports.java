@@ -85,13 +85,24 @@ final class EventReports {
         }
     }
 
-    /** Sends the details of a connection whose session is open, unless they are not needed or have been sent. */
-    void identify(ShardConnection connection) {
+    /**
+     * Reports a connect if events were selected while the session was being opened. The bucket may have recorded the end
+     * of the previous connection, and the client would otherwise seem offline.
+     */
+    void opened(ShardConnection connection, boolean sessionPresent) {
+        if (identify(connection) && wants(EventKind.CONNECTED)) {
+            report(connection, new ClientEvent.Connected(sessionPresent), () -> {});
+        }
+    }
+
+    /** Sends the details of a connection whose session is open. Returns false if they are not needed or were sent. */
+    boolean identify(ShardConnection connection) {
         ClientDetails details = connection.effects().takeDetails();
         if (details != null) {
             EventCommand command = new EventCommand.IdentifyClient(connection.clientId(), connection.epoch(), details);
             connection.lane().submit(command, false, result -> {});
         }
+        return details != null;
     }
 
     /** Returns the reason for the event of a disconnect that is about to be reported, or null for no event. */

@@ -322,6 +322,7 @@ final class ShardConnection implements ClientInput, Subscriber {
         epoch = opened.epoch();
         incarnation = opened.incarnation();
         queue = new SessionQueue(this, shard, connection, progress);
+        shard.eventReports.opened(this, opened.sessionPresent());
     }
 
     /** Sends CONNACK, now that no earlier connection of the client id is left. */

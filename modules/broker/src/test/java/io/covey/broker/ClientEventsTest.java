@@ -132,6 +132,18 @@ class ClientEventsTest {
     }
 
     @Test
+    void aTakeoverThatBeganBeforeTheSubscriptionDoesNotLeaveTheClientOffline() {
+        first.client().connect("c", false, 60);
+        cluster.lost = ShardMessage.TakeoverRequest.class::isInstance;
+        second.client().connect("c", false, 60);
+        TestClient listener = listen("$events/#");
+        cluster.lost = message -> false;
+        cluster.time.pass(200);
+        assertThat(events(listener, "c", "event", "node"))
+                .containsExactly("client.disconnected one", "client.connected two");
+    }
+
+    @Test
     void theReasonsHaveTheNamesOfEmqx() {
         TestClient listener = listen("$events/client_disconnected");
         connectAs("kicked", null);
