@@ -96,6 +96,8 @@ class PrometheusTest {
                 "covey_bridge_dropped_total",
                 "covey_bridge_retries_total",
                 "covey_bridge_dead_letters", // BridgeRejectionsTest
+                "covey_sink_orphaned_rows", // SinkOperationsTest
+                "covey_sink_orphaned_bytes",
                 "mqtt_publishes_refused_total",
                 "covey_storage_failures_total",
                 "covey_certificate_expiry_seconds", // TlsTest
