@@ -8,9 +8,10 @@ import java.util.regex.Pattern;
 /** Checks that one subscription receives the events of each client id once and in order [ordered events]. */
 final class EventChecker {
     private static final Pattern EVENT = Pattern.compile(
-            "\\{\"event\":\"([a-z.]+)\",\"clientid\":\"([^\"]+)\".*\"epoch\":(\\d+|null),\"timestamp\":-?\\d+}");
+            "\\{\"event\":\"([a-z.]+)\",\"clientid\":\"([^\"]+)\".*\"epoch\":(\\d+|null),\"timestamp\":(-?\\d+)}");
 
     private final String reader;
+    private final long fromMillis;
     private final Map<String, Client> clients = new HashMap<>();
 
     /** The last event about a client id's connection or session. */
@@ -24,11 +25,14 @@ final class EventChecker {
     private static final class Client {
         private State state = State.UNKNOWN;
         private long epoch;
+        private long timeMillis;
         private int connects;
     }
 
-    EventChecker(String reader) {
+    /** @param fromMillis the cluster time of the SUBACK. Earlier events may have gaps, so only their order is checked */
+    EventChecker(String reader, long fromMillis) {
         this.reader = reader;
+        this.fromMillis = fromMillis;
     }
 
     void received(String json) {
@@ -42,6 +46,7 @@ final class EventChecker {
         Client client = clients.computeIfAbsent(fields.group(2), id -> new Client());
         long epoch = Long.parseLong(fields.group(3));
         boolean same = epoch == client.epoch;
+        boolean wasConnected = client.state == State.CONNECTED;
         boolean valid =
                 switch (fields.group(1)) {
                     case "client.connected" -> {
@@ -54,11 +59,14 @@ final class EventChecker {
                         advance(client, same && client.state == State.DISCONNECTED, State.EXPIRED);
                     default -> client.state == State.UNKNOWN || same && client.state == State.CONNECTED;
                 };
-        if (!valid) {
+        // The bucket has no details of a connection whose CONNECT preceded the subscription, and may lack its event.
+        boolean early = client.timeMillis < fromMillis || !wasConnected && json.contains("\"connected_at\":null");
+        if (!valid && !(early && epoch > client.epoch)) {
             throw new History.InvariantViolated(
                     "[ordered events] " + reader + " received after an event of epoch " + client.epoch + ": " + json);
         }
         client.epoch = epoch;
+        client.timeMillis = Long.parseLong(fields.group(4));
     }
 
     /** Returns whether the transition is valid. The first event of a client may be of any kind. */

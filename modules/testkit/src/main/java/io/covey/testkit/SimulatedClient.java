@@ -38,6 +38,9 @@ abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
 
         /** Returns whether a connection is closed, or a node may consider it closed. */
         boolean mayBeOver(SimulatedSocket socket);
+
+        /** Returns the cluster time at a node, or {@link Long#MAX_VALUE} if it has left. */
+        long clusterMillisAt(SimulatedProcess node);
     }
 
     /** The environment that all clients share. */

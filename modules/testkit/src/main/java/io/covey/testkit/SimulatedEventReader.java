@@ -63,7 +63,7 @@ final class SimulatedEventReader extends SimulatedReceiver {
     @Override
     protected void packet(ControlPacket packet) {
         if (packet instanceof SubAck subAck && !subAck.reasons().get(0).isError()) {
-            checker = new EventChecker(id);
+            checker = new EventChecker(id, nodes.clusterMillisAt(peer()));
             subscribedMicros = events.nowMicros();
         } else {
             super.packet(packet);

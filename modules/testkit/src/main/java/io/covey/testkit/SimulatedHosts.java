@@ -448,6 +448,12 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
         return socket.isOver() || grid.alive().stream().anyMatch(member -> !member.isCurrent(incarnation));
     }
 
+    @Override
+    public long clusterMillisAt(SimulatedProcess node) {
+        GridMember member = grid.memberOf(node.id());
+        return member == null ? Long.MAX_VALUE : clusterMillis(member);
+    }
+
     private boolean mayNotKnow(SimulatedSocket former, SimulatedSocket owner) {
         GridMember accepting = grid.memberOf(owner.process().id());
         GridMember expelled = grid.memberOf(former.process().id());
