@@ -92,7 +92,10 @@ final class SharedGroupChecker {
             // A client cannot know whether a session that may have expired is still the earlier one.
             boolean sameClient =
                     earlier != by && !by.persistent() && earlier.client().equals(by.client());
-            if (sameClient && message.qos == QoS.EXACTLY_ONCE && earlier.qos() == QoS.EXACTLY_ONCE) {
+            if (sameClient
+                    && message.qos == QoS.EXACTLY_ONCE
+                    && earlier.qos() == QoS.EXACTLY_ONCE
+                    && !history.mayBePublishedTwice(message)) {
                 throw new InvariantViolated("shared: two sessions of " + by.client() + " received " + message.key);
             }
         }
