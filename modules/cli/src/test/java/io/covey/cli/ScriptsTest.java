@@ -163,6 +163,19 @@ class ScriptsTest {
     }
 
     @Test
+    void everyDocumentedCommandIsLaunched() throws Exception {
+        List<String> commands = Files.readAllLines(SOURCES.resolve("docs/cli.md")).stream()
+                .filter(line -> line.matches("#+ `?covey [a-z-]+`?"))
+                .map(line ->
+                        line.replace("`", "").substring(line.replace("`", "").lastIndexOf(' ') + 1))
+                .toList();
+        assertThat(commands).contains("start", "rule", "sinks");
+        for (String command : commands) {
+            assertThat(run(checkout.resolve("scripts/covey"), command).told()).endsWith("launched " + command + "\n");
+        }
+    }
+
+    @Test
     void aJavaThatCannotBuildIsToldInOneLine() throws Exception {
         Path runtime = directory.resolve("a runtime");
         Files.writeString(directory.resolve("java"), "Java version: 17.0.1, vendor: Any, runtime: " + runtime + "\n");
